@@ -35,6 +35,7 @@ import java.util.stream.Stream;
  */
 final class PublicApi {
     static final String ASKS = "asks for: ";
+    static final String CONSTANTS = "constants: ";
 
     private final Class<?> type;
     private final boolean extensible;
@@ -65,10 +66,24 @@ final class PublicApi {
         api.constructors();
         api.methods();
         api.fields();
+        api.shape();
         if (type.isAnnotation()) {
             api.placesOfAnnotation();
         }
         return api.facts;
+    }
+
+    /** A record pattern names every component, and an exhaustive switch every constant, so additions break both. */
+    private void shape() {
+        if (type.isRecord()) {
+            facts.add(Arrays.stream(type.getRecordComponents())
+                    .map(one -> name(one.getGenericType()) + " " + one.getName())
+                    .collect(joining(", ", "components: (", ")")));
+        } else if (type.isEnum()) {
+            facts.add(Arrays.stream(type.getEnumConstants())
+                    .map(one -> ((Enum<?>) one).name())
+                    .collect(joining(", ", CONSTANTS, "")));
+        }
     }
 
     private void supertypes(Class<?> below) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.architecture;
 
+import static java.util.stream.Collectors.toSet;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
@@ -8,7 +9,9 @@ import java.io.IOException;
 import java.lang.annotation.ElementType;
 import java.lang.annotation.Target;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -17,7 +20,7 @@ class PublicApiTest {
     @ParameterizedTest
     @MethodSource
     void whatBreaksProgramsIsSeen(Class<?> before, Class<?> after, String lost) {
-        assertThat(ReleasedApi.broken(PublicApi.factsOf(before), PublicApi.factsOf(after)))
+        assertThat(ReleasedApi.broken(before.getName(), PublicApi.factsOf(before), PublicApi.factsOf(after)))
                 .singleElement()
                 .asString()
                 .contains(lost);
@@ -34,13 +37,15 @@ class PublicApiTest {
                 arguments(Mark.class, MarkThatAsks.class, "now: asks for: value()"),
                 arguments(MarkOnMore.class, MarkOnTypes.class, "was: on METHOD"),
                 arguments(Constant.class, OtherConstant.class, "was: static int SIZE = 1"),
-                arguments(Value.class, WiderValue.class, "was: new(int)"));
+                arguments(WiderValueWithBoth.class, WiderValue.class, "was: new(int)"),
+                arguments(Value.class, WiderValueWithBoth.class, "now: components: (int size, int more)"),
+                arguments(WiderValue.class, SwappedValue.class, "now: components: (int more, int size)"));
     }
 
     @ParameterizedTest
     @MethodSource
     void whatAddsIsFine(Class<?> before, Class<?> after) {
-        assertThat(ReleasedApi.broken(PublicApi.factsOf(before), PublicApi.factsOf(after)))
+        assertThat(ReleasedApi.broken(before.getName(), PublicApi.factsOf(before), PublicApi.factsOf(after)))
                 .isEmpty();
     }
 
@@ -52,8 +57,46 @@ class PublicApiTest {
                 arguments(OpenWithMore.class, OpenWithDefault.class),
                 arguments(Closed.class, ClosedWithMore.class),
                 arguments(Mark.class, MarkWithMore.class),
-                arguments(Value.class, WiderValueWithBoth.class));
+                arguments(WiderValue.class, WiderValueWithBoth.class));
     }
+
+    @Test
+    void onlyACatalogueMayGainAConstant() {
+        assertThat(ReleasedApi.broken("io.quorate.health.HealthStatus", enumFacts(Two.class), enumFacts(Three.class)))
+                .singleElement()
+                .asString()
+                .contains("now: constants: DONE, FAILED, PARTIAL");
+        assertThat(ReleasedApi.broken("io.quorate.access.AccessRole", enumFacts(Two.class), enumFacts(Three.class)))
+                .isEmpty();
+    }
+
+    @Test
+    void aCatalogueMayNotLoseAConstant() {
+        assertThat(ReleasedApi.broken("io.quorate.access.AccessRole", enumFacts(Three.class), enumFacts(Two.class)))
+                .singleElement()
+                .asString()
+                .contains("was: static E PARTIAL");
+    }
+
+    /** Gives the enums one name, so that they compare as two versions of one type. */
+    private static Set<String> enumFacts(Class<?> type) {
+        return PublicApi.factsOf(type).stream()
+                .map(fact -> fact.replace(type.getName(), "E"))
+                .collect(toSet());
+    }
+
+    public enum Two {
+        DONE,
+        FAILED
+    }
+
+    public enum Three {
+        DONE,
+        FAILED,
+        PARTIAL
+    }
+
+    public record SwappedValue(int more, int size) {}
 
     public static final class Empty {
         private Empty() {}

@@ -29,6 +29,28 @@ public abstract class ReleasedApi {
     /** A constant that names the newest of something moves on with each release. */
     private static final String MOVES_ON = "static String CURRENT = ";
 
+    /** Catalogues of rules, findings, goals, roles and sections, which may gain constants. No other enum may. */
+    private static final Set<String> CATALOGUES = Set.of(
+            "io.quorate.access.AccessDrift$Kind",
+            "io.quorate.access.AccessRole",
+            "io.quorate.backup.ConfigScope",
+            "io.quorate.backup.cutover.CutoverRule",
+            "io.quorate.backup.plan.RestoreSection",
+            "io.quorate.client.ClientGoal",
+            "io.quorate.client.ClientNetwork",
+            "io.quorate.client.ClientRole",
+            "io.quorate.deploy.lint.LintRule",
+            "io.quorate.group.ResetProblem$Kind",
+            "io.quorate.health.HealthSection",
+            "io.quorate.observe.Section",
+            "io.quorate.reassignment.plan.PlanWarning$Kind",
+            "io.quorate.testkit.fault.FaultKind",
+            "io.quorate.testkit.load.Anomaly$Kind",
+            "io.quorate.testkit.security.SecurityKind",
+            "io.quorate.topology.TopologyDiff$Kind",
+            "io.quorate.upgrade.plan.GateReason$Kind",
+            "io.quorate.upgrade.plan.PreflightCheck");
+
     @Test
     void whatWasReleasedIsStillThere() throws IOException {
         SortedMap<String, SortedSet<String>> released = new TreeMap<>();
@@ -43,7 +65,8 @@ public abstract class ReleasedApi {
             throw new AssertionError("This breaks programs that were written against a released version:\n"
                     + String.join("\n", broken)
                     + "\nBring back what was there: @Deprecated, and calling the new way. A method that others would have to"
-                    + " implement needs a default. See \"What was released\" in CONTRIBUTING.md.");
+                    + " implement needs a default. A record keeps its components, and an enum its constants."
+                    + " See \"Compatibility\" in CONTRIBUTING.md.");
         }
         String name = System.getProperty("record.release");
         if (name != null) {
@@ -82,7 +105,7 @@ public abstract class ReleasedApi {
         try {
             Class<?> type = Class.forName(name, false, ReleasedApi.class.getClassLoader());
             return PublicApi.has(type)
-                    ? broken(released, PublicApi.factsOf(type)).stream()
+                    ? broken(name, released, PublicApi.factsOf(type)).stream()
                             .map(one -> name + "\n" + one)
                             .toList()
                     : List.of(name + "\n    is no longer public");
@@ -92,8 +115,9 @@ public abstract class ReleasedApi {
     }
 
     /** Returns each fact that was released and no longer holds, with what is there in its place. */
-    static List<String> broken(Set<String> released, Set<String> now) {
+    static List<String> broken(String type, Set<String> released, Set<String> now) {
         return released.stream()
+                .filter(fact -> !(fact.startsWith(PublicApi.CONSTANTS) && CATALOGUES.contains(type)))
                 .filter(fact -> !now.contains(fact))
                 .filter(fact -> !now.contains(fact.replaceFirst("^protected ", "")))
                 .filter(fact -> !fact.startsWith(MOVES_ON) || now.stream().noneMatch(one -> one.startsWith(MOVES_ON)))
@@ -141,7 +165,8 @@ public abstract class ReleasedApi {
         Path classes = Path.of("target", "classes");
         List<Class<?>> found = new ArrayList<>();
         try (Stream<Path> files = Files.walk(classes)) {
-            for (Path file : files.filter(one -> one.toString().endsWith(".class"))
+            for (Path file : files.filter(
+                            one -> one.toString().endsWith(".class") && !one.endsWith("module-info.class"))
                     .sorted()
                     .toList()) {
                 String name = classes.relativize(file)
