@@ -205,6 +205,11 @@
       </dependency>
       <dependency>
         <groupId>io.github.resilience4j</groupId>
+        <artifactId>resilience4j-retry</artifactId>
+        <version>${resilience4j.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.github.resilience4j</groupId>
         <artifactId>resilience4j-circuitbreaker</artifactId>
         <version>${resilience4j.version}</version>
       </dependency>
@@ -558,6 +563,7 @@
                     <include>com.fasterxml.jackson.core:jackson-core</include>
                     <include>com.j2html:j2html</include>
                     <include>io.github.resilience4j:resilience4j-core</include>
+                    <include>io.github.resilience4j:resilience4j-retry</include>
                     <include>io.github.resilience4j:resilience4j-circuitbreaker</include>
                   </includes>
                   <message>A jar that users would get and that is not listed: leave it out, or say in docs/adr/0003 why it is there.</message>

@@ -7,6 +7,7 @@ module io.quorate.core {
     requires com.j2html;
     requires io.github.resilience4j.circuitbreaker;
     requires io.github.resilience4j.core;
+    requires io.github.resilience4j.retry;
 
     // kafka-clients and j2html need these, and have no module-info to say so.
     requires java.logging;
@@ -49,12 +50,19 @@ module io.quorate.core {
     exports io.quorate.observe;
     exports io.quorate.policy;
     exports io.quorate.policy.apply;
+    exports io.quorate.result;
     exports io.quorate.time;
     exports io.quorate.topic;
     exports io.quorate.topic.apply;
     exports io.quorate.topic.yaml;
     exports io.quorate.topology;
     exports io.quorate.internal to
+            io.quorate.reassignment,
+            io.quorate.upgrade;
+    exports io.quorate.internal.admin to
+            io.quorate.reassignment,
+            io.quorate.upgrade;
+    exports io.quorate.internal.poll to
             io.quorate.reassignment,
             io.quorate.upgrade;
 }

@@ -52,11 +52,13 @@ public final class Quorate {
     private final Admin admin;
     private final Duration callTimeout;
     private final Time time;
+    private final boolean assumeVisible;
 
     private Quorate(Builder builder) {
         this.admin = builder.admin;
         this.callTimeout = builder.callTimeout;
         this.time = builder.time;
+        this.assumeVisible = builder.assumeVisible;
     }
 
     /**
@@ -87,9 +89,9 @@ public final class Quorate {
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
     public ClusterState observe() {
-        return ClusterObserver.builder(admin)
-                .callTimeout(callTimeout)
-                .time(time)
+        ClusterObserver.Builder observer =
+                ClusterObserver.builder(admin).callTimeout(callTimeout).time(time);
+        return (assumeVisible ? observer.assumeAllTopicsVisible() : observer)
                 .build()
                 .observe();
     }
@@ -220,6 +222,11 @@ public final class Quorate {
         return callTimeout;
     }
 
+    /** {@return whether {@link Builder#assumeAllTopicsVisible()} was set} */
+    public boolean assumesAllTopicsVisible() {
+        return assumeVisible;
+    }
+
     /** {@return the clock} */
     public Time time() {
         return time;
@@ -230,6 +237,7 @@ public final class Quorate {
         private final Admin admin;
         private Duration callTimeout = Duration.ofSeconds(10);
         private Time time = Time.system();
+        private boolean assumeVisible;
 
         private Builder(Admin admin) {
             this.admin = Objects.requireNonNull(admin, "admin");
@@ -255,6 +263,18 @@ public final class Quorate {
          */
         public Builder time(Time clock) {
             this.time = Objects.requireNonNull(clock, "clock");
+            return this;
+        }
+
+        /**
+         * Acknowledges that the principal may describe every topic, where that cannot be verified: without DESCRIBE on the cluster, or on a
+         * service that reports neither log dirs nor ACLs. If not set, operations that could harm a hidden topic refuse there. Topics that are
+         * known to be hidden are reported either way.
+         *
+         * @return this builder
+         */
+        public Builder assumeAllTopicsVisible() {
+            this.assumeVisible = true;
             return this;
         }
 

@@ -39,6 +39,7 @@ public final class ClusterState {
     private final Observed<ConfigSet> clusterDefaults;
     private final Observed<List<OngoingReassignment>> reassignments;
     private final Observed<Map<Integer, List<LogDir>>> logDirs;
+    private final TopicVisibility topicVisibility;
     private final PartitionSizes sizes;
     private final MinIsr minIsr;
 
@@ -54,6 +55,7 @@ public final class ClusterState {
         this.clusterDefaults = builder.clusterDefaults;
         this.reassignments = builder.reassignments;
         this.logDirs = builder.logDirs;
+        this.topicVisibility = builder.topicVisibility;
         this.sizes = new PartitionSizes(logDirs.orElse(Map.of()));
         this.minIsr = new MinIsr(topicConfigs.orElse(Map.of()), brokerConfigs.orElse(Map.of()));
     }
@@ -105,6 +107,11 @@ public final class ClusterState {
     /** {@return the topics, internal ones too, by name in alphabetical order} */
     public Observed<Map<String, Topic>> topics() {
         return topics;
+    }
+
+    /** {@return whether the principal sees every topic; {@link #topics()} has no gap for one that is hidden} */
+    public TopicVisibility topicVisibility() {
+        return topicVisibility;
     }
 
     /** {@return the effective configs of topics that decide about safety, by topic name} */
@@ -203,6 +210,7 @@ public final class ClusterState {
         builder.clusterDefaults = clusterDefaults;
         builder.reassignments = reassignments;
         builder.logDirs = logDirs;
+        builder.topicVisibility = topicVisibility;
         return builder;
     }
 
@@ -229,6 +237,7 @@ public final class ClusterState {
         private Observed<ConfigSet> clusterDefaults = notAsked("cluster-wide defaults");
         private Observed<List<OngoingReassignment>> reassignments = notAsked("reassignments");
         private Observed<Map<Integer, List<LogDir>>> logDirs = notAsked("log dirs");
+        private TopicVisibility topicVisibility = TopicVisibility.complete();
 
         private Builder(String clusterId, Instant observedAt) {
             this.clusterId = Objects.requireNonNull(clusterId, "clusterId");
@@ -337,6 +346,17 @@ public final class ClusterState {
          */
         public Builder logDirs(Observed<Map<Integer, List<LogDir>>> section) {
             this.logDirs = map(section, dirs -> Sorted.copyOf(dirs, List::copyOf));
+            return this;
+        }
+
+        /**
+         * Sets whether the principal sees every topic. If not set, it does.
+         *
+         * @param visibility the visibility
+         * @return this builder
+         */
+        public Builder topicVisibility(TopicVisibility visibility) {
+            this.topicVisibility = Objects.requireNonNull(visibility, "visibility");
             return this;
         }
 

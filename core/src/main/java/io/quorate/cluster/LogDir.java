@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.cluster;
 
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -65,6 +66,11 @@ public record LogDir(
     public OptionalLong size(TopicPartition partition) {
         Long size = sizes.get(partition);
         return size == null ? OptionalLong.empty() : OptionalLong.of(size);
+    }
+
+    /** {@return the topics that have a replica in this log dir, in alphabetical order} */
+    public List<String> topics() {
+        return ((ReplicaSizes) sizes).topics();
     }
 
     /** Raises what is known of each partition to the size of its replica here. */

@@ -61,6 +61,10 @@ final class ReplicaSizes extends AbstractMap<TopicPartition, Long> {
         return new ReplicaSizes(Arrays.copyOf(topics, found), Arrays.copyOf(starts, found + 1), partitions, bytes);
     }
 
+    List<String> topics() {
+        return List.of(topics);
+    }
+
     /** Raises what is known of each partition to what is here. */
     void raise(Map<String, long[]> known) {
         for (int topic = 0; topic < topics.length; topic++) {

@@ -1,11 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.group;
 
+import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Observed;
-import io.quorate.internal.AdminReader;
+import io.quorate.cluster.Topic;
 import io.quorate.internal.Durations;
+import io.quorate.internal.admin.AdminCalls;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalInt;
@@ -37,14 +41,14 @@ import org.apache.kafka.clients.admin.Admin;
  * <p>Needs Kafka 2.4. Thread-safe. The caller owns {@code Admin} and closes it.
  */
 public final class ConsumerGroups {
-    private final AdminReader reader;
+    private final AdminCalls calls;
     private final Predicate<String> groups;
     private final Predicate<String> readCommitted;
     private final Function<String, OptionalInt> partitionCounts;
     private final boolean everyType;
 
     private ConsumerGroups(Builder builder) {
-        this.reader = new AdminReader(builder.admin, builder.callTimeout);
+        this.calls = new AdminCalls(builder.admin, builder.callTimeout);
         this.groups = builder.groups;
         this.readCommitted = builder.readCommitted;
         this.partitionCounts = builder.partitionCounts;
@@ -52,7 +56,7 @@ public final class ConsumerGroups {
     }
 
     private ConsumerGroups(ConsumerGroups other) {
-        this.reader = other.reader;
+        this.calls = other.calls;
         this.groups = other.groups;
         this.readCommitted = other.readCommitted;
         this.partitionCounts = other.partitionCounts;
@@ -92,10 +96,24 @@ public final class ConsumerGroups {
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
     public Observed<Map<String, ConsumerGroup>> observe() {
-        GroupReader groupReader = new GroupReader(reader, readCommitted, partitionCounts);
+        return observe(List.of());
+    }
+
+    /**
+     * Like {@link #observe()}, but takes partitions and their leaders from a state instead of describing those topics again.
+     *
+     * @param cluster a state that was observed just now
+     * @return the groups by id
+     */
+    public Observed<Map<String, ConsumerGroup>> observe(ClusterState cluster) {
+        return observe(cluster.topics().orElse(Map.of()).values());
+    }
+
+    private Observed<Map<String, ConsumerGroup>> observe(Collection<Topic> topics) {
+        GroupReader groupReader = new GroupReader(calls, readCommitted, partitionCounts);
         Observed<Map<String, ListedGroup>> listed = groupReader.list(groups, everyType);
         return listed.value()
-                .map(found -> groupReader.read(found, listed.gaps()))
+                .map(found -> groupReader.read(found, listed.gaps(), calls.leaders(topics)))
                 .orElseGet(() -> Observed.unavailable(listed.gaps().get(0)));
     }
 
@@ -106,7 +124,7 @@ public final class ConsumerGroups {
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
     public Observed<Map<String, ListedGroup>> list() {
-        Observed<Map<String, ListedGroup>> listed = new GroupListings(reader).readAll(groups);
+        Observed<Map<String, ListedGroup>> listed = new GroupListings(calls).readAll(groups);
         return listed.value()
                 .map(found -> Observed.of(Collections.unmodifiableMap(found), listed.gaps()))
                 .orElse(listed);
@@ -122,7 +140,7 @@ public final class ConsumerGroups {
         Observed<Map<String, ListedGroup>> listed = list();
         return listed.value()
                 .map(found -> Observed.of(
-                        Collections.unmodifiableMap(new DescribedGroups(reader).read(found.values())), listed.gaps()))
+                        Collections.unmodifiableMap(new DescribedGroups(calls).read(found.values())), listed.gaps()))
                 .orElseGet(() -> Observed.unavailable(listed.gaps().get(0)));
     }
 

@@ -2,8 +2,10 @@
 package io.quorate.group;
 
 import io.quorate.cluster.Observed;
-import io.quorate.internal.AdminReader;
 import io.quorate.internal.ClientFeature;
+import io.quorate.internal.admin.AdminCalls;
+import io.quorate.internal.admin.GroupCalls;
+import io.quorate.internal.admin.Replies;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.EnumMap;
@@ -13,18 +15,15 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.ConsumerGroupDescription;
-import org.apache.kafka.clients.admin.DescribeConsumerGroupsOptions;
 import org.apache.kafka.clients.admin.MemberDescription;
-import org.apache.kafka.common.KafkaFuture;
 
 /** Groups with their members; each type has a call of its own, and all of them an answer for each group. */
 final class DescribedGroups {
-    private static final int CHUNK = 200;
 
-    private final AdminReader reader;
+    private final AdminCalls calls;
 
-    DescribedGroups(AdminReader reader) {
-        this.reader = reader;
+    DescribedGroups(AdminCalls calls) {
+        this.calls = calls;
     }
 
     private enum Call {
@@ -47,11 +46,9 @@ final class DescribedGroups {
         groups.forEach(group ->
                 byCall.computeIfAbsent(call(group), any -> new ArrayList<>()).add(group.groupId()));
         Map<String, Supplier<Observed<GroupDescription>>> asked = new TreeMap<>();
-        byCall.forEach((call, ids) -> {
-            for (List<String> chunk : AdminReader.chunks(ids, CHUNK)) {
-                ask(call, chunk, asked);
-            }
-        });
+        GroupCalls groupCalls = calls.groups()
+                .batchedIfSupported(groups.stream().map(ListedGroup::type).toList());
+        byCall.forEach((call, ids) -> ask(groupCalls, call, ids, asked));
         return asked;
     }
 
@@ -66,30 +63,29 @@ final class DescribedGroups {
         };
     }
 
-    private void ask(Call call, List<String> ids, Map<String, Supplier<Observed<GroupDescription>>> asked) {
+    private static void ask(
+            GroupCalls calls, Call call, List<String> ids, Map<String, Supplier<Observed<GroupDescription>>> asked) {
         if (call == Call.STREAMS && !ClientFeature.STREAMS_GROUPS.isAvailable()) {
             ids.forEach(id -> asked.put(id, () -> Observed.unavailable(ClientFeature.STREAMS_GROUPS.gap(subject(id)))));
             return;
         }
-        Map<String, KafkaFuture<GroupDescription>> answers =
+        Replies<String, GroupDescription> answers =
                 switch (call) {
-                    case CONSUMER -> consumer(ids);
-                    case CLASSIC -> EveryGroup.classic(reader, ids);
-                    case SHARE -> EveryGroup.share(reader, ids);
-                    case STREAMS -> StreamsGroups.describe(reader, ids);
+                    case CONSUMER -> consumer(calls, ids);
+                    case CLASSIC -> EveryGroup.classic(calls, ids);
+                    case SHARE -> EveryGroup.share(calls, ids);
+                    case STREAMS -> StreamsGroups.describe(calls, ids);
                 };
-        answers.forEach((id, future) -> asked.put(id, reader.ask(subject(id), future, one -> one)));
+        answers.forEach((id, reply) -> asked.put(id, reply.later(subject(id))));
     }
 
     private static String subject(String groupId) {
         return "group " + groupId;
     }
 
-    private Map<String, KafkaFuture<GroupDescription>> consumer(List<String> ids) {
-        return AdminReader.folded(
-                reader.admin()
-                        .describeConsumerGroups(ids, reader.bounded(new DescribeConsumerGroupsOptions()))
-                        .describedGroups(),
+    private static Replies<String, GroupDescription> consumer(GroupCalls calls, List<String> ids) {
+        return calls.describeConsumerGroups(
+                ids,
                 group -> new GroupDescription(
                         group.groupId(),
                         group.type(),

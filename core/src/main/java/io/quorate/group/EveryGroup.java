@@ -1,31 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.group;
 
-import io.quorate.internal.AdminReader;
 import io.quorate.internal.ClientFeature;
+import io.quorate.internal.admin.GroupCalls;
+import io.quorate.internal.admin.Replies;
 import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.clients.admin.ClassicGroupDescription;
-import org.apache.kafka.clients.admin.DescribeClassicGroupsOptions;
-import org.apache.kafka.clients.admin.DescribeShareGroupsOptions;
 import org.apache.kafka.clients.admin.GroupListing;
-import org.apache.kafka.clients.admin.ListGroupsOptions;
-import org.apache.kafka.clients.admin.ListGroupsResult;
 import org.apache.kafka.clients.admin.ShareGroupDescription;
 import org.apache.kafka.clients.admin.ShareMemberDescription;
 import org.apache.kafka.common.GroupType;
-import org.apache.kafka.common.KafkaFuture;
 
 /** What {@link ClientFeature#GROUPS_OF_EVERY_TYPE} brings; used only where it is available. */
 final class EveryGroup {
     private EveryGroup() {}
-
-    static GroupListings.Answers<GroupListing> list(AdminReader reader) {
-        ListGroupsResult result = reader.admin().listGroups(reader.bounded(new ListGroupsOptions()));
-        return new GroupListings.Answers<>(result.valid(), result.errors());
-    }
 
     static ListedGroup listed(GroupListing listing) {
         return new ListedGroup(
@@ -37,12 +27,8 @@ final class EveryGroup {
                         .orElse(GroupPhase.UNKNOWN));
     }
 
-    static Map<String, KafkaFuture<GroupDescription>> classic(AdminReader reader, Collection<String> ids) {
-        return AdminReader.folded(
-                reader.admin()
-                        .describeClassicGroups(ids, reader.bounded(new DescribeClassicGroupsOptions()))
-                        .describedGroups(),
-                EveryGroup::classic);
+    static Replies<String, GroupDescription> classic(GroupCalls calls, Collection<String> ids) {
+        return calls.describeClassicGroups(ids, EveryGroup::classic);
     }
 
     private static GroupDescription classic(ClassicGroupDescription group) {
@@ -54,12 +40,8 @@ final class EveryGroup {
                 group.members().stream().map(DescribedGroups::member).toList());
     }
 
-    static Map<String, KafkaFuture<GroupDescription>> share(AdminReader reader, Collection<String> ids) {
-        return AdminReader.folded(
-                reader.admin()
-                        .describeShareGroups(ids, reader.bounded(new DescribeShareGroupsOptions()))
-                        .describedGroups(),
-                EveryGroup::share);
+    static Replies<String, GroupDescription> share(GroupCalls calls, Collection<String> ids) {
+        return calls.describeShareGroups(ids, EveryGroup::share);
     }
 
     private static GroupDescription share(ShareGroupDescription group) {

@@ -2,37 +2,31 @@
 package io.quorate.group;
 
 import io.quorate.cluster.Gap;
-import io.quorate.internal.AdminReader;
+import io.quorate.cluster.Observed;
 import io.quorate.internal.Durations;
-import io.quorate.internal.Gaps;
-import io.quorate.internal.ShareOffsets;
+import io.quorate.internal.admin.AdminCalls;
+import io.quorate.internal.admin.AdminErrors;
+import io.quorate.internal.admin.Recheck;
+import io.quorate.internal.admin.ShareOffsets;
 import io.quorate.time.Time;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashMap;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.AlterConsumerGroupOffsetsOptions;
-import org.apache.kafka.clients.admin.AlterConsumerGroupOffsetsResult;
 import org.apache.kafka.clients.admin.ConsumerGroupDescription;
-import org.apache.kafka.clients.admin.DeleteConsumerGroupOffsetsOptions;
-import org.apache.kafka.clients.admin.DeleteConsumerGroupOffsetsResult;
-import org.apache.kafka.clients.admin.DeleteConsumerGroupsOptions;
-import org.apache.kafka.clients.admin.DescribeConsumerGroupsOptions;
-import org.apache.kafka.clients.admin.MemberToRemove;
-import org.apache.kafka.clients.admin.RemoveMembersFromConsumerGroupOptions;
-import org.apache.kafka.clients.admin.RemoveMembersFromConsumerGroupResult;
+import org.apache.kafka.clients.admin.MemberDescription;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.KafkaException;
-import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.errors.GroupIdNotFoundException;
 
 /**
  * Changes groups of consumers, share groups and Streams groups: resets their offsets by a plan that shows what will be skipped and read again, deletes groups and
@@ -48,14 +42,13 @@ import org.apache.kafka.common.errors.GroupIdNotFoundException;
  * <p>Needs Kafka 2.5, and 2.3 for static members to be removed. Thread-safe. The caller owns {@code Admin} and closes it.
  */
 public final class GroupChanges {
-    private static final int CHUNK = 200;
 
-    private final AdminReader reader;
+    private final AdminCalls calls;
     private final ResetReader resets;
 
     private GroupChanges(Builder builder) {
-        this.reader = new AdminReader(builder.admin, builder.callTimeout);
-        this.resets = new ResetReader(reader, builder.time);
+        this.calls = new AdminCalls(builder.admin, builder.callTimeout);
+        this.resets = new ResetReader(calls, builder.time);
     }
 
     /**
@@ -109,41 +102,41 @@ public final class GroupChanges {
 
     private ResetResult write(ResetPlan plan, boolean share) {
         String group = plan.request().groupId();
-        Map<TopicPartition, KafkaFuture<Void>> answers = share ? writeShare(plan) : writeCommits(plan);
-        List<OffsetChange> applied = new ArrayList<>();
+        Map<OffsetChange, KafkaException> failures = AdminCalls.writeAndRecheck(
+                plan.changes(),
+                changes -> AdminCalls.byKey(
+                        changes,
+                        OffsetChange::partition,
+                        share
+                                ? ShareOffsets.write(
+                                        calls,
+                                        group,
+                                        changes.stream()
+                                                .collect(Collectors.toMap(OffsetChange::partition, OffsetChange::to)))
+                                : calls.groups()
+                                        .commit(
+                                                group,
+                                                changes.stream()
+                                                        .collect(Collectors.toMap(
+                                                                OffsetChange::partition,
+                                                                change -> new OffsetAndMetadata(change.to()))))),
+                changes -> recheck(resets.commits(group), (commits, change) -> {
+                    long now = commits.getOrDefault(change.partition(), -1L);
+                    return Recheck.of(now == change.to(), now == change.from().orElse(-1));
+                }));
         List<ResetProblem> problems = new ArrayList<>();
-        for (OffsetChange change : plan.changes()) {
-            String subject = change.partition().toString();
-            try {
-                reader.join(
-                        Objects.requireNonNull(answers.get(change.partition())),
-                        "commit of group " + group + " for " + subject);
-                applied.add(change);
-            } catch (KafkaException e) {
-                problems.add(new ResetProblem(
-                        ResetProblem.Kind.NOT_WRITTEN,
-                        subject,
-                        Gaps.of(subject, e).cause()));
-            }
-        }
-        return new ResetResult(plan, applied, problems);
+        failures.forEach((change, error) -> problems.add(new ResetProblem(
+                ResetProblem.Kind.NOT_WRITTEN, change.partition().toString(), AdminErrors.reason(error))));
+        return new ResetResult(
+                plan,
+                plan.changes().stream()
+                        .filter(change -> !failures.containsKey(change))
+                        .toList(),
+                problems);
     }
 
-    private Map<TopicPartition, KafkaFuture<Void>> writeShare(ResetPlan plan) {
-        Map<TopicPartition, Long> starts = new HashMap<>();
-        plan.changes().forEach(change -> starts.put(change.partition(), change.to()));
-        return ShareOffsets.write(reader, plan.request().groupId(), starts);
-    }
-
-    private Map<TopicPartition, KafkaFuture<Void>> writeCommits(ResetPlan plan) {
-        Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>();
-        plan.changes().forEach(change -> offsets.put(change.partition(), new OffsetAndMetadata(change.to())));
-        AlterConsumerGroupOffsetsResult result = reader.admin()
-                .alterConsumerGroupOffsets(
-                        plan.request().groupId(), offsets, reader.bounded(new AlterConsumerGroupOffsetsOptions()));
-        Map<TopicPartition, KafkaFuture<Void>> answers = new HashMap<>();
-        offsets.keySet().forEach(partition -> answers.put(partition, result.partitionResult(partition)));
-        return answers;
+    private static <K, S> Function<K, Recheck> recheck(Observed<S> state, BiFunction<S, K, Recheck> check) {
+        return key -> state.isComplete() ? check.apply(state.value().orElseThrow(), key) : Recheck.UNKNOWN;
     }
 
     /**
@@ -154,13 +147,35 @@ public final class GroupChanges {
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
     public List<Gap> deleteGroups(Collection<String> groupIds) {
-        Map<String, KafkaFuture<Void>> asked = new HashMap<>();
-        for (List<String> chunk : AdminReader.chunks(List.copyOf(new TreeSet<>(groupIds)), CHUNK)) {
-            asked.putAll(reader.admin()
-                    .deleteConsumerGroups(chunk, reader.bounded(new DeleteConsumerGroupsOptions()))
-                    .deletedGroups());
+        return AdminErrors.gaps(
+                AdminCalls.writeAndRecheck(
+                        new TreeSet<>(groupIds), calls.groups()::delete, ids -> this::recheckDeletion),
+                id -> "group " + id);
+    }
+
+    private Recheck recheckDeletion(String groupId) {
+        try {
+            return Recheck.appliedIf(DescribedGroups.phase(describe(groupId)) == GroupPhase.DEAD);
+        } catch (KafkaException e) {
+            if (AdminErrors.classify(e) != AdminErrors.Kind.NOT_FOUND) {
+                throw e;
+            }
+            // Kafka says the same of a group of another type, which the listing has.
+            return GroupChanges.<String, Map<String, ListedGroup>>recheck(
+                            new GroupListings(calls).read(groupId::equals),
+                            (listed, id) -> Recheck.appliedIf(listed.isEmpty()))
+                    .apply(groupId);
         }
-        return reader.collect(asked, id -> "group " + id, (id, done) -> {});
+    }
+
+    private ConsumerGroupDescription describe(String groupId) {
+        calls.groups().offlineCoordinator(groupId).ifPresent(offline -> {
+            throw offline;
+        });
+        return calls.groups()
+                .describeConsumerGroups(List.of(groupId), group -> group)
+                .only()
+                .get();
     }
 
     /**
@@ -177,21 +192,25 @@ public final class GroupChanges {
             return List.of();
         }
         if (resets.isShareGroup(groupId)) {
-            return reader.collect(
-                    ShareOffsets.forget(
-                            reader,
-                            groupId,
-                            partitions.stream().map(TopicPartition::topic).collect(Collectors.toSet())),
-                    topic -> "offsets of group " + groupId + " in topic " + topic,
-                    (topic, done) -> {});
+            return AdminErrors.gaps(
+                    AdminCalls.writeAndRecheck(
+                            partitions.stream().map(TopicPartition::topic).collect(Collectors.toSet()),
+                            topics -> ShareOffsets.delete(calls, groupId, topics),
+                            topics -> recheck(
+                                    resets.commits(groupId),
+                                    (commits, topic) -> Recheck.appliedIf(commits.keySet().stream()
+                                            .noneMatch(partition ->
+                                                    partition.topic().equals(topic))))),
+                    topic -> "offsets of group " + groupId + " in topic " + topic);
         }
-        DeleteConsumerGroupOffsetsResult result = reader.admin()
-                .deleteConsumerGroupOffsets(
-                        groupId, partitions, reader.bounded(new DeleteConsumerGroupOffsetsOptions()));
-        Map<TopicPartition, KafkaFuture<Void>> asked = new HashMap<>();
-        partitions.forEach(partition -> asked.put(partition, result.partitionResult(partition)));
-        return reader.collect(
-                asked, partition -> "commit of group " + groupId + " for " + partition, (partition, done) -> {});
+        return AdminErrors.gaps(
+                AdminCalls.writeAndRecheck(
+                        partitions,
+                        some -> calls.groups().deleteOffsets(groupId, some),
+                        some -> recheck(
+                                resets.commits(groupId),
+                                (commits, partition) -> Recheck.appliedIf(!commits.containsKey(partition)))),
+                partition -> "commit of group " + groupId + " for " + partition);
     }
 
     /**
@@ -209,15 +228,15 @@ public final class GroupChanges {
             // Without names, Kafka would remove everybody.
             return List.of();
         }
-        Map<String, MemberToRemove> members = new HashMap<>();
-        instanceIds.forEach(id -> members.put(id, new MemberToRemove(id)));
-        RemoveMembersFromConsumerGroupOptions options =
-                reader.bounded(new RemoveMembersFromConsumerGroupOptions(members.values()));
-        options.reason(reason);
-        RemoveMembersFromConsumerGroupResult result = reader.admin().removeMembersFromConsumerGroup(groupId, options);
-        Map<String, KafkaFuture<Void>> asked = new HashMap<>();
-        members.forEach((id, member) -> asked.put(id, result.memberResult(member)));
-        return reader.collect(asked, id -> "member " + id + " of group " + groupId, (id, done) -> {});
+        return AdminErrors.gaps(
+                AdminCalls.writeAndRecheck(
+                        instanceIds, ids -> calls.groups().removeMembers(groupId, ids, reason), ids -> {
+                            Set<String> left = describe(groupId).members().stream()
+                                    .flatMap(member -> member.groupInstanceId().stream())
+                                    .collect(Collectors.toSet());
+                            return id -> Recheck.appliedIf(!left.contains(id));
+                        }),
+                id -> "member " + id + " of group " + groupId);
     }
 
     /**
@@ -230,30 +249,26 @@ public final class GroupChanges {
      */
     public List<Gap> removeAllMembers(String groupId, String reason) {
         String subject = "members of group " + groupId;
-        Map<String, ConsumerGroupDescription> seen = new HashMap<>();
-        List<Gap> unseen = reader.collect(
-                reader.admin()
-                        .describeConsumerGroups(List.of(groupId), reader.bounded(new DescribeConsumerGroupsOptions()))
-                        .describedGroups(),
-                id -> subject,
-                seen::put);
-        ConsumerGroupDescription group = seen.get(groupId);
-        if (group == null) {
-            return unseen;
-        }
-        if (DescribedGroups.phase(group) == GroupPhase.DEAD) {
-            // What brokers before 4.0 say of a group that is not there.
-            return List.of(Gaps.of(subject, new GroupIdNotFoundException("Group " + groupId + " not found.")));
-        }
-        if (group.members().isEmpty()) {
-            // Kafka's client would say that this is wrong.
+        try {
+            ConsumerGroupDescription group = describe(groupId);
+            if (DescribedGroups.phase(group) == GroupPhase.DEAD) {
+                // What brokers before 4.0 say of a group that does not exist.
+                return List.of(new Gap(subject, Gap.Kind.VANISHED, "Group " + groupId + " not found."));
+            }
+            // Kafka's client rejects the request for an empty group.
+            if (!group.members().isEmpty()) {
+                AdminCalls.writeAndRecheck(
+                        () -> calls.groups().removeAllMembers(groupId, reason),
+                        () -> Recheck.appliedIf(Collections.disjoint(memberIds(group), memberIds(describe(groupId)))));
+            }
             return List.of();
+        } catch (KafkaException e) {
+            return List.of(AdminErrors.gap(subject, e));
         }
-        RemoveMembersFromConsumerGroupOptions options = reader.bounded(new RemoveMembersFromConsumerGroupOptions());
-        options.reason(reason);
-        KafkaFuture<Void> done =
-                reader.admin().removeMembersFromConsumerGroup(groupId, options).all();
-        return reader.collect(Map.of(groupId, done), id -> subject, (id, nothing) -> {});
+    }
+
+    private static Set<String> memberIds(ConsumerGroupDescription group) {
+        return group.members().stream().map(MemberDescription::consumerId).collect(Collectors.toSet());
     }
 
     /** Builds {@link GroupChanges}. Not thread-safe. */

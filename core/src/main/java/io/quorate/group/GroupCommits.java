@@ -2,33 +2,27 @@
 package io.quorate.group;
 
 import io.quorate.cluster.Observed;
-import io.quorate.internal.AdminReader;
 import io.quorate.internal.ClientFeature;
-import io.quorate.internal.ShareOffsets;
+import io.quorate.internal.admin.AdminCalls;
+import io.quorate.internal.admin.ShareOffsets;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
-import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsOptions;
-import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsResult;
-import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsSpec;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /** Where groups continue. Streams groups commit as consumers do; of share groups the brokers keep it, which has a call of its own. */
 final class GroupCommits {
-    private static final int CHUNK = 200;
 
-    private final AdminReader reader;
+    private final AdminCalls calls;
 
-    GroupCommits(AdminReader reader) {
-        this.reader = reader;
+    GroupCommits(AdminCalls calls) {
+        this.calls = calls;
     }
 
     /**
@@ -46,18 +40,20 @@ final class GroupCommits {
         List<String> others = new ArrayList<>();
         groups.forEach((id, group) -> (isShare(group) ? share : others).add(id));
         Map<String, Supplier<Observed<Map<TopicPartition, Commit>>>> asked = new HashMap<>();
-        for (List<String> chunk : AdminReader.chunks(others, CHUNK)) {
-            askConsumers(chunk, asked);
-        }
+        calls.groups()
+                .batchedIfSupported(
+                        groups.values().stream().map(ListedGroup::type).toList())
+                .offsets(others)
+                .forEach((id, reply) ->
+                        asked.put(id, reply.map(GroupCommits::ofConsumers).later(subject(id))));
         if (!ClientFeature.SHARE_OFFSETS.isAvailable()) {
             share.forEach(
                     id -> asked.put(id, () -> Observed.unavailable(ClientFeature.SHARE_OFFSETS.gap(subject(id)))));
             return asked;
         }
-        for (List<String> chunk : AdminReader.chunks(share, CHUNK)) {
-            ShareOffsets.read(reader, chunk)
-                    .forEach((id, future) -> asked.put(id, reader.ask(subject(id), future, GroupCommits::ofShare)));
-        }
+        ShareOffsets.read(calls, share)
+                .forEach((id, reply) ->
+                        asked.put(id, reply.map(GroupCommits::ofShare).later(subject(id))));
         return asked;
     }
 
@@ -68,17 +64,6 @@ final class GroupCommits {
 
     private static String subject(String groupId) {
         return "offsets of group " + groupId;
-    }
-
-    private void askConsumers(
-            Collection<String> ids, Map<String, Supplier<Observed<Map<TopicPartition, Commit>>>> asked) {
-        Map<String, ListConsumerGroupOffsetsSpec> everyPartition =
-                ids.stream().collect(Collectors.toMap(id -> id, id -> new ListConsumerGroupOffsetsSpec()));
-        ListConsumerGroupOffsetsResult result = reader.admin()
-                .listConsumerGroupOffsets(everyPartition, reader.bounded(new ListConsumerGroupOffsetsOptions()));
-        for (String id : ids) {
-            asked.put(id, reader.ask(subject(id), result.partitionsToOffsetAndMetadata(id), GroupCommits::ofConsumers));
-        }
     }
 
     private static Map<TopicPartition, Commit> ofConsumers(Map<TopicPartition, OffsetAndMetadata> offsets) {

@@ -3,9 +3,10 @@ package io.quorate.group;
 
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
-import io.quorate.internal.AdminReader;
 import io.quorate.internal.ByPartition;
-import io.quorate.internal.Visibility;
+import io.quorate.internal.admin.AdminCalls;
+import io.quorate.internal.admin.LeaderCalls;
+import io.quorate.internal.admin.Visibility;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumMap;
@@ -31,20 +32,20 @@ final class GroupReader {
     /** By name: old clients do not have them. */
     private static final Set<String> NEWER_TYPES = Set.of("SHARE", "STREAMS");
 
-    private final AdminReader reader;
+    private final AdminCalls calls;
     private final Predicate<String> readCommitted;
 
     private final Function<String, OptionalInt> partitionCounts;
 
-    GroupReader(AdminReader reader, Predicate<String> readCommitted, Function<String, OptionalInt> partitionCounts) {
-        this.reader = reader;
+    GroupReader(AdminCalls calls, Predicate<String> readCommitted, Function<String, OptionalInt> partitionCounts) {
+        this.calls = calls;
         this.readCommitted = readCommitted;
         this.partitionCounts = partitionCounts;
     }
 
     /** Protocols are looked at here, not by the brokers: releases before 3.8 refuse to filter by type. */
     Observed<Map<String, ListedGroup>> list(Predicate<String> wanted, boolean everyType) {
-        Observed<Map<String, ListedGroup>> all = new GroupListings(reader).readAll(wanted);
+        Observed<Map<String, ListedGroup>> all = new GroupListings(calls).readAll(wanted);
         return all.value()
                 .map(groups -> {
                     Map<String, ListedGroup> listed = new TreeMap<>(groups);
@@ -62,11 +63,12 @@ final class GroupReader {
                 .orElseGet(() -> Observed.unavailable(all.gaps().get(0)));
     }
 
-    Observed<Map<String, ConsumerGroup>> read(Map<String, ListedGroup> listed, List<Gap> listingGaps) {
+    Observed<Map<String, ConsumerGroup>> read(
+            Map<String, ListedGroup> listed, List<Gap> listingGaps, LeaderCalls leaders) {
         Map<String, Supplier<Observed<GroupDescription>>> descriptions =
-                new DescribedGroups(reader).ask(listed.values());
+                new DescribedGroups(calls).ask(listed.values());
         Map<String, Supplier<Observed<Map<TopicPartition, GroupCommits.Commit>>>> commits =
-                new GroupCommits(reader).ask(listed);
+                new GroupCommits(calls).ask(listed);
         List<SeenGroup> seen = new ArrayList<>();
         listed.forEach((id, listing) ->
                 seen.add(SeenGroup.of(listing, answer(descriptions.get(id), id), answer(commits.get(id), id))));
@@ -82,14 +84,14 @@ final class GroupReader {
         }
         Map<IsolationLevel, LogEnds> ends = new EnumMap<>(IsolationLevel.class);
         wanted.forEach(
-                (isolation, partitions) -> ends.put(isolation, LogEnds.ask(reader, partitions.values(), isolation)));
+                (isolation, partitions) -> ends.put(isolation, LogEnds.ask(leaders, partitions.values(), isolation)));
 
-        PartitionCounts counts = PartitionCounts.ask(reader, committedTopics, partitionCounts);
+        PartitionCounts counts = PartitionCounts.ask(leaders, committedTopics, partitionCounts);
 
         List<Gap> gaps = new ArrayList<>(listingGaps);
         gaps.addAll(counts.gaps());
         if (!seen.isEmpty()) {
-            new Visibility(reader)
+            new Visibility(calls)
                     .topics()
                     .ifPresent(gap -> gaps.add(new Gap("commits in " + gap.subject(), gap.kind(), gap.cause())));
         }

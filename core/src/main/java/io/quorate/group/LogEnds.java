@@ -3,14 +3,13 @@ package io.quorate.group;
 
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
-import io.quorate.internal.AdminReader;
 import io.quorate.internal.ByPartition;
-import io.quorate.internal.OffsetQuestion;
+import io.quorate.internal.admin.LeaderCalls;
+import io.quorate.internal.admin.OffsetQuery;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.function.Supplier;
-import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 
@@ -22,20 +21,19 @@ final class LogEnds {
     /** The same as {@link #ends}, unless those are last stable offsets. */
     private final ByPartition<Supplier<Observed<Long>>> highWatermarks;
 
-    private LogEnds(AdminReader reader, Collection<TopicPartition> partitions, IsolationLevel isolation) {
-        this.starts = OffsetQuestion.START.ask(reader, partitions, ListOffsetsResultInfo::offset);
-        this.ends = OffsetQuestion.end(isolation).ask(reader, partitions, ListOffsetsResultInfo::offset);
-        this.highWatermarks = isolation == IsolationLevel.READ_UNCOMMITTED
-                ? ends
-                : OffsetQuestion.END.ask(reader, partitions, ListOffsetsResultInfo::offset);
+    private LogEnds(LeaderCalls leaders, Collection<TopicPartition> partitions, IsolationLevel isolation) {
+        this.starts = OffsetQuery.START.send(leaders, partitions);
+        this.ends = OffsetQuery.end(isolation).send(leaders, partitions);
+        this.highWatermarks =
+                isolation == IsolationLevel.READ_UNCOMMITTED ? ends : OffsetQuery.END.send(leaders, partitions);
     }
 
-    static LogEnds ask(AdminReader reader, Collection<TopicPartition> partitions) {
-        return ask(reader, partitions, IsolationLevel.READ_UNCOMMITTED);
+    static LogEnds ask(LeaderCalls leaders, Collection<TopicPartition> partitions) {
+        return ask(leaders, partitions, IsolationLevel.READ_UNCOMMITTED);
     }
 
-    static LogEnds ask(AdminReader reader, Collection<TopicPartition> partitions, IsolationLevel isolation) {
-        return new LogEnds(reader, partitions, isolation);
+    static LogEnds ask(LeaderCalls leaders, Collection<TopicPartition> partitions, IsolationLevel isolation) {
+        return new LogEnds(leaders, partitions, isolation);
     }
 
     /** Where the log of a partition begins and ends. */

@@ -2,10 +2,10 @@
 package io.quorate.group;
 
 import io.quorate.cluster.Gap;
-import io.quorate.internal.AdminReader;
+import io.quorate.cluster.Observed;
+import io.quorate.internal.admin.LeaderCalls;
 import java.util.ArrayList;
 import java.util.BitSet;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -13,8 +13,6 @@ import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.Function;
-import org.apache.kafka.clients.admin.DescribeTopicsOptions;
-import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -22,25 +20,17 @@ import org.apache.kafka.common.TopicPartition;
  * only by their number. A topic that could not be described has a gap, unless it was deleted.
  */
 record PartitionCounts(Map<String, Integer> counts, List<Gap> gaps) {
-    private static final int CHUNK = 200;
 
     /** Asks the brokers for those that {@code known} does not know. */
-    static PartitionCounts ask(AdminReader reader, Set<String> topics, Function<String, OptionalInt> known) {
+    static PartitionCounts ask(LeaderCalls leaders, Set<String> topics, Function<String, OptionalInt> known) {
         Map<String, Integer> counts = new HashMap<>();
-        List<String> unknown = new ArrayList<>();
+        Set<String> unknown = new HashSet<>();
         for (String topic : topics) {
             known.apply(topic).ifPresentOrElse(count -> counts.put(topic, count), () -> unknown.add(topic));
         }
-        Collections.sort(unknown);
-        Map<String, KafkaFuture<Integer>> asked = AdminReader.ordered();
-        for (List<String> chunk : AdminReader.chunks(unknown, CHUNK)) {
-            asked.putAll(AdminReader.folded(
-                    reader.admin()
-                            .describeTopics(chunk, reader.bounded(new DescribeTopicsOptions()))
-                            .topicNameValues(),
-                    topic -> topic.partitions().size()));
-        }
-        List<Gap> gaps = reader.collect(asked, Gap::topicSubject, counts::put);
+        Observed<Map<String, Integer>> described = leaders.partitionCounts(unknown);
+        counts.putAll(described.orElse(Map.of()));
+        List<Gap> gaps = new ArrayList<>(described.gaps());
         gaps.removeIf(gap -> gap.kind() == Gap.Kind.VANISHED);
         return new PartitionCounts(counts, gaps);
     }

@@ -3,13 +3,14 @@ package io.quorate.group;
 
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
-import io.quorate.internal.AdminReader;
 import io.quorate.internal.ByPartition;
 import io.quorate.internal.ClientFeature;
-import io.quorate.internal.Gaps;
-import io.quorate.internal.OffsetQuestion;
 import io.quorate.internal.RecordTime;
-import io.quorate.internal.Visibility;
+import io.quorate.internal.admin.AdminCalls;
+import io.quorate.internal.admin.AdminErrors;
+import io.quorate.internal.admin.LeaderCalls;
+import io.quorate.internal.admin.OffsetQuery;
+import io.quorate.internal.admin.Visibility;
 import io.quorate.time.Time;
 import java.time.Instant;
 import java.util.HashMap;
@@ -23,41 +24,42 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.apache.kafka.clients.admin.DescribeTopicsOptions;
-import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
-import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.KafkaException;
-import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
 
 /** Reads what a reset is decided by. */
 final class ResetReader {
-    private final AdminReader reader;
+    private final AdminCalls calls;
     private final Time time;
 
-    ResetReader(AdminReader reader, Time time) {
-        this.reader = reader;
+    ResetReader(AdminCalls calls, Time time) {
+        this.calls = calls;
         this.time = time;
     }
 
     SeenForReset read(ResetRequest request) {
         Observed<Map<TopicPartition, Long>> commits = commits(request.groupId());
         Map<TopicPartition, Observed<SeenForReset.Range>> logs = new TreeMap<>(ByPartition.ORDER);
-        Set<TopicPartition> meant = meant(request, commits.orElse(Map.of()), logs);
-        ranges(meant, logs);
+        LeaderCalls leaders = calls.leaders(List.of());
+        Set<TopicPartition> meant = meant(leaders, request, commits.orElse(Map.of()), logs);
+        ranges(leaders, meant, logs);
         return new SeenForReset(
                 group(request.groupId(), commits.gaps()),
                 withHidden(request, commits),
                 logs,
-                leftOut(request, meant),
-                atTime(request.target(), meant));
+                leftOut(leaders, request, meant),
+                atTime(leaders, request.target(), meant));
     }
 
     SeenForReset readAgain(ResetPlan plan) {
         Map<TopicPartition, Observed<SeenForReset.Range>> logs = new TreeMap<>(ByPartition.ORDER);
-        ranges(plan.changes().stream().map(OffsetChange::partition).collect(Collectors.toSet()), logs);
+        ranges(
+                calls.leaders(List.of()),
+                plan.changes().stream().map(OffsetChange::partition).collect(Collectors.toSet()),
+                logs);
         String groupId = plan.request().groupId();
         // The group last: nobody may have joined while the rest was read.
         Observed<Map<TopicPartition, Long>> commits = commits(groupId);
@@ -73,36 +75,35 @@ final class ResetReader {
             return commits;
         }
         return Observed.of(
-                commits.value().get(), new Visibility(reader).topics().stream().toList());
+                commits.value().get(), new Visibility(calls).topics().stream().toList());
     }
 
     /** Where nobody said which partitions are meant, those without a commit are easily forgotten. */
-    private Set<TopicPartition> leftOut(ResetRequest request, Set<TopicPartition> meant) {
+    private Set<TopicPartition> leftOut(LeaderCalls leaders, ResetRequest request, Set<TopicPartition> meant) {
         if (!request.topics().isEmpty() || !request.partitions().isEmpty()) {
             return Set.of();
         }
         Set<String> topics = meant.stream().map(TopicPartition::topic).collect(Collectors.toSet());
-        return PartitionCounts.ask(reader, topics, topic -> OptionalInt.empty()).besides(meant);
+        return PartitionCounts.ask(leaders, topics, topic -> OptionalInt.empty())
+                .besides(meant);
     }
 
     private Set<TopicPartition> meant(
+            LeaderCalls leaders,
             ResetRequest request,
             Map<TopicPartition, Long> commits,
             Map<TopicPartition, Observed<SeenForReset.Range>> logs) {
         Set<TopicPartition> meant = new HashSet<>(request.partitions());
         if (!request.topics().isEmpty()) {
-            Map<String, KafkaFuture<TopicDescription>> topics = reader.admin()
-                    .describeTopics(request.topics(), reader.bounded(new DescribeTopicsOptions()))
-                    .topicNameValues();
-            topics.forEach((topic, future) -> {
-                try {
-                    reader.join(future, "topic " + topic)
-                            .partitions()
-                            .forEach(partition -> meant.add(new TopicPartition(topic, partition.partition())));
-                } catch (KafkaException e) {
-                    logs.put(new TopicPartition(topic, 0), Observed.unavailable(Gaps.of("topic " + topic, e)));
-                }
-            });
+            Map<String, Integer> counts =
+                    leaders.partitionCounts(request.topics()).orElse(Map.of());
+            for (String topic : request.topics()) {
+                IntStream.range(0, counts.getOrDefault(topic, 0))
+                        .forEach(index -> meant.add(new TopicPartition(topic, index)));
+                leaders.partitionCounts(Set.of(topic))
+                        .gaps()
+                        .forEach(gap -> logs.put(new TopicPartition(topic, 0), Observed.unavailable(gap)));
+            }
         } else if (meant.isEmpty()) {
             meant.addAll(
                     request.target() instanceof ResetTarget.Offsets each
@@ -112,12 +113,16 @@ final class ResetReader {
         return meant;
     }
 
-    private void ranges(Set<TopicPartition> partitions, Map<TopicPartition, Observed<SeenForReset.Range>> logs) {
-        LogEnds ends = LogEnds.ask(reader, partitions);
+    private void ranges(
+            LeaderCalls leaders,
+            Set<TopicPartition> partitions,
+            Map<TopicPartition, Observed<SeenForReset.Range>> logs) {
+        LogEnds ends = LogEnds.ask(leaders, partitions);
         partitions.forEach(partition -> logs.put(partition, ends.range(partition)));
     }
 
-    private Map<TopicPartition, Observed<Long>> atTime(ResetTarget target, Set<TopicPartition> partitions) {
+    private Map<TopicPartition, Observed<Long>> atTime(
+            LeaderCalls leaders, ResetTarget target, Set<TopicPartition> partitions) {
         Optional<Instant> instant = target instanceof ResetTarget.Timestamp at
                 ? Optional.of(at.time())
                 : target instanceof ResetTarget.Ago ago
@@ -125,8 +130,8 @@ final class ResetReader {
                         : Optional.empty();
         Map<TopicPartition, Observed<Long>> found = new HashMap<>();
         instant.ifPresent(then -> {
-            var answers = OffsetQuestion.atTime(partition -> RecordTime.millis(then))
-                    .ask(reader, partitions, ListOffsetsResultInfo::offset);
+            var answers =
+                    OffsetQuery.atTime(partition -> RecordTime.millis(then)).send(leaders, partitions);
             partitions.forEach(
                     partition -> found.put(partition, answers.get(partition).get()));
         });
@@ -138,7 +143,7 @@ final class ResetReader {
      * principal may not describe, silently; only a question for their commits is denied.
      */
     private Observed<Optional<SeenForReset.Standing>> group(String groupId, List<Gap> ofCommits) {
-        Observed<Map<String, ListedGroup>> listed = new GroupListings(reader).read(groupId::equals);
+        Observed<Map<String, ListedGroup>> listed = new GroupListings(calls).read(groupId::equals);
         ListedGroup group = listed.orElse(Map.of()).get(groupId);
         if (group == null) {
             return Stream.concat(ofCommits.stream(), listed.gaps().stream())
@@ -147,7 +152,7 @@ final class ResetReader {
                     .<Observed<Optional<SeenForReset.Standing>>>map(Observed::unavailable)
                     .orElseGet(() -> Observed.present(Optional.empty()));
         }
-        Observed<GroupDescription> described = new DescribedGroups(reader)
+        Observed<GroupDescription> described = new DescribedGroups(calls)
                 .read(List.of(group))
                 .getOrDefault(
                         groupId,
@@ -167,16 +172,21 @@ final class ResetReader {
 
     /** One that is not there is as good as one that only commits. */
     private ListedGroup listed(String groupId) {
-        return new GroupListings(reader)
+        return new GroupListings(calls)
                 .read(groupId::equals)
                 .orElse(Map.of())
                 .getOrDefault(groupId, new ListedGroup(groupId, GroupType.CLASSIC, "", GroupPhase.DEAD));
     }
 
-    private Observed<Map<TopicPartition, Long>> commits(String groupId) {
+    Observed<Map<TopicPartition, Long>> commits(String groupId) {
         ListedGroup group = listed(groupId);
+        Optional<KafkaException> offline =
+                group.phase() == GroupPhase.DEAD ? calls.groups().offlineCoordinator(groupId) : Optional.empty();
+        if (offline.isPresent()) {
+            return Observed.unavailable(AdminErrors.gap("offsets of group " + groupId, offline.get()));
+        }
         Supplier<Observed<Map<TopicPartition, GroupCommits.Commit>>> asked =
-                new GroupCommits(reader).ask(Map.of(groupId, group)).get(groupId);
+                new GroupCommits(calls).ask(Map.of(groupId, group)).get(groupId);
         Observed<Map<TopicPartition, GroupCommits.Commit>> commits =
                 Objects.requireNonNull(asked, "asked").get();
         return commits.value()

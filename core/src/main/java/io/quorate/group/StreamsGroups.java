@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.group;
 
-import io.quorate.internal.AdminReader;
 import io.quorate.internal.ClientFeature;
+import io.quorate.internal.admin.GroupCalls;
+import io.quorate.internal.admin.Replies;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -10,24 +11,18 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.apache.kafka.clients.admin.DescribeStreamsGroupsOptions;
 import org.apache.kafka.clients.admin.StreamsGroupDescription;
 import org.apache.kafka.clients.admin.StreamsGroupMemberDescription;
 import org.apache.kafka.clients.admin.StreamsGroupSubtopologyDescription;
 import org.apache.kafka.common.GroupType;
-import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
 
 /** What {@link ClientFeature#STREAMS_GROUPS} brings; used only where it is available. */
 final class StreamsGroups {
     private StreamsGroups() {}
 
-    static Map<String, KafkaFuture<GroupDescription>> describe(AdminReader reader, Collection<String> ids) {
-        return AdminReader.folded(
-                reader.admin()
-                        .describeStreamsGroups(ids, reader.bounded(new DescribeStreamsGroupsOptions()))
-                        .describedGroups(),
-                StreamsGroups::group);
+    static Replies<String, GroupDescription> describe(GroupCalls calls, Collection<String> ids) {
+        return calls.describeStreamsGroups(ids, StreamsGroups::group);
     }
 
     private static GroupDescription group(StreamsGroupDescription group) {

@@ -5,31 +5,24 @@ import io.quorate.cluster.Broker;
 import io.quorate.cluster.Endpoint;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
-import io.quorate.internal.AdminReader;
 import io.quorate.internal.ClientFeature;
-import io.quorate.internal.Gaps;
+import io.quorate.internal.admin.AdminCalls;
+import io.quorate.internal.admin.AdminErrors;
+import io.quorate.internal.admin.ClusterCalls;
+import io.quorate.internal.admin.Reply;
 import java.util.List;
-import org.apache.kafka.clients.admin.DescribeClusterOptions;
-import org.apache.kafka.clients.admin.DescribeClusterResult;
-import org.apache.kafka.clients.admin.DescribeTopicsOptions;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.Node;
-import org.apache.kafka.common.TopicCollection;
-import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.errors.TimeoutException;
-import org.apache.kafka.common.errors.UnsupportedEndpointTypeException;
-import org.apache.kafka.common.errors.UnsupportedVersionException;
 
 /** Reads who is registered. The controller that {@code describeCluster} names is not read: it is an arbitrary broker. */
 final class BrokerReader {
     private static final String SUBJECT = "brokers";
     private static final String FENCED = "fenced brokers";
-    private static final Uuid NO_TOPIC = new Uuid(1, 1);
 
-    private final AdminReader reader;
+    private final AdminCalls calls;
 
-    BrokerReader(AdminReader reader) {
-        this.reader = reader;
+    BrokerReader(AdminCalls calls) {
+        this.calls = calls;
     }
 
     record Registered(String clusterId, Observed<List<Broker>> brokers) {}
@@ -38,7 +31,7 @@ final class BrokerReader {
         try {
             return readWithFenced();
         } catch (KafkaException e) {
-            throw new ClusterObservationException(Gaps.of(SUBJECT, e), e);
+            throw new ClusterObservationException(AdminErrors.gap(SUBJECT, e), e);
         }
     }
 
@@ -47,12 +40,14 @@ final class BrokerReader {
             return readWithoutFenced();
         }
         try {
-            return read(new DescribeClusterOptions().includeFencedBrokers(true), List.of());
-        } catch (UnsupportedVersionException e) {
-            return read(new DescribeClusterOptions(), List.of(Gaps.of(FENCED, e)));
+            return read(calls.cluster().describeWithFenced(), List.of());
         } catch (KafkaException e) {
+            if (AdminErrors.classify(e) == AdminErrors.Kind.UNSUPPORTED) {
+                return read(calls.cluster().describe(), List.of(AdminErrors.gap(FENCED, e)));
+            }
             // So the client says that a controller does not know.
-            if (e.getCause() instanceof IllegalArgumentException && isControllerEndpoint()) {
+            if (e.getCause() instanceof IllegalArgumentException
+                    && calls.cluster().isControllerEndpoint()) {
                 return ofController();
             }
             throw e;
@@ -60,48 +55,23 @@ final class BrokerReader {
     }
 
     private Registered readWithoutFenced() {
-        return isControllerEndpoint()
+        return calls.cluster().isControllerEndpoint()
                 ? ofController()
-                : read(new DescribeClusterOptions(), List.of(ClientFeature.FENCED_BROKERS.gap(FENCED)));
-    }
-
-    /**
-     * Tells whether the client was given {@code bootstrap.controllers}. It refuses to ask a controller for a topic by itself, and a
-     * broker answers at once that there is none of this id. Not of this name: for that, clients from 3.8 on make a call of their own
-     * before, which has no deadline of ours, and would keep {@code Admin.close()} waiting for a minute where nobody answers.
-     */
-    private boolean isControllerEndpoint() {
-        try {
-            reader.join(
-                    reader.admin()
-                            .describeTopics(
-                                    TopicCollection.ofTopicIds(List.of(NO_TOPIC)),
-                                    reader.bounded(new DescribeTopicsOptions()))
-                            .allTopicIds(),
-                    SUBJECT);
-            return false;
-        } catch (UnsupportedEndpointTypeException e) {
-            return true;
-        } catch (TimeoutException e) {
-            throw e; // nobody answers, and nobody will answer the next question
-        } catch (KafkaException e) {
-            return false;
-        }
+                : read(calls.cluster().describe(), List.of(ClientFeature.FENCED_BROKERS.gap(FENCED)));
     }
 
     /** The nodes that a controller lists are controllers, which the quorum tells of. */
     private Registered ofController() {
-        DescribeClusterResult result = reader.admin().describeCluster(reader.bounded(new DescribeClusterOptions()));
+
         Gap gap = new Gap(SUBJECT, Gap.Kind.UNSUPPORTED, "a controller was asked, and only brokers list brokers");
-        return new Registered(reader.join(result.clusterId(), SUBJECT), Observed.unavailable(gap));
+        return new Registered(calls.cluster().describe().get().clusterId(), Observed.unavailable(gap));
     }
 
-    private Registered read(DescribeClusterOptions options, List<Gap> gaps) {
-        DescribeClusterResult result = reader.admin().describeCluster(reader.bounded(options));
-        List<Broker> brokers = reader.join(result.nodes(), SUBJECT).stream()
-                .map(BrokerReader::broker)
-                .toList();
-        return new Registered(reader.join(result.clusterId(), SUBJECT), Observed.of(brokers, gaps));
+    private static Registered read(Reply<ClusterCalls.Description> reply, List<Gap> gaps) {
+        ClusterCalls.Description cluster = reply.get();
+        return new Registered(
+                cluster.clusterId(),
+                Observed.of(cluster.nodes().stream().map(BrokerReader::broker).toList(), gaps));
     }
 
     private static Broker broker(Node node) {

@@ -5,8 +5,9 @@ import io.quorate.cluster.Broker;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
-import io.quorate.internal.AdminReader;
+import io.quorate.cluster.TopicVisibility;
 import io.quorate.internal.Durations;
+import io.quorate.internal.admin.AdminCalls;
 import io.quorate.time.Time;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -45,21 +46,25 @@ import org.apache.kafka.clients.admin.Admin;
  * Thread-safe. The caller owns {@code Admin} and closes it.
  */
 public final class ClusterObserver {
-    private final AdminReader reader;
+    private final AdminCalls calls;
     private final Time time;
     private final Set<Section> sections;
     private final Predicate<String> topics;
     private final Set<String> namedTopics;
     private final boolean listing;
+    private final boolean checkVisibility;
+    private final boolean assumeVisible;
     private final Set<String> topicConfigKeys;
 
     private ClusterObserver(Builder builder) {
-        this.reader = new AdminReader(builder.admin, builder.callTimeout);
+        this.calls = new AdminCalls(builder.admin, builder.callTimeout);
         this.time = builder.time;
         this.sections = builder.sections.clone();
         this.topics = builder.topics;
         this.namedTopics = builder.namedTopics;
         this.listing = builder.listing;
+        this.checkVisibility = builder.checkVisibility;
+        this.assumeVisible = builder.assumeVisible;
         this.topicConfigKeys = builder.topicConfigKeys;
     }
 
@@ -92,48 +97,74 @@ public final class ClusterObserver {
      */
     public ClusterState observe() {
         var observedAt = time.now();
-        BrokerReader.Registered registered = new BrokerReader(reader).read();
+        BrokerReader.Registered registered = new BrokerReader(calls).read();
         ClusterState.Builder state =
                 ClusterState.builder(registered.clusterId(), observedAt).brokers(registered.brokers());
         Set<Integer> online = state.build().onlineBrokers();
 
         // Admin has one request in flight to each broker. A broker that waits for a controller which is not there
         // would hold up what it knows by itself, so that comes first.
-        askBrokers(registered.brokers(), online, state).forEach(Runnable::run);
+        Observed<Set<String>> listed =
+                listing && readsTopics() ? calls.topics().names().observed("topics") : Observed.present(Set.of());
+        askBrokers(registered.brokers(), online, listed, state).forEach(Runnable::run);
+        TopicVisibility visibility = visibility(listed, state);
+        state.topicVisibility(assumeVisible ? visibility.acknowledged() : visibility);
         askController(state).forEach(Runnable::run);
         return state.build();
     }
 
+    private boolean readsTopics() {
+        return sections.contains(Section.TOPICS) || sections.contains(Section.TOPIC_CONFIGS);
+    }
+
+    private TopicVisibility visibility(Observed<Set<String>> listed, ClusterState.Builder state) {
+        if (!checkVisibility || !listing || !sections.contains(Section.TOPICS)) {
+            return TopicVisibility.unknown(new Gap("the check", Gap.Kind.NOT_ASKED, "it was not requested"));
+        }
+        if (listed.value().isEmpty()) {
+            return TopicVisibility.unknown(listed.gaps().get(0));
+        }
+        VisibilityCheck check = new VisibilityCheck(calls, listed.value().get());
+        return sections.contains(Section.LOG_DIRS)
+                ? check.withLogDirs(state.build())
+                : check.withoutLogDirs(state.build());
+    }
+
     /** Sends every question that brokers answer by themselves, and returns what waits for each answer. */
     private List<Runnable> askBrokers(
-            Observed<List<Broker>> registered, Set<Integer> online, ClusterState.Builder state) {
+            Observed<List<Broker>> registered,
+            Set<Integer> online,
+            Observed<Set<String>> listed,
+            ClusterState.Builder state) {
         List<Runnable> answers = new ArrayList<>();
-        ConfigReader configReader = new ConfigReader(reader, topicConfigKeys);
-        if (sections.contains(Section.TOPICS) || sections.contains(Section.TOPIC_CONFIGS)) {
-            answers.addAll(askTopics(online, configReader, state));
+        ConfigReader configReader = new ConfigReader(calls, topicConfigKeys);
+        if (readsTopics()) {
+            answers.addAll(askTopics(online, listed, configReader, state));
         }
         if (sections.contains(Section.FEATURES)) {
-            answers.add(into(state::features, new QuorumReader(reader).askFeatures()));
+            answers.add(into(state::features, new QuorumReader(calls).askFeatures()));
         }
         if (sections.contains(Section.BROKER_CONFIGS)) {
             answers.add(into(state::brokerConfigs, ofEach(registered, () -> configReader.askBrokers(online))));
             answers.add(into(state::clusterDefaults, configReader.askClusterDefaults()));
         }
         if (sections.contains(Section.LOG_DIRS)) {
-            answers.add(into(state::logDirs, ofEach(registered, () -> new LogDirReader(reader).ask(online))));
+            answers.add(into(state::logDirs, ofEach(registered, () -> new LogDirReader(calls).ask(online))));
         }
         return answers;
     }
 
-    private List<Runnable> askTopics(Set<Integer> online, ConfigReader configReader, ClusterState.Builder state) {
-        TopicReader topicReader = new TopicReader(reader, online);
-        Observed<List<String>> listed = listing ? topicReader.names(topics) : Observed.present(List.of());
+    private List<Runnable> askTopics(
+            Set<Integer> online, Observed<Set<String>> listed, ConfigReader configReader, ClusterState.Builder state) {
+        TopicReader topicReader = new TopicReader(calls, online);
+
         if (listed.value().isEmpty()) {
             Gap unlisted = listed.gaps().get(0);
             state.topics(Observed.unavailable(unlisted)).topicConfigs(Observed.unavailable(unlisted));
             return List.of();
         }
-        List<String> names = listed.value().get();
+        List<String> names =
+                listed.value().get().stream().filter(topics).sorted().toList();
         Set<String> unlisted = new TreeSet<>(namedTopics);
         names.forEach(unlisted::remove);
         List<Runnable> answers = new ArrayList<>();
@@ -150,10 +181,10 @@ public final class ClusterObserver {
     private List<Runnable> askController(ClusterState.Builder state) {
         List<Runnable> answers = new ArrayList<>();
         if (sections.contains(Section.QUORUM)) {
-            answers.add(into(state::quorum, new QuorumReader(reader).askQuorum()));
+            answers.add(into(state::quorum, new QuorumReader(calls).askQuorum()));
         }
         if (sections.contains(Section.REASSIGNMENTS)) {
-            answers.add(into(state::reassignments, new TopicReader(reader, Set.of()).askReassignments()));
+            answers.add(into(state::reassignments, new TopicReader(calls, Set.of()).askReassignments()));
         }
         return answers;
     }
@@ -179,6 +210,8 @@ public final class ClusterObserver {
         private Predicate<String> topics = name -> true;
         private Set<String> namedTopics = Set.of();
         private boolean listing = true;
+        private boolean checkVisibility = true;
+        private boolean assumeVisible;
         private Set<String> topicConfigKeys = Set.of();
 
         private Builder(Admin admin) {
@@ -263,6 +296,29 @@ public final class ClusterObserver {
          */
         public Builder topicConfigKeys(Set<String> keys) {
             this.topicConfigKeys = Set.copyOf(keys);
+            return this;
+        }
+
+        /**
+         * Acknowledges that the principal may describe every topic, where that cannot be verified: without DESCRIBE on the cluster, or on a
+         * service that reports neither log dirs nor ACLs. If not set, operations that could harm a hidden topic refuse there. Topics that are
+         * known to be hidden are reported either way.
+         *
+         * @return this builder
+         */
+        public Builder assumeAllTopicsVisible() {
+            this.assumeVisible = true;
+            return this;
+        }
+
+        /**
+         * Leaves {@link ClusterState#topicVisibility()} unknown, for frequent polls and for callers that need only some topics. If not set, it
+         * is checked whenever topics are listed, which takes a few more requests unless log dirs are read anyway.
+         *
+         * @return this builder
+         */
+        public Builder withoutVisibilityCheck() {
+            this.checkVisibility = false;
             return this;
         }
 

@@ -3,10 +3,12 @@ package io.quorate.observe;
 
 import io.quorate.cluster.ClusterState;
 import io.quorate.error.OperationInterruptedException;
+import io.quorate.internal.poll.Poller;
 import io.quorate.time.Time;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
@@ -85,37 +87,30 @@ public final class ClusterWatch {
      * @throws OperationInterruptedException if the thread is interrupted
      */
     public ClusterState await(ClusterCondition condition, Duration timeout) {
-        long deadline = time.nanos() + timeout.toNanos();
-        int met = 0;
-        while (true) {
-            List<String> missing;
-            try {
-                ClusterState state = look.get();
-                missing = condition.missing(state);
-                met = missing.isEmpty() ? met + 1 : 0;
-                if (met >= looks) {
-                    return state;
-                }
-                if (missing.isEmpty()) {
-                    missing = List.of("met at " + met + " looks in a row, not yet at " + looks);
-                }
-            } catch (ClusterObservationException e) {
-                met = 0;
-                missing = List.of(e.gap().describe());
-            }
-            if (time.nanos() - deadline >= 0) {
-                throw new ConditionNotMetException(timeout, missing);
-            }
-            pause();
+        Poller.Result<Poll> result = Poller.every(INTERVAL, time)
+                .timeout(timeout)
+                .inARow(looks)
+                .until("a condition of the cluster", () -> poll(condition), poll -> poll.missing()
+                        .isEmpty());
+        if (result.isMet()) {
+            return result.last().state().orElseThrow();
         }
+        List<String> missing = result.last().missing();
+        throw new ConditionNotMetException(
+                timeout,
+                missing.isEmpty()
+                        ? List.of("met at " + result.metInARow() + " looks in a row, not yet at " + looks)
+                        : missing);
     }
 
-    private void pause() {
+    private record Poll(Optional<ClusterState> state, List<String> missing) {}
+
+    private Poll poll(ClusterCondition condition) {
         try {
-            time.sleep(INTERVAL);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new OperationInterruptedException("a condition of the cluster");
+            ClusterState state = look.get();
+            return new Poll(Optional.of(state), condition.missing(state));
+        } catch (ClusterObservationException e) {
+            return new Poll(Optional.empty(), List.of(e.gap().describe()));
         }
     }
 }

@@ -5,11 +5,14 @@ import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
-import io.quorate.internal.AdminReader;
+import io.quorate.internal.admin.AdminCalls;
+import io.quorate.internal.admin.ConfigCalls;
+import io.quorate.internal.admin.Replies;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -17,13 +20,10 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
-import org.apache.kafka.clients.admin.DescribeConfigsOptions;
-import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.config.ConfigResource;
 
 /** Reads the configs that decide about safety; a broker has some 300, most of which do not. */
 final class ConfigReader {
-    private static final int CHUNK = 200;
 
     /** Everything that was set on a topic is kept beside these. */
     private static final Set<String> TOPIC_KEYS =
@@ -62,32 +62,25 @@ final class ConfigReader {
     /** Of one listener and its mechanism: brokers take them for secrets, as they do with all keys that they do not know. */
     private static final Pattern OAUTH = Pattern.compile("listener\\.name\\..+\\.sasl\\.oauthbearer\\..+");
 
-    private final AdminReader reader;
+    private final AdminCalls calls;
     private final Set<String> topicKeys;
 
-    ConfigReader(AdminReader reader, Set<String> moreTopicKeys) {
-        this.reader = reader;
+    ConfigReader(AdminCalls calls, Set<String> moreTopicKeys) {
+        this.calls = calls;
         this.topicKeys = new HashSet<>(TOPIC_KEYS);
         this.topicKeys.addAll(moreTopicKeys);
     }
 
     /** Asks for topics that were listed, and for others by name: of these, one that does not exist leaves no gap. */
     Supplier<Observed<Map<String, ConfigSet>>> askTopics(List<String> listed, Set<String> unlisted) {
-        Map<ConfigResource, KafkaFuture<ConfigSet>> futures = AdminReader.ordered();
+
         List<String> names = new ArrayList<>(listed);
         names.addAll(unlisted);
-        for (List<String> chunk : AdminReader.chunks(names, CHUNK)) {
-            List<ConfigResource> topics = chunk.stream()
-                    .map(name -> new ConfigResource(ConfigResource.Type.TOPIC, name))
-                    .toList();
-            futures.putAll(AdminReader.folded(ask(topics), config -> relevant(config, topicKeys)));
-        }
+        Replies<String, ConfigSet> replies =
+                calls.configs().describe(names, ConfigCalls::topic, (name, config) -> relevant(config, topicKeys));
         return () -> {
-            Map<String, ConfigSet> configs = AdminReader.ordered();
-            List<Gap> gaps = reader.collect(
-                    futures,
-                    resource -> Gap.topicConfigsSubject(resource.name()),
-                    (resource, config) -> configs.put(resource.name(), config));
+            Map<String, ConfigSet> configs = new LinkedHashMap<>();
+            List<Gap> gaps = replies.collect(Gap::topicConfigsSubject, configs::put);
             gaps.removeIf(gap -> gap.kind() == Gap.Kind.VANISHED
                     && unlisted.stream().map(Gap::topicConfigsSubject).anyMatch(gap.subject()::equals));
             return Observed.of(configs, gaps);
@@ -96,34 +89,17 @@ final class ConfigReader {
 
     /** Asks online brokers only: a dead one answers with its time-out. */
     Supplier<Observed<Map<Integer, ConfigSet>>> askBrokers(Collection<Integer> online) {
-        // One request each: a broker that died since would otherwise hold up the answers of the others.
-        Map<Integer, KafkaFuture<Config>> futures = AdminReader.ordered();
-        for (int nodeId : online) {
-            ConfigResource broker = new ConfigResource(ConfigResource.Type.BROKER, String.valueOf(nodeId));
-            ask(List.of(broker)).values().forEach(future -> futures.put(nodeId, future));
-        }
-        return () -> {
-            Map<Integer, ConfigSet> configs = AdminReader.ordered();
-            List<Gap> gaps = reader.collect(
-                    futures,
-                    nodeId -> "configs of broker " + nodeId,
-                    (nodeId, config) -> configs.put(nodeId, relevant(config, BROKER_KEYS)));
-            return Observed.of(configs, gaps);
-        };
+        Replies<Integer, ConfigSet> replies = calls.configs()
+                .describe(online, ConfigCalls::broker, (nodeId, config) -> relevant(config, BROKER_KEYS));
+        return () -> replies.observed(nodeId -> "configs of broker " + nodeId);
     }
 
     Supplier<Observed<ConfigSet>> askClusterDefaults() {
         ConfigResource everyBroker = new ConfigResource(ConfigResource.Type.BROKER, "");
-        return reader.ask(
-                "cluster-wide defaults",
-                ask(List.of(everyBroker)).values().iterator().next(),
-                config -> relevant(config, BROKER_KEYS));
-    }
-
-    private Map<ConfigResource, KafkaFuture<Config>> ask(List<ConfigResource> resources) {
-        return reader.admin()
-                .describeConfigs(resources, reader.bounded(new DescribeConfigsOptions()))
-                .values();
+        return calls.configs()
+                .describe(everyBroker)
+                .map(config -> relevant(config, BROKER_KEYS))
+                .later("cluster-wide defaults");
     }
 
     private static ConfigSet relevant(Config config, Set<String> keys) {

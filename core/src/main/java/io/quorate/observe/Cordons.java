@@ -3,17 +3,16 @@ package io.quorate.observe;
 
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.LogDir;
-import io.quorate.internal.AdminReader;
 import io.quorate.internal.ClientFeature;
+import io.quorate.internal.admin.AdminCalls;
+import io.quorate.internal.admin.ConfigCalls;
+import io.quorate.internal.admin.Replies;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
-import org.apache.kafka.clients.admin.DescribeConfigsOptions;
-import org.apache.kafka.common.KafkaFuture;
-import org.apache.kafka.common.config.ConfigResource;
 
 /**
  * Which log dirs are cordoned, for a kafka-clients that leaves it out of their descriptions: brokers compare the paths with
@@ -23,25 +22,14 @@ final class Cordons {
     private static final String KEY = "cordoned.log.dirs";
     private static final String ALL = "*";
 
-    private final AdminReader reader;
-    private final Map<Integer, KafkaFuture<Set<String>>> asked;
+    private final Replies<Integer, Set<String>> replies;
 
-    private Cordons(AdminReader reader, Map<Integer, KafkaFuture<Set<String>>> asked) {
-        this.reader = reader;
-        this.asked = asked;
+    private Cordons(Replies<Integer, Set<String>> replies) {
+        this.replies = replies;
     }
 
-    static Cordons ask(AdminReader reader, Collection<Integer> online) {
-        Map<Integer, KafkaFuture<Config>> configs = AdminReader.ordered();
-        for (int nodeId : online) {
-            ConfigResource broker = new ConfigResource(ConfigResource.Type.BROKER, String.valueOf(nodeId));
-            reader.admin()
-                    .describeConfigs(List.of(broker), reader.bounded(new DescribeConfigsOptions()))
-                    .values()
-                    .values()
-                    .forEach(config -> configs.put(nodeId, config));
-        }
-        return new Cordons(reader, AdminReader.folded(configs, Cordons::paths));
+    static Cordons ask(AdminCalls calls, Collection<Integer> online) {
+        return new Cordons(calls.configs().describe(online, ConfigCalls::broker, (nodeId, config) -> paths(config)));
     }
 
     /** Brokers before 4.3 have no such config, and cordon nothing. */
@@ -54,8 +42,7 @@ final class Cordons {
 
     /** Marks what is cordoned; returns the brokers that did not tell. */
     List<Gap> mark(Map<Integer, List<LogDir>> dirs) {
-        List<Gap> untold = reader.collect(
-                asked,
+        List<Gap> untold = replies.collect(
                 nodeId -> "cordoned log dirs of broker " + nodeId,
                 (nodeId, paths) -> dirs.computeIfPresent(nodeId, (any, all) -> all.stream()
                         .map(dir -> marked(dir, paths))

@@ -8,9 +8,11 @@ import io.quorate.cluster.InterBrokerProtocol;
 import io.quorate.cluster.NodeSoftware;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.VersionRange;
-import io.quorate.internal.AdminReader;
 import io.quorate.internal.ClientFeature;
 import io.quorate.internal.Durations;
+import io.quorate.internal.admin.AdminCalls;
+import io.quorate.internal.admin.ClusterCalls;
+import io.quorate.internal.admin.ConfigCalls;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -26,13 +28,8 @@ import javax.net.SocketFactory;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
-import org.apache.kafka.clients.admin.DescribeClusterOptions;
-import org.apache.kafka.clients.admin.DescribeConfigsOptions;
-import org.apache.kafka.clients.admin.DescribeFeaturesOptions;
 import org.apache.kafka.clients.admin.FeatureMetadata;
 import org.apache.kafka.common.KafkaException;
-import org.apache.kafka.common.KafkaFuture;
-import org.apache.kafka.common.config.ConfigResource;
 
 /**
  * Finds out which version of Kafka each node runs. Brokers are asked through {@code Admin}: for the features that they
@@ -47,12 +44,12 @@ public final class KafkaVersionProbe {
     private static final String PROTOCOL = "inter.broker.protocol.version";
     private static final String UNKNOWN_YET = "the broker does not know the finalized features yet";
 
-    private final AdminReader reader;
+    private final AdminCalls calls;
     private final Map<Integer, Endpoint> endpoints;
     private final ApiVersionsExchange exchange;
 
     private KafkaVersionProbe(Builder builder) {
-        this.reader = new AdminReader(builder.admin, builder.callTimeout);
+        this.calls = new AdminCalls(builder.admin, builder.callTimeout);
         this.endpoints = Map.copyOf(builder.endpoints);
         this.exchange = new ApiVersionsExchange(builder.sockets, builder.callTimeout);
     }
@@ -98,9 +95,10 @@ public final class KafkaVersionProbe {
     private Map<Integer, Endpoint> endpoints() {
         Map<Integer, Endpoint> known = new HashMap<>();
         if (!ClientFeature.NODE_FEATURES.isAvailable()) {
-            DescribeClusterOptions options = reader.bounded(new DescribeClusterOptions());
-            reader.ask("brokers", reader.admin().describeCluster(options).nodes(), nodes -> nodes)
-                    .get()
+            calls.cluster()
+                    .describe()
+                    .map(ClusterCalls.Description::nodes)
+                    .observed("brokers")
                     .orElse(List.of())
                     .forEach(node -> known.put(node.id(), new Endpoint(node.host(), node.port())));
         }
@@ -128,12 +126,10 @@ public final class KafkaVersionProbe {
     public Observed<Map<String, Integer>> finalizedFeatures(int broker) {
         String subject = "finalized features as seen by broker " + broker;
         if (ClientFeature.NODE_FEATURES.isAvailable()) {
-            DescribeFeaturesOptions options = reader.bounded(new DescribeFeaturesOptions().nodeId(broker));
-            return reader.ask(
-                            subject,
-                            reader.admin().describeFeatures(options).featureMetadata(),
-                            KafkaVersionProbe::finalized)
-                    .get();
+            return calls.cluster()
+                    .features(broker)
+                    .map(KafkaVersionProbe::finalized)
+                    .observed(subject);
         }
         return describeItself(broker, endpoints())
                 .value()
@@ -172,11 +168,7 @@ public final class KafkaVersionProbe {
         if (!ClientFeature.NODE_FEATURES.isAvailable()) {
             return () -> Observed.unavailable(ClientFeature.NODE_FEATURES.gap("features of node " + node));
         }
-        DescribeFeaturesOptions options = reader.bounded(new DescribeFeaturesOptions().nodeId(node));
-        return reader.ask(
-                "features of node " + node,
-                reader.admin().describeFeatures(options).featureMetadata(),
-                KafkaVersionProbe::supported);
+        return calls.cluster().features(node).map(KafkaVersionProbe::supported).later("features of node " + node);
     }
 
     private static Map<String, VersionRange> supported(FeatureMetadata metadata) {
@@ -187,15 +179,10 @@ public final class KafkaVersionProbe {
     }
 
     private Observed<InterBrokerProtocol> askProtocol(int node) {
-        ConfigResource broker = new ConfigResource(ConfigResource.Type.BROKER, String.valueOf(node));
-        DescribeConfigsOptions options = reader.bounded(new DescribeConfigsOptions().includeSynonyms(true));
-        KafkaFuture<Config> answer = reader.admin()
-                .describeConfigs(List.of(broker), options)
-                .values()
-                .get(broker);
-        Observed<Optional<InterBrokerProtocol>> asked = reader.ask(
-                        PROTOCOL + " of node " + node, Objects.requireNonNull(answer), KafkaVersionProbe::protocol)
-                .get();
+        Observed<Optional<InterBrokerProtocol>> asked = calls.configs()
+                .describeWithSynonyms(ConfigCalls.broker(node))
+                .map(KafkaVersionProbe::protocol)
+                .observed(PROTOCOL + " of node " + node);
         return asked.value()
                 .map(value -> value.<Observed<InterBrokerProtocol>>map(Observed::present)
                         .orElseGet(() -> none(node)))

@@ -4,45 +4,39 @@ package io.quorate.observe;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.LogDir;
 import io.quorate.cluster.Observed;
-import io.quorate.internal.AdminReader;
 import io.quorate.internal.ClientFeature;
+import io.quorate.internal.admin.AdminCalls;
+import io.quorate.internal.admin.Replies;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
-import org.apache.kafka.clients.admin.DescribeLogDirsOptions;
 import org.apache.kafka.clients.admin.LogDirDescription;
-import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
 
 /** Reads the log dirs of online brokers: a dead one answers with its time-out. */
 final class LogDirReader {
-    private final AdminReader reader;
+    private final AdminCalls calls;
 
-    LogDirReader(AdminReader reader) {
-        this.reader = reader;
+    LogDirReader(AdminCalls calls) {
+        this.calls = calls;
     }
 
     Supplier<Observed<Map<Integer, List<LogDir>>>> ask(Collection<Integer> online) {
         // Each broker names its topics again: kept once, or a big cluster has more names than sizes.
         Map<String, String> names = new ConcurrentHashMap<>();
-        Map<Integer, KafkaFuture<List<LogDir>>> futures = AdminReader.ordered();
-        for (int nodeId : online) {
-            futures.putAll(AdminReader.folded(
-                    reader.admin()
-                            .describeLogDirs(List.of(nodeId), reader.bounded(new DescribeLogDirsOptions()))
-                            .descriptions(),
-                    descriptions -> logDirs(descriptions, names)));
-        }
+        Replies<Integer, List<LogDir>> replies =
+                calls.replicas().logDirs(online, descriptions -> logDirs(descriptions, names));
         Optional<Cordons> cordons = ClientFeature.CORDONED_LOG_DIRS.isAvailable()
                 ? Optional.empty()
-                : Optional.of(Cordons.ask(reader, online));
+                : Optional.of(Cordons.ask(calls, online));
         return () -> {
-            Map<Integer, List<LogDir>> dirs = AdminReader.ordered();
-            List<Gap> gaps = reader.collect(futures, nodeId -> "log dirs of broker " + nodeId, dirs::put);
+            Map<Integer, List<LogDir>> dirs = new LinkedHashMap<>();
+            List<Gap> gaps = replies.collect(nodeId -> "log dirs of broker " + nodeId, dirs::put);
             cordons.ifPresent(all -> gaps.addAll(all.mark(dirs)));
             return Observed.of(dirs, gaps);
         };

@@ -8,8 +8,8 @@ import io.quorate.cluster.MetadataQuorum;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.QuorumReplica;
 import io.quorate.cluster.VersionRange;
-import io.quorate.internal.AdminReader;
 import io.quorate.internal.ClientFeature;
+import io.quorate.internal.admin.AdminCalls;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
@@ -17,8 +17,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Supplier;
-import org.apache.kafka.clients.admin.DescribeFeaturesOptions;
-import org.apache.kafka.clients.admin.DescribeMetadataQuorumOptions;
 import org.apache.kafka.clients.admin.FeatureMetadata;
 import org.apache.kafka.clients.admin.QuorumInfo;
 import org.apache.kafka.clients.admin.RaftVoterEndpoint;
@@ -26,28 +24,18 @@ import org.apache.kafka.common.KafkaException;
 
 /** Reads the metadata quorum and the finalized features. */
 final class QuorumReader {
-    private final AdminReader reader;
+    private final AdminCalls calls;
 
-    QuorumReader(AdminReader reader) {
-        this.reader = reader;
+    QuorumReader(AdminCalls calls) {
+        this.calls = calls;
     }
 
     Supplier<Observed<MetadataQuorum>> askQuorum() {
-        return reader.ask(
-                "quorum",
-                reader.admin()
-                        .describeMetadataQuorum(reader.bounded(new DescribeMetadataQuorumOptions()))
-                        .quorumInfo(),
-                QuorumReader::quorum);
+        return calls.cluster().quorum().map(QuorumReader::quorum).later("quorum");
     }
 
     Supplier<Observed<ClusterFeatures>> askFeatures() {
-        return reader.ask(
-                "features",
-                reader.admin()
-                        .describeFeatures(reader.bounded(new DescribeFeaturesOptions()))
-                        .featureMetadata(),
-                QuorumReader::features);
+        return calls.cluster().features().map(QuorumReader::features).later("features");
     }
 
     private static MetadataQuorum quorum(QuorumInfo info) {

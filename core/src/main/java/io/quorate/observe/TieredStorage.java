@@ -8,12 +8,12 @@ import io.quorate.cluster.LogDir;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.TieredPartition;
 import io.quorate.cluster.Topic;
-import io.quorate.internal.AdminReader;
 import io.quorate.internal.ByPartition;
 import io.quorate.internal.Durations;
-import io.quorate.internal.Leaders;
-import io.quorate.internal.OffsetQuestion;
 import io.quorate.internal.RecordTime;
+import io.quorate.internal.admin.AdminCalls;
+import io.quorate.internal.admin.LeaderCalls;
+import io.quorate.internal.admin.OffsetQuery;
 import io.quorate.time.Time;
 import java.time.Duration;
 import java.time.Instant;
@@ -29,7 +29,6 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
@@ -43,18 +42,20 @@ import org.apache.kafka.common.TopicPartition;
  */
 public final class TieredStorage {
     private static final String UPLOADS = "uploads of ";
-    private static final OffsetQuestion LOCAL_START =
-            new OffsetQuestion(UPLOADS, partition -> OffsetSpec.earliestLocal(), IsolationLevel.READ_UNCOMMITTED);
-    private static final OffsetQuestion LATEST_TIERED =
-            new OffsetQuestion(UPLOADS, partition -> OffsetSpec.latestTiered(), IsolationLevel.READ_UNCOMMITTED);
+    private static final OffsetQuery END =
+            new OffsetQuery(UPLOADS, partition -> OffsetSpec.latest(), IsolationLevel.READ_UNCOMMITTED);
+    private static final OffsetQuery LOCAL_START =
+            new OffsetQuery(UPLOADS, partition -> OffsetSpec.earliestLocal(), IsolationLevel.READ_UNCOMMITTED);
+    private static final OffsetQuery LATEST_TIERED =
+            new OffsetQuery(UPLOADS, partition -> OffsetSpec.latestTiered(), IsolationLevel.READ_UNCOMMITTED);
 
-    private final AdminReader reader;
+    private final AdminCalls calls;
     private final Duration callTimeout;
     private final Time time;
 
     private TieredStorage(Admin admin, Duration callTimeout, Time time) {
         this.callTimeout = Durations.positive("callTimeout", callTimeout);
-        this.reader = new AdminReader(Objects.requireNonNull(admin, "admin"), callTimeout);
+        this.calls = new AdminCalls(Objects.requireNonNull(admin, "admin"), callTimeout);
         this.time = Objects.requireNonNull(time, "time");
     }
 
@@ -79,7 +80,7 @@ public final class TieredStorage {
      */
     public Observed<List<TieredPartition>> observe() {
         try {
-            return observe(ClusterObserver.builder(reader.admin())
+            return observe(ClusterObserver.builder(calls.admin())
                     .callTimeout(callTimeout)
                     .time(time)
                     .sections(Set.of(Section.TOPICS, Section.TOPIC_CONFIGS))
@@ -108,12 +109,13 @@ public final class TieredStorage {
                         && !isSet(topic.getValue(), "remote.log.copy.disable"))
                 .flatMap(topic -> cluster.topic(topic.getKey()).stream())
                 .toList();
-        Map<TopicPartition, TieredPartition.Offsets> offsets = offsets(Leaders.partitions(topics, UPLOADS, gaps), gaps);
+        LeaderCalls leaders = calls.leaders(topics);
+        Map<TopicPartition, TieredPartition.Offsets> offsets = offsets(leaders, LeaderCalls.partitions(topics), gaps);
         if (offsets.isEmpty()) {
             return Observed.of(List.of(), gaps);
         }
         Map<TopicPartition, LocalLog> logs = localLogs(cluster, offsets, gaps);
-        Map<TopicPartition, Long> retained = firstRetained(logs, cluster.observedAt(), gaps);
+        Map<TopicPartition, Long> retained = firstRetained(leaders, logs, cluster.observedAt(), gaps);
         List<TieredPartition> found = new ArrayList<>();
         offsets.forEach((partition, its) -> found.add(new TieredPartition(
                 partition,
@@ -128,12 +130,13 @@ public final class TieredStorage {
     }
 
     /** One after the other, so that writes, uploads and deletions in between never make the backlog look larger. */
-    private Map<TopicPartition, TieredPartition.Offsets> offsets(List<TopicPartition> partitions, List<Gap> gaps) {
-        Map<TopicPartition, Long> ends = read(OffsetQuestion.END, partitions, gaps);
-        Map<TopicPartition, Long> local = read(LOCAL_START, ends.keySet(), gaps);
-        Map<TopicPartition, Long> starts = read(OffsetQuestion.START, local.keySet(), gaps);
+    private Map<TopicPartition, TieredPartition.Offsets> offsets(
+            LeaderCalls leaders, List<TopicPartition> partitions, List<Gap> gaps) {
+        Map<TopicPartition, Long> ends = read(leaders, END, partitions, gaps);
+        Map<TopicPartition, Long> local = read(leaders, LOCAL_START, ends.keySet(), gaps);
+        Map<TopicPartition, Long> starts = read(leaders, OffsetQuery.START, local.keySet(), gaps);
         Map<TopicPartition, TieredPartition.Offsets> offsets = new TreeMap<>(ByPartition.ORDER);
-        read(LATEST_TIERED, starts.keySet(), gaps).forEach((partition, tiered) -> LocalLog.offsets(
+        read(leaders, LATEST_TIERED, starts.keySet(), gaps).forEach((partition, tiered) -> LocalLog.offsets(
                         Objects.requireNonNull(starts.get(partition)),
                         Objects.requireNonNull(local.get(partition)),
                         tiered,
@@ -154,8 +157,8 @@ public final class TieredStorage {
                 offsets.keySet().stream().map(TopicPartition::topic).distinct().toList();
         Function<TopicPartition, Integer> leader =
                 partition -> cluster.topic(partition.topic()).orElseThrow().leader(partition.partition());
-        var askedConfigs = new ConfigReader(reader, LocalLog.KEYS).askTopics(topics, Set.of());
-        Observed<Map<Integer, List<LogDir>>> dirs = new LogDirReader(reader)
+        var askedConfigs = new ConfigReader(calls, LocalLog.KEYS).askTopics(topics, Set.of());
+        Observed<Map<Integer, List<LogDir>>> dirs = new LogDirReader(calls)
                 .ask(offsets.keySet().stream().map(leader).collect(Collectors.toSet()))
                 .get();
         Observed<Map<String, ConfigSet>> configs = askedConfigs.get();
@@ -177,7 +180,8 @@ public final class TieredStorage {
     }
 
     /** A look-up by time may make the broker read from remote storage, so only partitions that are behind are asked. */
-    private Map<TopicPartition, Long> firstRetained(Map<TopicPartition, LocalLog> logs, Instant now, List<Gap> gaps) {
+    private Map<TopicPartition, Long> firstRetained(
+            LeaderCalls leaders, Map<TopicPartition, LocalLog> logs, Instant now, List<Gap> gaps) {
         Map<TopicPartition, Long> limits = new TreeMap<>(ByPartition.ORDER);
         logs.forEach((partition, log) -> {
             if (new TieredPartition(partition, log.offsets(), Optional.of(log.backlog(0))).isBehind()) {
@@ -186,7 +190,8 @@ public final class TieredStorage {
             }
         });
         Map<TopicPartition, Long> first = read(
-                OffsetQuestion.atTime(partition -> Objects.requireNonNull(limits.get(partition))),
+                leaders,
+                OffsetQuery.atTime(partition -> Objects.requireNonNull(limits.get(partition))),
                 limits.keySet(),
                 gaps);
         // -1 says that every record is older.
@@ -195,8 +200,8 @@ public final class TieredStorage {
     }
 
     private Map<TopicPartition, Long> read(
-            OffsetQuestion question, Collection<TopicPartition> partitions, List<Gap> gaps) {
-        var asked = question.ask(reader, partitions, ListOffsetsResultInfo::offset);
+            LeaderCalls leaders, OffsetQuery question, Collection<TopicPartition> partitions, List<Gap> gaps) {
+        var asked = question.send(leaders, partitions);
         Map<TopicPartition, Long> answers = new TreeMap<>(ByPartition.ORDER);
         for (TopicPartition partition : partitions) {
             Observed<Long> answer = asked.get(partition).get();

@@ -6,56 +6,31 @@ import io.quorate.cluster.Observed;
 import io.quorate.cluster.OngoingReassignment;
 import io.quorate.cluster.Partition;
 import io.quorate.cluster.Topic;
-import io.quorate.internal.AdminReader;
-import io.quorate.internal.Gaps;
+import io.quorate.internal.admin.AdminCalls;
+import io.quorate.internal.admin.Replies;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
-import org.apache.kafka.clients.admin.DescribeTopicsOptions;
-import org.apache.kafka.clients.admin.ListPartitionReassignmentsOptions;
-import org.apache.kafka.clients.admin.ListTopicsOptions;
 import org.apache.kafka.clients.admin.TopicDescription;
-import org.apache.kafka.clients.admin.TopicListing;
-import org.apache.kafka.common.KafkaException;
-import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.jspecify.annotations.Nullable;
 
 /** Reads topics, internal ones too, and the reassignments that are going on. */
 final class TopicReader {
-    /** How many topics one request asks about: small enough for any broker to answer within a deadline. */
-    private static final int CHUNK = 200;
 
-    private final AdminReader reader;
+    private final AdminCalls calls;
     private final Set<Integer> online;
 
     /** {@code online} are the brokers that were listed as such just before. */
-    TopicReader(AdminReader reader, Set<Integer> online) {
-        this.reader = reader;
+    TopicReader(AdminCalls calls, Set<Integer> online) {
+        this.calls = calls;
         this.online = online;
-    }
-
-    /** The names of all topics that are wanted; what follows needs them. */
-    Observed<List<String>> names(Predicate<String> wanted) {
-        KafkaFuture<Collection<TopicListing>> listing = reader.admin()
-                .listTopics(reader.bounded(new ListTopicsOptions().listInternal(true)))
-                .listings();
-        try {
-            return Observed.present(reader.join(listing, "topics").stream()
-                    .map(TopicListing::name)
-                    .filter(wanted)
-                    .sorted()
-                    .toList());
-        } catch (KafkaException e) {
-            return Observed.unavailable(Gaps.of("topics", e));
-        }
     }
 
     /** Asks for topics that were listed, and for others by name: of these, one that does not exist leaves no gap. */
@@ -63,38 +38,29 @@ final class TopicReader {
         List<String> names = new ArrayList<>(listed);
         names.addAll(unlisted);
         Set<String> hidden = ConcurrentHashMap.newKeySet();
-        Map<String, KafkaFuture<Topic>> futures = describe(names, hidden);
+        Replies<String, Topic> replies = describe(names, hidden);
         return () -> {
-            Map<String, Topic> topics = AdminReader.ordered();
+            Map<String, Topic> topics = new LinkedHashMap<>();
             // A topic that was listed and is not described was deleted, or is so new that this broker has not heard of
             // it: a gap, too.
-            List<Gap> gaps = reader.collect(futures, Gap::topicSubject, topics::put);
+            List<Gap> gaps = replies.collect(Gap::topicSubject, topics::put);
             gaps.removeIf(gap -> gap.kind() == Gap.Kind.VANISHED && isAbout(unlisted, gap));
             if (!hidden.isEmpty()) {
                 // The next answer has a newer list of nodes. What it does not answer stays as it was seen.
-                reader.collect(
-                        describe(List.copyOf(hidden), ConcurrentHashMap.newKeySet()), Gap::topicSubject, topics::put);
+                describe(List.copyOf(hidden), ConcurrentHashMap.newKeySet()).collect(Gap::topicSubject, topics::put);
             }
             return Observed.of(topics, gaps);
         };
     }
 
     /** Adds topics to {@code hidden} where a leader may be hidden. */
-    private Map<String, KafkaFuture<Topic>> describe(List<String> names, Set<String> hidden) {
-        Map<String, KafkaFuture<Topic>> futures = AdminReader.ordered();
-        for (List<String> chunk : AdminReader.chunks(names, CHUNK)) {
-            futures.putAll(AdminReader.folded(
-                    reader.admin()
-                            .describeTopics(chunk, reader.bounded(new DescribeTopicsOptions()))
-                            .topicNameValues(),
-                    description -> {
-                        if (description.partitions().stream().anyMatch(info -> mayHideLeader(info, online))) {
-                            hidden.add(description.name());
-                        }
-                        return topic(description);
-                    }));
-        }
-        return futures;
+    private Replies<String, Topic> describe(List<String> names, Set<String> hidden) {
+        return calls.topics().describe(names, description -> {
+            if (description.partitions().stream().anyMatch(info -> mayHideLeader(info, online))) {
+                hidden.add(description.name());
+            }
+            return topic(description);
+        });
     }
 
     /**
@@ -111,12 +77,9 @@ final class TopicReader {
     }
 
     Supplier<Observed<List<OngoingReassignment>>> askReassignments() {
-        return reader.ask(
-                "reassignments",
-                reader.admin()
-                        .listPartitionReassignments(reader.bounded(new ListPartitionReassignmentsOptions()))
-                        .reassignments(),
-                all -> all.entrySet().stream()
+        return calls.replicas()
+                .reassignments()
+                .map(all -> all.entrySet().stream()
                         .map(entry -> new OngoingReassignment(
                                 entry.getKey(),
                                 entry.getValue().replicas(),
@@ -125,7 +88,8 @@ final class TopicReader {
                         .sorted(Comparator.comparing(
                                         (OngoingReassignment r) -> r.partition().topic())
                                 .thenComparing(r -> r.partition().partition()))
-                        .toList());
+                        .toList())
+                .later("reassignments");
     }
 
     private static Topic topic(TopicDescription description) {

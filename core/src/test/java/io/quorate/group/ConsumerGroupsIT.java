@@ -11,6 +11,7 @@ import io.quorate.client.ClientAudit;
 import io.quorate.client.ClientRole;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
+import io.quorate.internal.admin.AdminCalls;
 import io.quorate.observe.Live;
 import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.testkit.junit.TestClusterExtension;
@@ -151,7 +152,7 @@ class ConsumerGroupsIT {
                 .alterConsumerGroupOffsets("orphan", Map.of(kept, new OffsetAndMetadata(4)))
                 .all());
 
-        LogEnds ends = LogEnds.ask(new io.quorate.internal.AdminReader(live.admin(), Live.CALL), Set.of(kept, gone));
+        LogEnds ends = LogEnds.ask(new AdminCalls(live.admin(), Live.CALL).leaders(List.of()), Set.of(kept, gone));
 
         assertThat(ends.lag(kept, 4)).isEqualTo(new PartitionLag.Lag(0));
         assertThat(ends.lag(gone, 4)).isInstanceOfSatisfying(PartitionLag.EndUnknown.class, unknown -> assertThat(

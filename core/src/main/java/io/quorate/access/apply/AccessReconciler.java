@@ -14,12 +14,11 @@ import io.quorate.backup.observe.SeenAccess;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.Observed;
-import io.quorate.internal.AdminReader;
 import io.quorate.internal.Durations;
+import io.quorate.internal.admin.AdminCalls;
+import io.quorate.internal.poll.Poller;
 import io.quorate.observe.ClusterObservationException;
 import io.quorate.observe.ClusterObserver;
-import io.quorate.observe.ClusterWatch;
-import io.quorate.observe.ConditionNotMetException;
 import io.quorate.observe.Section;
 import io.quorate.time.Time;
 import io.quorate.topic.Mode;
@@ -183,8 +182,7 @@ public final class AccessReconciler {
             throw new IllegalArgumentException("Did not change access: the changes were planned for cluster "
                     + changes.clusterId() + ", and this is cluster " + now.clusterId() + ". Check bootstrap.servers.");
         }
-        List<AccessStepResult> results =
-                new AccessRun(new AdminReader(admin, callTimeout), now).change(changes, caller);
+        List<AccessStepResult> results = new AccessRun(new AdminCalls(admin, callTimeout), now).change(changes, caller);
         awaitSeen(results.stream()
                 .filter(AccessStepResult::isDone)
                 .map(AccessStepResult::step)
@@ -194,15 +192,14 @@ public final class AccessReconciler {
 
     /** Brokers hear of a change from the controller a moment later: who looks again must not see what was before. */
     private void awaitSeen(List<AccessStep> done) {
-        ClusterObserver brokers = ClusterObserver.builder(admin)
-                .callTimeout(callTimeout)
-                .sections(EnumSet.noneOf(Section.class))
-                .build();
-        try {
-            ClusterWatch.using(brokers, time)
-                    .await(state -> AccessRun.unseen(done, SeenAccess.observe(admin, callTimeout)), SEEN_WITHIN);
-        } catch (ConditionNotMetException e) {
-            LOG.warn("Changed access, and brokers have not heard of it within {}: {}", SEEN_WITHIN, e.getMessage());
+        Poller.Result<List<String>> unseen = Poller.every(Duration.ofMillis(200), time)
+                .timeout(SEEN_WITHIN)
+                .until(
+                        "changed ACLs and quotas",
+                        () -> AccessRun.unseen(done, SeenAccess.observe(admin, callTimeout)),
+                        List::isEmpty);
+        if (!unseen.isMet()) {
+            LOG.warn("Changed access, but brokers did not report it within {}: {}", SEEN_WITHIN, unseen.last());
         }
     }
 

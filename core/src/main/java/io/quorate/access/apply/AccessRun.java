@@ -12,19 +12,23 @@ import io.quorate.access.LockOut;
 import io.quorate.access.apply.AccessStepResult.Outcome;
 import io.quorate.backup.AccessBackup;
 import io.quorate.backup.QuotaBackup;
+import io.quorate.backup.observe.SeenAccess;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
-import io.quorate.internal.AccessCalls;
-import io.quorate.internal.AdminReader;
+import io.quorate.internal.admin.AdminCalls;
+import io.quorate.internal.admin.AdminErrors;
+import io.quorate.internal.admin.Recheck;
+import io.quorate.internal.admin.WriteMode;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import org.apache.kafka.common.KafkaFuture;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.quota.ClientQuotaAlteration;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
@@ -34,16 +38,13 @@ import org.slf4j.LoggerFactory;
 /** Makes the changes of one plan: refuses what is stale, then gives rights, changes limits, and takes rights last. */
 final class AccessRun {
     private static final Logger LOG = LoggerFactory.getLogger(AccessRun.class);
-    private static final int CHUNK = 100;
 
-    private final AdminReader reader;
-    private final AccessCalls calls;
+    private final AdminCalls calls;
     private final AccessState now;
     private final Map<AccessStep, AccessStepResult> results = new HashMap<>();
 
-    AccessRun(AdminReader reader, AccessState now) {
-        this.reader = reader;
-        this.calls = new AccessCalls(reader);
+    AccessRun(AdminCalls calls, AccessState now) {
+        this.calls = calls;
         this.now = now;
     }
 
@@ -54,7 +55,7 @@ final class AccessRun {
         List<AclBinding> removed = new ArrayList<>();
         List<ChangeLimit> limits = new ArrayList<>();
         for (AccessStep step : changes.steps()) {
-            Optional<Gap> unseen = unseen(step);
+            Optional<Gap> unseen = unseen(step, now.access());
             if (unseen.isPresent()) {
                 end(
                         step,
@@ -70,15 +71,26 @@ final class AccessRun {
                 take(limit, limits);
             }
         }
-        for (List<AclBinding> some : AdminReader.chunks(created, CHUNK)) {
-            calls.createAcls(some).forEach((acl, answer) -> await(new CreateAcl(acl), answer));
-        }
-        alter(limits);
+        write(
+                created.stream().map(CreateAcl::new).toList(),
+                steps -> AdminCalls.byKey(
+                        steps,
+                        CreateAcl::acl,
+                        calls.access()
+                                .createAcls(steps.stream().map(CreateAcl::acl).toList())));
+        write(limits, this::alter);
         // Somebody may need the right that was to be given in place of this one.
         boolean isAllGiven =
                 results.values().stream().noneMatch(result -> result.step() instanceof CreateAcl && !result.isDone());
-        for (List<AclBinding> some : AdminReader.chunks(isAllGiven ? removed : List.of(), CHUNK)) {
-            calls.removeAcls(some).forEach((acl, answer) -> await(new RemoveAcl(acl), answer));
+        if (isAllGiven) {
+            write(
+                    removed.stream().map(RemoveAcl::new).toList(),
+                    steps -> AdminCalls.byKey(
+                            steps,
+                            RemoveAcl::acl,
+                            calls.access()
+                                    .deleteAcls(
+                                            steps.stream().map(RemoveAcl::acl).toList())));
         }
         return changes.steps().stream()
                 .map(step -> results.getOrDefault(
@@ -91,10 +103,8 @@ final class AccessRun {
     }
 
     /** What may not be seen is not gone. */
-    private Optional<Gap> unseen(AccessStep step) {
-        Observed<?> section = step instanceof ChangeLimit
-                ? now.access().quotas()
-                : now.access().acls();
+    private static Optional<Gap> unseen(AccessStep step, AccessBackup access) {
+        Observed<?> section = step instanceof ChangeLimit ? access.quotas() : access.acls();
         return section.gaps().stream().findFirst();
     }
 
@@ -131,37 +141,25 @@ final class AccessRun {
     /** Steps that are done and not seen; what cannot be read says nothing. */
     static List<String> unseen(List<AccessStep> done, AccessBackup access) {
         Set<AclBinding> there = new HashSet<>(access.acls().orElse(List.of()));
-        List<String> unseen = new ArrayList<>();
-        for (AccessStep step : done) {
-            boolean isSeen = (step instanceof CreateAcl created && there.contains(created.acl()))
-                    || (step instanceof RemoveAcl removed && !there.contains(removed.acl()))
-                    || (step instanceof ChangeLimit limit
-                            && limit(limit, access).equals(limit.to()));
-            if (!isSeen) {
-                unseen.add("not seen yet: " + step.describe());
-            }
-        }
-        return unseen;
+        return done.stream()
+                .filter(step -> !isApplied(step, there, access))
+                .map(step -> "not seen yet: " + step.describe())
+                .toList();
+    }
+
+    private static boolean isApplied(AccessStep step, Set<AclBinding> acls, AccessBackup access) {
+        return (step instanceof CreateAcl created && acls.contains(created.acl()))
+                || (step instanceof RemoveAcl removed && !acls.contains(removed.acl()))
+                || (step instanceof ChangeLimit limit && limit(limit, access).equals(limit.to()));
     }
 
     /** The brokers take all limits of an entity or none, so they travel together. */
-    private void alter(List<ChangeLimit> steps) {
-        Map<ClientQuotaEntity, List<ChangeLimit>> byEntity = AdminReader.ordered();
-        steps.forEach(step -> byEntity.computeIfAbsent(
-                        new QuotaBackup(step.entity(), Map.of()).kafkaEntity(), any -> new ArrayList<>())
-                .add(step));
-        for (List<ClientQuotaEntity> some : AdminReader.chunks(List.copyOf(byEntity.keySet()), CHUNK)) {
-            List<ClientQuotaAlteration> alterations = some.stream()
-                    .map(entity -> new ClientQuotaAlteration(
-                            entity,
-                            byEntity.getOrDefault(entity, List.of()).stream()
-                                    .map(AccessRun::operation)
-                                    .toList()))
-                    .toList();
-            calls.alterQuotas(alterations, false)
-                    .forEach((entity, answer) ->
-                            Objects.requireNonNull(byEntity.get(entity)).forEach(step -> await(step, answer)));
-        }
+    private Map<ChangeLimit, KafkaException> alter(List<ChangeLimit> steps) {
+        Function<ChangeLimit, ClientQuotaEntity> entity =
+                step -> new QuotaBackup(step.entity(), Map.of()).kafkaEntity();
+        var changes = steps.stream()
+                .collect(Collectors.groupingBy(entity, Collectors.mapping(AccessRun::operation, Collectors.toList())));
+        return AdminCalls.byKey(steps, entity, calls.access().alterQuotas(changes, WriteMode.APPLY));
     }
 
     @SuppressWarnings("NullAway") // null removes the limit
@@ -169,13 +167,27 @@ final class AccessRun {
         return new ClientQuotaAlteration.Op(step.key(), step.to().orElse(null));
     }
 
-    private void await(AccessStep step, KafkaFuture<Void> answer) {
-        List<Gap> gaps = reader.ask(step::describe, answer, done -> step).get().gaps();
-        if (gaps.isEmpty()) {
-            LOG.info("Changed access: {}", step.describe());
-            end(step, Outcome.DONE, "");
+    private <S extends AccessStep> void write(List<S> steps, Function<List<S>, Map<S, KafkaException>> write) {
+        Map<S, KafkaException> failures = AdminCalls.writeAndRecheck(steps, write, unsure -> {
+            AccessBackup access = SeenAccess.observe(calls.admin(), calls.callTimeout());
+            Set<AclBinding> acls = new HashSet<>(access.acls().orElse(List.of()));
+            return step -> unseen(step, access).isPresent()
+                    ? Recheck.UNKNOWN
+                    : Recheck.of(
+                            isApplied(step, acls, access),
+                            !(step instanceof ChangeLimit quota)
+                                    || limit(quota, access).equals(quota.from()));
+        });
+        for (S step : steps) {
+            KafkaException error = failures.get(step);
+            if (error == null) {
+                LOG.info("Changed access: {}", step.describe());
+                end(step, Outcome.DONE, "");
+            } else {
+                Gap gap = AdminErrors.gap(step.describe(), error);
+                end(step, outcome(gap), gap.cause());
+            }
         }
-        gaps.forEach(gap -> end(step, outcome(gap), gap.cause()));
     }
 
     private static Outcome outcome(Gap gap) {

@@ -11,8 +11,11 @@ import io.quorate.backup.plan.RestoreSection;
 import io.quorate.backup.plan.RestoreStep;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Gap;
-import io.quorate.internal.AdminReader;
 import io.quorate.internal.Durations;
+import io.quorate.internal.admin.AdminCalls;
+import io.quorate.internal.admin.AdminErrors;
+import io.quorate.internal.admin.Recheck;
+import io.quorate.internal.admin.WriteMode;
 import io.quorate.observe.ClusterObserver;
 import io.quorate.observe.Section;
 import io.quorate.time.Time;
@@ -25,8 +28,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Function;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.common.KafkaFuture;
 
 /**
  * Restores a backup to a cluster, the same or another one. The plan is the dry run: look at it, then apply it.
@@ -46,14 +49,12 @@ import org.apache.kafka.common.KafkaFuture;
  * exactly, which goes by topic ids (KIP-516). Thread-safe. The caller owns {@code Admin} and closes it.
  */
 public final class ClusterRestore {
-    private final AdminReader reader;
+    private final AdminCalls calls;
     private final RestoreObserver observer;
-    private final RestoreCalls calls;
 
     private ClusterRestore(Builder builder) {
-        this.reader = new AdminReader(builder.admin, builder.callTimeout);
+        this.calls = new AdminCalls(builder.admin, builder.callTimeout);
         this.observer = RestoreObserver.using(builder.admin, builder.callTimeout, builder.time);
-        this.calls = new RestoreCalls(reader);
     }
 
     /**
@@ -114,21 +115,24 @@ public final class ClusterRestore {
                 results.put(step, new StepResult.AlreadyDone(step));
             }
         }
-        Map<RestoreStep, Gap> refused = failures(calls.send(todo, RestoreCalls.Earnest.DRY_RUN));
+        Map<RestoreStep, Gap> refused = failures(todo, WriteMode.VALIDATE_ONLY, unsure -> step -> Recheck.NOT_APPLIED);
         refused.forEach((step, gap) -> results.put(step, new StepResult.Failed(step, gap)));
         if (refused.isEmpty()) {
             for (RestoreSection section : RestoreSection.values()) {
-                write(todo.stream().filter(step -> step.section() == section).toList(), results);
+                write(
+                        plan,
+                        todo.stream().filter(step -> step.section() == section).toList(),
+                        results);
             }
         }
         return new RestoreResult(plan, results(plan, results), List.of());
     }
 
-    private void write(List<RestoreStep> steps, Map<RestoreStep, StepResult> results) {
+    private void write(RestorePlan plan, List<RestoreStep> steps, Map<RestoreStep, StepResult> results) {
         Map<RestoreStep, Gap> failed = elrLosses(steps);
         List<RestoreStep> harmless =
                 steps.stream().filter(step -> !failed.containsKey(step)).toList();
-        failed.putAll(failures(calls.send(harmless, RestoreCalls.Earnest.WRITE)));
+        failed.putAll(failures(harmless, WriteMode.APPLY, unsure -> recheck(plan)));
         for (RestoreStep step : steps) {
             Gap gap = failed.get(step);
             results.put(step, gap == null ? new StepResult.Done(step) : new StepResult.Failed(step, gap));
@@ -144,7 +148,8 @@ public final class ClusterRestore {
                 .filter(step -> step.values().containsKey(ElrImpact.CONFIG))
                 .toList();
         if (!sets.isEmpty()) {
-            ClusterState now = ClusterObserver.builder(reader.admin())
+            ClusterState now = ClusterObserver.builder(calls.admin())
+                    .callTimeout(calls.callTimeout())
                     .sections(EnumSet.of(Section.TOPICS, Section.FEATURES))
                     .build()
                     .observe();
@@ -157,10 +162,20 @@ public final class ClusterRestore {
         return losses;
     }
 
-    private Map<RestoreStep, Gap> failures(Map<RestoreStep, KafkaFuture<Void>> sent) {
+    private Function<RestoreStep, Recheck> recheck(RestorePlan plan) {
+        RestorePlan now = plan(plan.backup(), plan.options());
+        boolean current = plan.outdatedBy(now).isEmpty();
+        Set<RestoreStep> open = new HashSet<>(now.writes());
+        return step -> current ? Recheck.appliedIf(!open.contains(step)) : Recheck.UNKNOWN;
+    }
+
+    private Map<RestoreStep, Gap> failures(
+            List<RestoreStep> steps,
+            WriteMode mode,
+            Function<List<RestoreStep>, Function<RestoreStep, Recheck>> recheck) {
         Map<RestoreStep, Gap> failures = new HashMap<>();
-        sent.forEach((step, future) ->
-                reader.ask(step.subject(), future, done -> step).get().gaps().forEach(gap -> failures.put(step, gap)));
+        AdminCalls.writeAndRecheck(steps, some -> new RestoreWrites(calls).write(some, mode), recheck)
+                .forEach((step, error) -> failures.put(step, AdminErrors.gap(step.subject(), error)));
         return failures;
     }
 

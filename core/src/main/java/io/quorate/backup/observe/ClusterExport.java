@@ -8,9 +8,10 @@ import io.quorate.cluster.Broker;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Gap;
 import io.quorate.group.ConsumerGroups;
-import io.quorate.internal.AdminReader;
 import io.quorate.internal.Durations;
-import io.quorate.internal.Visibility;
+import io.quorate.internal.admin.AdminCalls;
+import io.quorate.internal.admin.LeaderCalls;
+import io.quorate.internal.admin.Visibility;
 import io.quorate.observe.ClusterObserver;
 import io.quorate.observe.Section;
 import io.quorate.time.Time;
@@ -39,13 +40,13 @@ import org.apache.kafka.clients.admin.Admin;
  */
 public final class ClusterExport {
 
-    private final AdminReader reader;
+    private final AdminCalls calls;
     private final Duration callTimeout;
     private final Duration recordTimes;
     private final Time time;
 
     private ClusterExport(Builder builder) {
-        this.reader = new AdminReader(builder.admin, builder.callTimeout);
+        this.calls = new AdminCalls(builder.admin, builder.callTimeout);
         this.callTimeout = builder.callTimeout;
         this.recordTimes = builder.recordTimes;
         this.time = builder.time;
@@ -79,11 +80,14 @@ public final class ClusterExport {
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
     public ClusterBackup observe() {
-        ClusterBackup backup = read(Set.of()).backup();
+        Seen seen = read(Set.of());
+        ClusterBackup backup = seen.backup();
+        LeaderCalls leaders =
+                calls.leaders(seen.state().topics().orElse(Map.of()).values());
         return recordTimes.isZero()
                 ? backup
                 : backup.toBuilder()
-                        .groups(new CommittedRecords(reader, time, recordTimes).in(backup.groups()))
+                        .groups(new CommittedRecords(leaders, time, recordTimes).in(backup.groups()))
                         .build();
     }
 
@@ -96,23 +100,23 @@ public final class ClusterExport {
     record Seen(ClusterState state, ClusterBackup backup) {}
 
     Seen read(Set<String> effectiveTopicConfigs) {
-        ClusterState state = ClusterObserver.builder(reader.admin())
+        ClusterState state = ClusterObserver.builder(calls.admin())
                 .callTimeout(callTimeout)
                 .time(time)
                 .sections(EnumSet.of(Section.FEATURES, Section.TOPICS, Section.TOPIC_CONFIGS, Section.REASSIGNMENTS))
                 .topicConfigKeys(effectiveTopicConfigs)
                 .build()
                 .observe();
-        Supplier<AccessBackup> access = SeenAccess.ask(reader);
+        Supplier<AccessBackup> access = SeenAccess.ask(calls);
         ClusterBackup first = ClusterBackup.of(
                 state,
-                ConsumerGroups.builder(reader.admin())
+                ConsumerGroups.builder(calls.admin())
                         .callTimeout(callTimeout)
                         .everyType()
                         .build()
-                        .observe());
-        List<Gap> hiddenTopics = new Visibility(reader).topics().stream().toList();
-        DynamicConfigs configs = new DynamicConfigs(reader);
+                        .observe(state));
+        List<Gap> hiddenTopics = state.topicVisibility().gap().stream().toList();
+        DynamicConfigs configs = new DynamicConfigs(calls);
         ClusterBackup backup = first.toBuilder()
                 .topics(Visibility.with(first.topics(), hiddenTopics))
                 .configs(ConfigScope.TOPIC, Visibility.with(first.configs(ConfigScope.TOPIC), hiddenTopics))

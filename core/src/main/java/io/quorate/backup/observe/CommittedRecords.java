@@ -7,7 +7,7 @@ import io.quorate.backup.OffsetBackup;
 import io.quorate.backup.observe.RecordTimes.Position;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
-import io.quorate.internal.AdminReader;
+import io.quorate.internal.admin.LeaderCalls;
 import io.quorate.time.Time;
 import java.time.Duration;
 import java.time.Instant;
@@ -28,8 +28,8 @@ final class CommittedRecords {
     private final LogOffsets logs;
     private final RecordTimes times;
 
-    CommittedRecords(AdminReader reader, Time time, Duration patience) {
-        this.logs = new LogOffsets(reader);
+    CommittedRecords(LeaderCalls leaders, Time time, Duration patience) {
+        this.logs = new LogOffsets(leaders);
         this.times = new RecordTimes(logs, time, patience);
     }
 

@@ -4,22 +4,21 @@ package io.quorate.backup.observe;
 import io.quorate.backup.LogRange;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
-import io.quorate.internal.AdminReader;
-import io.quorate.internal.OffsetQuestion;
+import io.quorate.internal.admin.LeaderCalls;
+import io.quorate.internal.admin.OffsetQuery;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
 import org.apache.kafka.common.TopicPartition;
 
 /** Asks where logs begin and end, and what they have at a time. */
 final class LogOffsets {
-    private final AdminReader reader;
+    private final LeaderCalls leaders;
 
-    LogOffsets(AdminReader reader) {
-        this.reader = reader;
+    LogOffsets(LeaderCalls leaders) {
+        this.leaders = leaders;
     }
 
     /**
@@ -32,8 +31,8 @@ final class LogOffsets {
 
     /** Where each log begins and ends. */
     Map<TopicPartition, Observed<LogRange>> ranges(Collection<TopicPartition> partitions) {
-        var starts = OffsetQuestion.START.ask(reader, partitions, ListOffsetsResultInfo::offset);
-        var ends = OffsetQuestion.END.ask(reader, partitions, ListOffsetsResultInfo::offset);
+        var starts = OffsetQuery.START.send(leaders, partitions);
+        var ends = OffsetQuery.END.send(leaders, partitions);
         Map<TopicPartition, Observed<LogRange>> ranges = new HashMap<>();
         partitions.forEach(partition -> ranges.put(
                 partition,
@@ -51,11 +50,11 @@ final class LogOffsets {
     }
 
     /** The answer of each partition. */
-    Map<TopicPartition, Observed<Found>> ask(OffsetQuestion question, Collection<TopicPartition> partitions) {
-        var asked = question.ask(reader, partitions, found -> new Found(found.offset(), found.timestamp()));
+    Map<TopicPartition, Observed<Found>> ask(OffsetQuery question, Collection<TopicPartition> partitions) {
         Map<TopicPartition, Observed<Found>> answers = new HashMap<>();
-        partitions.forEach(
-                partition -> answers.put(partition, asked.get(partition).get()));
+        leaders.offsets(question, partitions, found -> new Found(found.offset(), found.timestamp()))
+                .forEach((partition, reply) ->
+                        answers.put(partition, reply.observed(() -> question.subject() + partition)));
         return answers;
     }
 }

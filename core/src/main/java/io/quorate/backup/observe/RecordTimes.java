@@ -4,7 +4,7 @@ package io.quorate.backup.observe;
 import io.quorate.backup.LogRange;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
-import io.quorate.internal.OffsetQuestion;
+import io.quorate.internal.admin.OffsetQuery;
 import io.quorate.time.Time;
 import java.time.Duration;
 import java.time.Instant;
@@ -58,7 +58,7 @@ final class RecordTimes {
         Map<Position, Observed<Optional<Instant>>> times = new HashMap<>();
         Instant deadline = time.now().plus(patience);
         var highest = logs.ask(
-                OffsetQuestion.HIGHEST_TIMESTAMP,
+                OffsetQuery.HIGHEST_TIMESTAMP,
                 positions.stream().map(Position::partition).collect(Collectors.toSet()));
         Map<Position, TimeSearch> open = new LinkedHashMap<>();
         for (Position position : positions) {
@@ -113,7 +113,7 @@ final class RecordTimes {
             }
         }
         var answers = logs.ask(
-                OffsetQuestion.atTime(partition ->
+                OffsetQuery.atTime(partition ->
                         Objects.requireNonNull(questions.get(partition)).time()),
                 questions.keySet());
         answers.forEach((partition, answer) -> {

@@ -12,9 +12,9 @@ import io.quorate.backup.plan.RestoreSection;
 import io.quorate.backup.plan.RestoreTarget;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.Topic;
-import io.quorate.internal.AdminReader;
-import io.quorate.internal.OffsetQuestion;
 import io.quorate.internal.RecordTime;
+import io.quorate.internal.admin.AdminCalls;
+import io.quorate.internal.admin.OffsetQuery;
 import io.quorate.time.Time;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -34,7 +34,7 @@ import org.apache.kafka.common.TopicPartition;
  */
 public final class RestoreObserver {
     private final ClusterExport export;
-    private final LogOffsets logs;
+    private final AdminCalls calls;
 
     private RestoreObserver(Admin admin, Duration callTimeout, Time time) {
         this.export = ClusterExport.builder(admin)
@@ -42,7 +42,7 @@ public final class RestoreObserver {
                 .recordTimes(Duration.ZERO)
                 .time(time)
                 .build();
-        this.logs = new LogOffsets(new AdminReader(admin, callTimeout));
+        this.calls = new AdminCalls(admin, callTimeout);
     }
 
     /**
@@ -74,11 +74,13 @@ public final class RestoreObserver {
         Map<TopicPartition, List<OffsetBackup>> offsets = options.sections().contains(RestoreSection.OFFSETS)
                 ? offsets(backup, seen.state().topics().orElse(Map.of()))
                 : Map.of();
+        LogOffsets logs = new LogOffsets(
+                calls.leaders(seen.state().topics().orElse(Map.of()).values()));
         return new RestoreTarget(
                 seen.state(),
                 seen.backup(),
                 logs.ranges(offsets.keySet()),
-                options.offsets() == OffsetRestore.BY_TIMESTAMP ? byTime(offsets) : Map.of());
+                options.offsets() == OffsetRestore.BY_TIMESTAMP ? byTime(logs, offsets) : Map.of());
     }
 
     /** What groups have in partitions that are there. */
@@ -96,7 +98,8 @@ public final class RestoreObserver {
     }
 
     /** A request has one question for a partition, so each further time of a partition goes into another one. */
-    private Map<PartitionTime, Observed<Long>> byTime(Map<TopicPartition, List<OffsetBackup>> offsets) {
+    private static Map<PartitionTime, Observed<Long>> byTime(
+            LogOffsets logs, Map<TopicPartition, List<OffsetBackup>> offsets) {
         Set<PartitionTime> open = new HashSet<>();
         offsets.forEach((partition, all) ->
                 all.forEach(offset -> offset.recordTime().ifPresent(at -> open.add(new PartitionTime(partition, at)))));
@@ -106,7 +109,7 @@ public final class RestoreObserver {
             open.forEach(question -> layer.putIfAbsent(question.partition(), question));
             open.removeAll(layer.values());
             logs.ask(
-                            OffsetQuestion.atTime(partition -> RecordTime.millis(
+                            OffsetQuery.atTime(partition -> RecordTime.millis(
                                     Objects.requireNonNull(layer.get(partition)).time())),
                             layer.keySet())
                     .forEach((partition, answer) -> found.put(

@@ -3,8 +3,7 @@ package io.quorate.backup.observe;
 
 import io.quorate.backup.AccessBackup;
 import io.quorate.backup.QuotaBackup;
-import io.quorate.internal.AccessReader;
-import io.quorate.internal.AdminReader;
+import io.quorate.internal.admin.AdminCalls;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,6 +12,7 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.UserScramCredentialsDescription;
+import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 
 /** Internal, public only for another package of Quorate: turns what Kafka says of who may do what into what a backup holds. */
@@ -28,15 +28,14 @@ public final class SeenAccess {
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
     public static AccessBackup observe(Admin admin, Duration callTimeout) {
-        return ask(new AdminReader(admin, callTimeout)).get();
+        return ask(new AdminCalls(admin, callTimeout)).get();
     }
 
     /** Three questions, all sent before the first answer. */
-    static Supplier<AccessBackup> ask(AdminReader reader) {
-        AccessReader access = new AccessReader(reader);
-        var acls = access.acls(List::copyOf);
-        var quotas = access.quotas(SeenAccess::quotas);
-        var users = access.scramUsers(SeenAccess::users);
+    static Supplier<AccessBackup> ask(AdminCalls calls) {
+        var acls = calls.access().acls(AclBindingFilter.ANY).map(List::copyOf).later("ACLs");
+        var quotas = calls.access().quotas().map(SeenAccess::quotas).later("quotas");
+        var users = calls.access().scramUsers().map(SeenAccess::users).later("SCRAM users");
         return () -> new AccessBackup(acls.get(), quotas.get(), users.get());
     }
 

@@ -7,9 +7,9 @@ import io.quorate.cluster.Observed;
 import io.quorate.cluster.Topic;
 import io.quorate.group.ConsumerGroup;
 import io.quorate.group.ConsumerGroups;
-import io.quorate.internal.AdminReader;
 import io.quorate.internal.Durations;
 import io.quorate.internal.RecordTime;
+import io.quorate.internal.admin.AdminCalls;
 import io.quorate.observe.ClusterObservationException;
 import io.quorate.observe.ClusterObserver;
 import io.quorate.observe.Section;
@@ -43,11 +43,11 @@ public final class OpenTransactions {
     /** {@code transaction.max.timeout.ms} is 15 min by default, and a coordinator looks for what is over every 10 s. */
     public static final Duration LONGER_THAN_ALLOWED = Duration.ofMinutes(16);
 
-    private final AdminReader reader;
+    private final AdminCalls calls;
     private final Builder settings;
 
     private OpenTransactions(Builder builder) {
-        this.reader = new AdminReader(builder.admin, builder.callTimeout);
+        this.calls = new AdminCalls(builder.admin, builder.callTimeout);
         this.settings = builder;
     }
 
@@ -79,7 +79,7 @@ public final class OpenTransactions {
      */
     public Observed<List<OpenTransaction>> observe() {
         try {
-            return observe(ClusterObserver.builder(reader.admin())
+            return observe(ClusterObserver.builder(calls.admin())
                     .callTimeout(settings.callTimeout)
                     .sections(Set.of(Section.TOPICS))
                     .topics(settings.topics)
@@ -106,7 +106,7 @@ public final class OpenTransactions {
                 .filter(topic -> settings.topics.test(topic.name()))
                 .toList();
         List<OpenTransaction> found =
-                new ArrayList<>(new ProducerStates(reader).open(StablePoints.heldBack(reader, topics, gaps), gaps));
+                new ArrayList<>(new ProducerStates(calls).open(StablePoints.heldBack(calls, topics, gaps), gaps));
         Instant now = settings.time.now();
         found.removeIf(open -> isYoung(open, now));
         if (!found.isEmpty()) {
@@ -127,7 +127,7 @@ public final class OpenTransactions {
     }
 
     private List<OpenTransaction> withGroups(List<OpenTransaction> found, List<Gap> gaps) {
-        Observed<Map<String, ConsumerGroup>> groups = ConsumerGroups.builder(reader.admin())
+        Observed<Map<String, ConsumerGroup>> groups = ConsumerGroups.builder(calls.admin())
                 .callTimeout(settings.callTimeout)
                 .everyType()
                 .build()

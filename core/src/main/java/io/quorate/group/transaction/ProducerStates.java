@@ -5,9 +5,9 @@ import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.group.transaction.OpenTransaction.Standing;
 import io.quorate.group.transaction.OpenTransaction.Writer;
-import io.quorate.internal.AdminReader;
-import io.quorate.internal.Gaps;
-import io.quorate.internal.Visibility;
+import io.quorate.internal.admin.AdminCalls;
+import io.quorate.internal.admin.AdminErrors;
+import io.quorate.internal.admin.Visibility;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -18,25 +18,19 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import org.apache.kafka.clients.admin.DescribeProducersOptions;
-import org.apache.kafka.clients.admin.DescribeProducersResult;
-import org.apache.kafka.clients.admin.DescribeTransactionsOptions;
-import org.apache.kafka.clients.admin.DescribeTransactionsResult;
-import org.apache.kafka.clients.admin.ListTransactionsOptions;
 import org.apache.kafka.clients.admin.ProducerState;
 import org.apache.kafka.clients.admin.TransactionDescription;
 import org.apache.kafka.clients.admin.TransactionListing;
 import org.apache.kafka.common.KafkaException;
-import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /** What leaders and coordinators know of producers. */
 final class ProducerStates {
-    private final AdminReader reader;
+    private final AdminCalls calls;
 
-    ProducerStates(AdminReader reader) {
-        this.reader = reader;
+    ProducerStates(AdminCalls calls) {
+        this.calls = calls;
     }
 
     /** Every transaction that is open in these partitions, without groups; a partition that does not answer leaves a gap. */
@@ -51,7 +45,7 @@ final class ProducerStates {
         gaps.addAll(known.gaps());
         Optional<Gap> hidden = known.value()
                 .filter(listed -> !listed.keySet().containsAll(ids))
-                .flatMap(listed -> new Visibility(reader).transactions());
+                .flatMap(listed -> new Visibility(calls).transactions());
         hidden.ifPresent(gaps::add);
         Standing unlisted = known.value().isEmpty() || hidden.isPresent() ? Standing.UNKNOWN : Standing.HANGING;
         List<OpenTransaction> open = new ArrayList<>();
@@ -81,18 +75,17 @@ final class ProducerStates {
         if (partitions.isEmpty()) {
             return states;
         }
-        DescribeProducersResult result =
-                reader.admin().describeProducers(partitions, reader.bounded(new DescribeProducersOptions()));
-        Map<TopicPartition, KafkaFuture<DescribeProducersResult.PartitionProducerState>> asked = new HashMap<>();
-        partitions.forEach(partition -> asked.put(partition, result.partitionResult(partition)));
-        gaps.addAll(reader.collect(asked, partition -> "producers of " + partition, (partition, found) -> {
-            List<ProducerState> writing = found.activeProducers().stream()
-                    .filter(state -> state.currentTransactionStartOffset().isPresent())
-                    .toList();
-            if (!writing.isEmpty()) {
-                states.put(partition, writing);
-            }
-        }));
+        gaps.addAll(calls.leaders(List.of())
+                .producers(partitions)
+                .collect(partition -> "producers of " + partition, (partition, found) -> {
+                    List<ProducerState> writing = found.activeProducers().stream()
+                            .filter(state ->
+                                    state.currentTransactionStartOffset().isPresent())
+                            .toList();
+                    if (!writing.isEmpty()) {
+                        states.put(partition, writing);
+                    }
+                }));
         return states;
     }
 
@@ -102,34 +95,27 @@ final class ProducerStates {
     private Observed<Map<Long, Known>> known(Set<Long> producerIds) {
         Collection<TransactionListing> listed;
         try {
-            listed = reader.join(
-                    reader.admin()
-                            .listTransactions(reader.bounded(new ListTransactionsOptions())
-                                    .filterProducerIds(producerIds))
-                            .all(),
-                    "transactions");
+            listed = calls.transactions()
+                    .list(options -> options.filterProducerIds(producerIds))
+                    .get();
         } catch (KafkaException e) {
-            return Observed.unavailable(Gaps.of("transactions", e));
+            return Observed.unavailable(AdminErrors.gap("transactions", e));
         }
         Map<Long, Known> known = new HashMap<>();
         if (listed.isEmpty()) {
             return Observed.present(known);
         }
-        DescribeTransactionsResult result = reader.admin()
-                .describeTransactions(
-                        listed.stream().map(TransactionListing::transactionalId).toList(),
-                        reader.bounded(new DescribeTransactionsOptions()));
-        Map<TransactionListing, KafkaFuture<TransactionDescription>> asked = new HashMap<>();
+        Observed<Map<String, TransactionDescription>> described = calls.transactions()
+                .describe(
+                        listed.stream().map(TransactionListing::transactionalId).toList())
+                .observed(id -> "transaction " + id);
         for (TransactionListing listing : listed) {
-            known.put(listing.producerId(), new Known(listing.transactionalId(), Optional.empty()));
-            asked.put(listing, result.description(listing.transactionalId()));
+            String id = listing.transactionalId();
+            known.put(
+                    listing.producerId(),
+                    new Known(id, Optional.ofNullable(described.orElse(Map.of()).get(id))));
         }
-        List<Gap> gaps = reader.collect(
-                asked,
-                listing -> "transaction " + listing.transactionalId(),
-                (listing, description) -> known.put(
-                        listing.producerId(), new Known(listing.transactionalId(), Optional.of(description))));
-        return Observed.of(known, gaps);
+        return Observed.of(known, described.gaps());
     }
 
     private static OpenTransaction transaction(

@@ -4,12 +4,12 @@ package io.quorate.group.transaction;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.Topic;
-import io.quorate.internal.AdminReader;
-import io.quorate.internal.Leaders;
-import io.quorate.internal.OffsetQuestion;
+import io.quorate.internal.admin.AdminCalls;
+import io.quorate.internal.admin.LeaderCalls;
+import io.quorate.internal.admin.OffsetQuery;
 import java.util.ArrayList;
 import java.util.List;
-import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
+import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 
@@ -18,10 +18,13 @@ final class StablePoints {
     private StablePoints() {}
 
     /** The partitions in which a transaction is open, for a moment or for long. One that cannot be asked leaves a gap. */
-    static List<TopicPartition> heldBack(AdminReader reader, List<Topic> topics, List<Gap> gaps) {
-        List<TopicPartition> partitions = Leaders.partitions(topics, "transactions in ", gaps);
+    static List<TopicPartition> heldBack(AdminCalls calls, List<Topic> topics, List<Gap> gaps) {
+        LeaderCalls leaders = calls.leaders(topics);
+        List<TopicPartition> partitions = LeaderCalls.partitions(topics);
         // The end first: a stable offset that is still behind it afterwards is not explained by writes in between.
-        var ends = OffsetQuestion.END.ask(reader, partitions, ListOffsetsResultInfo::offset);
+        var ends = new OffsetQuery(
+                        "transactions in ", partition -> OffsetSpec.latest(), IsolationLevel.READ_UNCOMMITTED)
+                .send(leaders, partitions);
         List<TopicPartition> written = new ArrayList<>();
         for (TopicPartition partition : partitions) {
             Observed<Long> end = ends.get(partition).get();
@@ -30,8 +33,7 @@ final class StablePoints {
                 written.add(partition);
             }
         }
-        var stable =
-                OffsetQuestion.end(IsolationLevel.READ_COMMITTED).ask(reader, written, ListOffsetsResultInfo::offset);
+        var stable = OffsetQuery.end(IsolationLevel.READ_COMMITTED).send(leaders, written);
         List<TopicPartition> held = new ArrayList<>();
         for (TopicPartition partition : written) {
             Observed<Long> last = stable.get(partition).get();

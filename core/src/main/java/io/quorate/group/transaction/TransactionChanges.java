@@ -2,9 +2,10 @@
 package io.quorate.group.transaction;
 
 import io.quorate.cluster.Gap;
-import io.quorate.internal.AdminReader;
 import io.quorate.internal.Durations;
-import io.quorate.internal.Gaps;
+import io.quorate.internal.admin.AdminCalls;
+import io.quorate.internal.admin.AdminErrors;
+import io.quorate.internal.admin.Recheck;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -12,12 +13,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import org.apache.kafka.clients.admin.AbortTransactionOptions;
 import org.apache.kafka.clients.admin.AbortTransactionSpec;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.FenceProducersOptions;
 import org.apache.kafka.common.KafkaException;
-import org.apache.kafka.common.KafkaFuture;
 
 /**
  * Ends transactions that were left open, by a plan.
@@ -34,10 +32,10 @@ import org.apache.kafka.common.KafkaFuture;
  * Thread-safe. The caller owns {@code Admin} and closes it.
  */
 public final class TransactionChanges {
-    private final AdminReader reader;
+    private final AdminCalls calls;
 
-    private TransactionChanges(AdminReader reader) {
-        this.reader = reader;
+    private TransactionChanges(AdminCalls calls) {
+        this.calls = calls;
     }
 
     /**
@@ -59,7 +57,7 @@ public final class TransactionChanges {
      * @throws IllegalArgumentException if the deadline is not more than zero
      */
     public static TransactionChanges using(Admin admin, Duration callTimeout) {
-        return new TransactionChanges(new AdminReader(admin, Durations.positive("callTimeout", callTimeout)));
+        return new TransactionChanges(new AdminCalls(admin, Durations.positive("callTimeout", callTimeout)));
     }
 
     /**
@@ -86,7 +84,7 @@ public final class TransactionChanges {
             plan.problems().forEach(problem -> left.add(new Gap("plan", Gap.Kind.FAILED, problem)));
             return new TransactionResult(List.of(), left);
         }
-        List<OpenTransaction> now = new ProducerStates(reader)
+        List<OpenTransaction> now = new ProducerStates(calls)
                 .open(plan.ends().stream().map(OpenTransaction::partition).collect(Collectors.toSet()), left);
         if (!left.isEmpty()) {
             return new TransactionResult(List.of(), left);
@@ -105,11 +103,11 @@ public final class TransactionChanges {
             }
             try {
                 if (still.isPresent()) {
-                    reader.join(end(still.get(), shutOut), TransactionPlan.subject(open));
+                    AdminCalls.writeAndRecheck(() -> end(still.get(), shutOut), () -> recheck(open));
                 }
                 ended.add(open);
             } catch (KafkaException e) {
-                left.add(Gaps.of(TransactionPlan.subject(open), e));
+                left.add(AdminErrors.gap(TransactionPlan.subject(open), e));
             }
         }
         return new TransactionResult(ended, left);
@@ -121,23 +119,33 @@ public final class TransactionChanges {
                 && one.writer().producerId() == other.writer().producerId();
     }
 
-    private KafkaFuture<Void> end(OpenTransaction open, Set<String> shutOut) {
+    private Recheck recheck(OpenTransaction open) {
+        List<Gap> gaps = new ArrayList<>();
+        Optional<OpenTransaction> still = new ProducerStates(calls)
+                .open(Set.of(open.partition()), gaps).stream()
+                        .filter(found -> isSame(found, open))
+                        .findFirst();
+        return gaps.isEmpty()
+                ? Recheck.of(
+                        still.isEmpty(),
+                        still.filter(found -> found.standing() == open.standing())
+                                .isPresent())
+                : Recheck.UNKNOWN;
+    }
+
+    private void end(OpenTransaction open, Set<String> fenced) {
         String transactionalId = open.writer().transactionalId().orElse("");
-        if (open.standing() == OpenTransaction.Standing.ONGOING) {
-            // Once for all its partitions. Admin.forceTerminateTransaction sends the same, but older clients lack it.
-            return shutOut.add(transactionalId)
-                    ? reader.admin()
-                            .fenceProducers(List.of(transactionalId), reader.bounded(new FenceProducersOptions()))
-                            .all()
-                    : KafkaFuture.completedFuture(null);
+        if (open.standing() != OpenTransaction.Standing.ONGOING) {
+            calls.transactions()
+                    .abort(new AbortTransactionSpec(
+                            open.partition(),
+                            open.writer().producerId(),
+                            (short) open.writer().epoch(),
+                            open.writer().coordinatorEpoch()));
+        } else if (!fenced.contains(transactionalId)) {
+            // Once for all its partitions, but only if it worked.
+            calls.transactions().fenceProducer(transactionalId);
+            fenced.add(transactionalId);
         }
-        AbortTransactionSpec spec = new AbortTransactionSpec(
-                open.partition(),
-                open.writer().producerId(),
-                (short) open.writer().epoch(),
-                open.writer().coordinatorEpoch());
-        return reader.admin()
-                .abortTransaction(spec, reader.bounded(new AbortTransactionOptions()))
-                .all();
     }
 }

@@ -4,13 +4,13 @@ package io.quorate.health.monitor;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.TieredPartition;
-import io.quorate.cluster.Topic;
 import io.quorate.group.ConsumerGroup;
 import io.quorate.group.ConsumerGroups;
 import io.quorate.group.transaction.OpenTransaction;
 import io.quorate.group.transaction.OpenTransactions;
 import io.quorate.health.probe.BrokerProbe;
 import io.quorate.health.probe.ProbeReport;
+import io.quorate.internal.admin.AdminClients;
 import io.quorate.observe.ClusterObserver;
 import io.quorate.observe.Section;
 import io.quorate.observe.TieredStorage;
@@ -19,7 +19,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -38,7 +37,7 @@ final class AdminSource implements ClusterSource {
     private final MonitorScope scope;
     private final @Nullable BrokerProbe probe;
     private @Nullable Admin admin;
-    private Map<String, Topic> topicsSeen = Map.of();
+    private @Nullable ClusterState withTopics;
 
     AdminSource(
             Supplier<Map<String, Object>> configs,
@@ -53,20 +52,12 @@ final class AdminSource implements ClusterSource {
         this.probe = probe;
     }
 
-    /** The caller's settings with short deadlines: a monitor that waits sees nothing. */
-    static Map<String, Object> withDeadlines(Map<String, Object> configs, Duration callTimeout) {
-        int millis = Math.toIntExact(callTimeout.toMillis());
-        Map<String, Object> own = new HashMap<>(configs);
-        own.put(AdminClientConfig.DEFAULT_API_TIMEOUT_MS_CONFIG, millis);
-        own.put(AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG, Math.max(1, millis / 2));
-        own.putIfAbsent(AdminClientConfig.CLIENT_ID_CONFIG, "quorate-health");
-        return own;
-    }
-
     private Admin admin() {
         Admin current = admin;
         if (current == null) {
-            current = Admin.create(withDeadlines(configs.get(), callTimeout));
+            Map<String, Object> own = new HashMap<>(configs.get());
+            own.putIfAbsent(AdminClientConfig.CLIENT_ID_CONFIG, "quorate-health");
+            current = AdminClients.create(own, callTimeout);
             admin = current;
         }
         return current;
@@ -86,20 +77,17 @@ final class AdminSource implements ClusterSource {
         ClusterState state = scope.narrow(ClusterObserver.builder(admin()).callTimeout(callTimeout), sections, topics)
                 .build()
                 .observe();
-        topicsSeen = state.topics().orElse(topicsSeen);
+        if (sections.contains(Section.TOPICS)) {
+            withTopics = state;
+        }
         return state;
     }
 
     @Override
     public Observed<Map<String, ConsumerGroup>> groups() {
         // What was just seen of topics need not be asked again for the groups.
-        return groups.apply(admin())
-                .partitionCounts(topic -> {
-                    Topic seen = topicsSeen.get(topic);
-                    return seen == null ? OptionalInt.empty() : OptionalInt.of(seen.partitionCount());
-                })
-                .build()
-                .observe();
+        ConsumerGroups reader = groups.apply(admin()).build();
+        return withTopics == null ? reader.observe() : reader.observe(withTopics);
     }
 
     @Override

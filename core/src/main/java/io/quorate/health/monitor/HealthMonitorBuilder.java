@@ -7,6 +7,7 @@ import io.quorate.health.HealthPolicy;
 import io.quorate.health.HealthStatus;
 import io.quorate.health.probe.BrokerProbe;
 import io.quorate.internal.ClientFeature;
+import io.quorate.internal.admin.AdminClients;
 import io.quorate.time.Time;
 import java.time.Duration;
 import java.util.HashMap;
@@ -226,7 +227,7 @@ public final class HealthMonitorBuilder {
         // Refused now and not on the monitor's thread. Whether the hosts are known does not matter yet, and the client
         // itself will
         // log the values.
-        new AdminClientConfig(AdminSource.withDeadlines(configs(), callTimeout), false) {}.unused();
+        new AdminClientConfig(AdminClients.withTimeouts(configs(), callTimeout), false) {}.unused();
         AdminSource source =
                 new AdminSource(this::configs, callTimeout, groupReader(), new MonitorScope(time, topics), probe);
         return new HealthMonitor(source, settings(), listeners, readyWhile).started();

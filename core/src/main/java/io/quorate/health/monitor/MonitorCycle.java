@@ -13,7 +13,7 @@ import io.quorate.health.HealthCheck;
 import io.quorate.health.group.GroupHealth;
 import io.quorate.health.group.GroupWindows;
 import io.quorate.health.probe.ProbeReport;
-import io.quorate.internal.Gaps;
+import io.quorate.internal.admin.AdminErrors;
 import io.quorate.observe.ClusterObservationException;
 import io.quorate.observe.Section;
 import io.quorate.time.Time;
@@ -96,7 +96,7 @@ final class MonitorCycle {
         } catch (ClusterObservationException e) {
             return unanswered(e.gap(), e, permission, at, begun);
         } catch (RuntimeException | Error e) {
-            return unanswered(Gaps.of("cluster", e), e, permission, at, begun);
+            return unanswered(AdminErrors.gap("cluster", e), e, permission, at, begun);
         }
         return seen(state, at, begun);
     }
@@ -158,7 +158,7 @@ final class MonitorCycle {
         } catch (OperationInterruptedException e) {
             throw e;
         } catch (RuntimeException | Error e) {
-            return windows.add(Observed.unavailable(Gaps.of("groups", e)), time.now());
+            return windows.add(Observed.unavailable(AdminErrors.gap("groups", e)), time.now());
         }
     }
 
@@ -170,7 +170,8 @@ final class MonitorCycle {
                 throw e;
             } catch (RuntimeException | Error e) {
                 // What was seen of the cluster is told all the same.
-                String why = "Did not run the probe: " + Gaps.of("probe", e).describe();
+                String why =
+                        "Did not run the probe: " + AdminErrors.gap("probe", e).describe();
                 probed = new ProbeReport(time.now(), List.of(), Optional.of(why));
             }
         }

@@ -6,7 +6,7 @@ import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.error.OperationInterruptedException;
 import io.quorate.health.HealthStatus;
-import io.quorate.internal.Gaps;
+import io.quorate.internal.admin.AdminErrors;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
@@ -67,7 +67,7 @@ final class PartitionSurvey<T> {
         } catch (OperationInterruptedException e) {
             throw e;
         } catch (RuntimeException | Error e) {
-            return Observed.unavailable(Gaps.of(subject, e));
+            return Observed.unavailable(AdminErrors.gap(subject, e));
         }
     }
 

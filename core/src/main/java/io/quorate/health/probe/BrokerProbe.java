@@ -7,7 +7,8 @@ import io.quorate.cluster.Gap;
 import io.quorate.cluster.Partition;
 import io.quorate.cluster.Topic;
 import io.quorate.error.OperationInterruptedException;
-import io.quorate.internal.Gaps;
+import io.quorate.internal.admin.AdminClients;
+import io.quorate.internal.admin.AdminErrors;
 import io.quorate.observe.ClusterObserver;
 import io.quorate.observe.ClusterWatch;
 import io.quorate.observe.ConditionNotMetException;
@@ -94,8 +95,8 @@ public final class BrokerProbe implements AutoCloseable {
             return new ProbeReport(
                     at,
                     List.of(),
-                    Optional.of(
-                            "Did not run the probe: " + Gaps.of("cluster", e).describe()));
+                    Optional.of("Did not run the probe: "
+                            + AdminErrors.gap("cluster", e).describe()));
         }
     }
 
@@ -144,6 +145,7 @@ public final class BrokerProbe implements AutoCloseable {
     private ClusterState look() {
         ClusterObserver observer = ClusterObserver.builder(admin())
                 .callTimeout(timeout)
+                .withoutVisibilityCheck()
                 .sections(Set.of(Section.TOPICS))
                 .topics(topic::equals)
                 .time(time)
@@ -172,7 +174,7 @@ public final class BrokerProbe implements AutoCloseable {
     private Admin admin() {
         Admin current = admin;
         if (current == null) {
-            current = Admin.create(ProbeConfigs.admin(configs, timeout));
+            current = AdminClients.create(ProbeConfigs.admin(configs, timeout), timeout);
             admin = current;
         }
         return current;

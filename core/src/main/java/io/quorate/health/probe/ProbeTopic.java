@@ -4,7 +4,11 @@ package io.quorate.health.probe;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Partition;
 import io.quorate.cluster.Topic;
-import io.quorate.internal.KafkaFutures;
+import io.quorate.internal.admin.AdminCalls;
+import io.quorate.internal.admin.AdminErrors;
+import io.quorate.internal.admin.Recheck;
+import io.quorate.internal.admin.TopicCalls;
+import io.quorate.internal.admin.WriteMode;
 import io.quorate.observe.ClusterObserver;
 import io.quorate.observe.Section;
 import java.time.Duration;
@@ -15,14 +19,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.CreatePartitionsOptions;
-import org.apache.kafka.clients.admin.CreateTopicsOptions;
 import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.TopicConfig;
-import org.apache.kafka.common.errors.TopicExistsException;
 
 /** The topic of a probe: a partition for each broker, led by it when all is well. */
 final class ProbeTopic {
@@ -43,12 +45,7 @@ final class ProbeTopic {
     }
 
     String prepare(Admin admin) {
-        ClusterState state = ClusterObserver.builder(admin)
-                .callTimeout(timeout)
-                .sections(Set.of(Section.TOPICS))
-                .topics(name::equals)
-                .build()
-                .observe();
+        ClusterState state = observe(admin);
         List<Integer> brokers = List.copyOf(state.onlineBrokers());
         Optional<Topic> seen = state.topic(name);
         int replicas = seen.map(topic -> topic.replicationFactor(0)).orElse(Math.min(REPLICAS, brokers.size()));
@@ -65,9 +62,10 @@ final class ProbeTopic {
             made = seen.get().partitionCount() + missing.size();
             grow(admin, made, missing);
             return "Added " + missing.size() + " partitions to topic " + name + ".";
-        } catch (TopicExistsException e) {
-            return "Topic " + name + " has just been made by somebody else.";
         } catch (KafkaException e) {
+            if (AdminErrors.classify(e) == AdminErrors.Kind.ALREADY_DONE) {
+                return "Topic " + name + " has just been made by somebody else.";
+            }
             throw new ProbeTopicException(name, e);
         }
     }
@@ -103,24 +101,30 @@ final class ProbeTopic {
                         TopicConfig.SEGMENT_MS_CONFIG,
                                 String.valueOf(Duration.ofMinutes(10).toMillis()),
                         TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG, String.valueOf(Math.max(1, replicas - 1))));
-        KafkaFutures.join(
-                admin.createTopics(List.of(topic), new CreateTopicsOptions().timeoutMs(millis()))
-                        .all(),
-                timeout,
-                "topic " + name);
+        write(admin, topics -> topics.create(List.of(topic), WriteMode.APPLY));
     }
 
     private void grow(Admin admin, int partitions, List<List<Integer>> assignments) {
-        KafkaFutures.join(
-                admin.createPartitions(
-                                Map.of(name, NewPartitions.increaseTo(partitions, assignments)),
-                                new CreatePartitionsOptions().timeoutMs(millis()))
-                        .all(),
-                timeout,
-                "topic " + name);
+        write(
+                admin,
+                topics -> topics.addPartitions(
+                        Map.of(name, NewPartitions.increaseTo(partitions, assignments)), WriteMode.APPLY));
     }
 
-    private int millis() {
-        return Math.toIntExact(timeout.toMillis());
+    private void write(Admin admin, Function<TopicCalls, Map<String, KafkaException>> change) {
+        AdminCalls.writeAndRecheck(
+                () -> AdminErrors.throwFirst(change.apply(new AdminCalls(admin, timeout).topics())),
+                () -> Recheck.appliedIf(
+                        observe(admin).topic(name).map(Topic::partitionCount).orElse(0) >= made));
+    }
+
+    private ClusterState observe(Admin admin) {
+        return ClusterObserver.builder(admin)
+                .callTimeout(timeout)
+                .withoutVisibilityCheck()
+                .sections(Set.of(Section.TOPICS))
+                .topics(name::equals)
+                .build()
+                .observe();
     }
 }

@@ -3,11 +3,17 @@ package io.quorate.topic.apply;
 
 import io.quorate.availability.ElrImpact;
 import io.quorate.cluster.ClusterState;
+import io.quorate.cluster.ConfigSet;
+import io.quorate.cluster.Gap;
+import io.quorate.cluster.Observed;
 import io.quorate.cluster.Topic;
-import io.quorate.observe.ClusterCondition;
+import io.quorate.internal.admin.AdminCalls;
+import io.quorate.internal.admin.AdminErrors;
+import io.quorate.internal.admin.ConfigCalls;
+import io.quorate.internal.admin.Recheck;
+import io.quorate.internal.poll.Poller;
+import io.quorate.observe.ClusterObservationException;
 import io.quorate.observe.ClusterObserver;
-import io.quorate.observe.ClusterWatch;
-import io.quorate.observe.ConditionNotMetException;
 import io.quorate.time.Time;
 import io.quorate.topic.TopicChanges;
 import io.quorate.topic.TopicStep;
@@ -24,20 +30,16 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.errors.AuthenticationException;
-import org.apache.kafka.common.errors.AuthorizationException;
-import org.apache.kafka.common.errors.RetriableException;
-import org.apache.kafka.common.errors.TopicExistsException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Makes the changes of one plan: refuses what is stale, tries on the brokers, does, and waits until topics are usable. */
+/** Makes the changes of one plan: refuses what is stale, writes, and waits until topics are usable. */
 final class TopicChangeRun {
     private static final Logger LOG = LoggerFactory.getLogger(TopicChangeRun.class);
-    /** As many topics as one request of our readers has. */
-    private static final int BATCH = 200;
 
-    private final TopicCalls calls;
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
+
+    private final AdminCalls calls;
     private final TopicChanges changes;
     private final ClusterState now;
     private final Function<Set<String>, ClusterState> look;
@@ -45,7 +47,7 @@ final class TopicChangeRun {
     private final List<TopicStep.ChangeReplicationFactor> toReassign = new ArrayList<>();
 
     /** {@code look} reads topics by name, right before they are changed. */
-    TopicChangeRun(TopicCalls calls, TopicChanges changes, ClusterState now, Function<Set<String>, ClusterState> look) {
+    TopicChangeRun(AdminCalls calls, TopicChanges changes, ClusterState now, Function<Set<String>, ClusterState> look) {
         this.calls = calls;
         this.changes = changes;
         this.now = now;
@@ -67,7 +69,12 @@ final class TopicChangeRun {
     void change() {
         List<TopicStep> fresh = new ArrayList<>();
         for (TopicStep step : changes.steps()) {
-            Optional<String> stale = stale(step);
+            Optional<Gap> unread = unread(step, now);
+            if (unread.isPresent()) {
+                end(step, outcome(unread.get()), unread.get().describe());
+                continue;
+            }
+            Optional<String> stale = stale(step, now);
             stale.ifPresent(reason -> end(step, Outcome.REFUSED_STALE, reason));
             if (stale.isEmpty() && step instanceof TopicStep.ChangeReplicationFactor replicas) {
                 toReassign.add(replicas);
@@ -75,14 +82,7 @@ final class TopicChangeRun {
                 fresh.add(step);
             }
         }
-        for (int from = 0; from < fresh.size(); from += BATCH) {
-            List<TopicStep> batch = fresh.subList(from, Math.min(from + BATCH, fresh.size()));
-            List<TopicStep> accepted = keepElr(send(batch, TopicCalls.Earnest.DRY_RUN));
-            send(accepted, TopicCalls.Earnest.REAL).forEach(step -> {
-                LOG.info("Changed a topic: {}", step.describe());
-                end(step, Outcome.DONE, "");
-            });
-        }
+        write(keepElr(fresh));
     }
 
     /** Comes last, so that partitions that were just added are there. Returns whether there was something to do. */
@@ -99,17 +99,32 @@ final class TopicChangeRun {
         List<StepResult> done = results().stream()
                 .filter(result -> result.outcome() == Outcome.DONE || result.outcome() == Outcome.DONE_BY_ANOTHER)
                 .toList();
-        ClusterCondition usable = state -> done.stream()
-                .flatMap(result -> Usability.missing(state, result).stream())
-                .toList();
+        // If the cluster stops responding, the results of the writes must still reach the caller.
+        Poller.Result<ClusterState> wait = Poller.every(POLL_INTERVAL, time)
+                .timeout(timeout)
+                .until("topics to become usable", () -> observe(observer), state -> done.stream()
+                        .allMatch(result ->
+                                Usability.missing(state, result).isEmpty() || isDenied(result.step(), state)));
+        done.forEach(result -> Usability.missing(wait.last(), result)
+                .ifPresent(missing -> end(result.step(), Outcome.NOT_USABLE_YET, missing)));
+        return wait.last();
+    }
+
+    private ClusterState observe(ClusterObserver observer) {
         try {
-            return ClusterWatch.using(observer, time).await(usable, timeout);
-        } catch (ConditionNotMetException e) {
-            ClusterState last = observer.observe();
-            done.forEach(result -> Usability.missing(last, result)
-                    .ifPresent(missing -> end(result.step(), Outcome.NOT_USABLE_YET, missing)));
-            return last;
+            return observer.observe();
+        } catch (ClusterObservationException e) {
+            return now.toBuilder()
+                    .topics(Observed.unavailable(e.gap()))
+                    .topicConfigs(Observed.unavailable(e.gap()))
+                    .build();
         }
+    }
+
+    private static boolean isDenied(TopicStep step, ClusterState state) {
+        return gap(state.topics(), Gap.topicSubject(step.topic()))
+                .filter(gap -> gap.kind() == Gap.Kind.DENIED)
+                .isPresent();
     }
 
     List<StepResult> results() {
@@ -119,7 +134,7 @@ final class TopicChangeRun {
     }
 
     /** What has changed since a step was planned; another topic, other values or another number of partitions. */
-    private Optional<String> stale(TopicStep step) {
+    private static Optional<String> stale(TopicStep step, ClusterState now) {
         Optional<Topic> topic = now.topic(step.topic());
         if (step instanceof TopicStep.Create) {
             return Optional.empty();
@@ -144,7 +159,8 @@ final class TopicChangeRun {
         if (!(step instanceof TopicStep.AlterConfigs alteration)) {
             return Optional.empty();
         }
-        Map<String, String> values = values(step.topic(), alteration.before().keySet());
+        Map<String, String> values =
+                values(now, step.topic(), alteration.before().keySet());
         return values.equals(alteration.before())
                 ? Optional.empty()
                 : Optional.of("planned from " + alteration.before() + ", seen now " + values + "; plan again");
@@ -163,18 +179,13 @@ final class TopicChangeRun {
         ClusterState fresh = look.apply(altered);
         List<TopicStep> good = new ArrayList<>();
         for (TopicStep step : steps) {
-            Optional<String> objection = step instanceof TopicStep.AlterConfigs alteration
-                    ? ElrImpact.objection(
-                            fresh,
-                            TopicCalls.resource(step.topic()),
-                            alteration.before().keySet())
-                    : Optional.empty();
-            objection.ifPresentOrElse(reason -> end(step, Outcome.REFUSED_STALE, reason), () -> good.add(step));
+            elrObjection(step, fresh)
+                    .ifPresentOrElse(reason -> end(step, Outcome.REFUSED_STALE, reason), () -> good.add(step));
         }
         return good;
     }
 
-    private Map<String, String> values(String topic, Set<String> keys) {
+    private static Map<String, String> values(ClusterState now, String topic, Set<String> keys) {
         var configs = now.topicConfigs().orElse(Map.of()).get(topic);
         Map<String, String> values = new HashMap<>();
         keys.forEach(
@@ -182,33 +193,83 @@ final class TopicChangeRun {
         return values;
     }
 
-    /** Returns those that went well; the others have ended. */
-    private List<TopicStep> send(List<TopicStep> steps, TopicCalls.Earnest earnest) {
-        Map<TopicStep, Optional<KafkaException>> answers = calls.send(steps, earnest);
-        List<TopicStep> good = new ArrayList<>();
+    /** Why a step would cost a partition its eligible leader replicas. */
+    private static Optional<String> elrObjection(TopicStep step, ClusterState state) {
+        return step instanceof TopicStep.AlterConfigs alteration
+                ? ElrImpact.objection(
+                        state,
+                        ConfigCalls.topic(step.topic()),
+                        alteration.before().keySet())
+                : Optional.empty();
+    }
+
+    /** What a step must be compared with, and could not be read. */
+    private static Optional<Gap> unread(TopicStep step, ClusterState state) {
+        if (step instanceof TopicStep.Create) {
+            return Optional.empty();
+        }
+        return gap(state.topics(), Gap.topicSubject(step.topic()))
+                .or(() -> step instanceof TopicStep.AlterConfigs
+                        ? gap(state.topicConfigs(), Gap.topicConfigsSubject(step.topic()))
+                        : Optional.empty());
+    }
+
+    private static Optional<Gap> gap(Observed<?> section, String subject) {
+        return section.gaps().stream()
+                .filter(gap -> gap.kind() != Gap.Kind.VANISHED
+                        && (section.value().isEmpty() || gap.subject().equals(subject)))
+                .findFirst();
+    }
+
+    private void write(List<TopicStep> steps) {
+        Map<TopicStep, KafkaException> failures =
+                AdminCalls.writeAndRecheck(steps, some -> TopicWrites.write(calls, some), unsure -> {
+                    ClusterState state =
+                            look.apply(unsure.stream().map(TopicStep::topic).collect(Collectors.toSet()));
+                    return step -> Recheck.of(
+                            isApplied(step, state),
+                            unread(step, state).isEmpty()
+                                    && stale(step, state).isEmpty()
+                                    && elrObjection(step, state).isEmpty());
+                });
         for (TopicStep step : steps) {
-            Optional<KafkaException> error = answers.getOrDefault(step, Optional.empty());
-            if (error.isEmpty()) {
-                good.add(step);
+            KafkaException error = failures.get(step);
+            if (error == null) {
+                LOG.info("Changed a topic: {}", step.describe());
+                end(step, Outcome.DONE, "");
             } else {
-                end(
-                        step,
-                        outcome(error.get()),
-                        error.get().getClass().getSimpleName() + ": "
-                                + error.get().getMessage());
+                end(step, outcome(error), AdminErrors.reason(error));
             }
         }
-        return good;
+    }
+
+    private static boolean isApplied(TopicStep step, ClusterState state) {
+        if (step instanceof TopicStep.AlterConfigs alteration) {
+            ConfigSet configs = state.topicConfigs().orElse(Map.of()).get(step.topic());
+            return configs != null && TopicWrites.isApplied(TopicWrites.operations(alteration), configs);
+        }
+        int partitions =
+                step instanceof TopicStep.GrowPartitions growth ? growth.to() : ((TopicStep.Create) step).partitions();
+        return state.topic(step.topic())
+                .filter(topic -> topic.partitionCount() == partitions)
+                .isPresent();
     }
 
     private static Outcome outcome(KafkaException error) {
-        if (error instanceof TopicExistsException) {
-            return Outcome.DONE_BY_ANOTHER;
-        }
-        if (error instanceof AuthorizationException || error instanceof AuthenticationException) {
-            return Outcome.DENIED;
-        }
-        return error instanceof RetriableException ? Outcome.UNREACHABLE : Outcome.REFUSED_BY_BROKER;
+        return switch (AdminErrors.classify(error)) {
+            case ALREADY_DONE -> Outcome.DONE_BY_ANOTHER;
+            case DENIED -> Outcome.DENIED;
+            case NOT_FOUND -> Outcome.REFUSED_STALE;
+            default -> AdminErrors.isWorthRewriting(error) ? Outcome.UNREACHABLE : Outcome.REFUSED_BY_BROKER;
+        };
+    }
+
+    private static Outcome outcome(Gap gap) {
+        return switch (gap.kind()) {
+            case DENIED -> Outcome.DENIED;
+            case UNREACHABLE -> Outcome.UNREACHABLE;
+            default -> Outcome.REFUSED_BY_BROKER;
+        };
     }
 
     private void end(TopicStep step, Outcome outcome, String detail) {

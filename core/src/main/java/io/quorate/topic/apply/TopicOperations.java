@@ -6,37 +6,31 @@ import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Topic;
-import io.quorate.internal.KafkaFutures;
 import io.quorate.internal.RecordTime;
+import io.quorate.internal.admin.AdminCalls;
+import io.quorate.internal.admin.AdminErrors;
+import io.quorate.internal.admin.LeaderCalls;
+import io.quorate.internal.admin.OffsetQuery;
+import io.quorate.internal.admin.Recheck;
+import io.quorate.internal.admin.WriteMode;
 import io.quorate.observe.ClusterObserver;
 import io.quorate.observe.Section;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Collection;
 import java.util.EnumSet;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
-import org.apache.kafka.clients.admin.AlterConfigsOptions;
 import org.apache.kafka.clients.admin.ConfigEntry;
-import org.apache.kafka.clients.admin.CreatePartitionsOptions;
-import org.apache.kafka.clients.admin.DeleteTopicsOptions;
-import org.apache.kafka.clients.admin.ListOffsetsOptions;
-import org.apache.kafka.clients.admin.ListOffsetsResult;
 import org.apache.kafka.clients.admin.NewPartitions;
-import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.KafkaException;
-import org.apache.kafka.common.KafkaFuture;
-import org.apache.kafka.common.TopicCollection;
-import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 
@@ -47,12 +41,10 @@ import org.apache.kafka.common.config.ConfigResource;
  * <p>Thread-safe. The caller owns {@code Admin} and closes it.
  */
 public final class TopicOperations {
-    private final Admin admin;
-    private final Duration callTimeout;
+    private final AdminCalls calls;
 
     private TopicOperations(Admin admin, Duration callTimeout) {
-        this.admin = Objects.requireNonNull(admin, "admin");
-        this.callTimeout = callTimeout;
+        this.calls = new AdminCalls(admin, callTimeout);
     }
 
     /**
@@ -148,12 +140,14 @@ public final class TopicOperations {
                             + ". Read it again before you decide.",
                     null);
         }
-        join(
-                admin.createPartitions(
-                                Map.of(topic, NewPartitions.increaseTo(to)),
-                                new CreatePartitionsOptions().timeoutMs(timeoutMs()))
-                        .all(),
-                "add partitions to topic " + topic);
+        write(
+                "add partitions to topic " + topic,
+                () -> AdminErrors.throwFirst(
+                        calls.topics().addPartitions(Map.of(topic, NewPartitions.increaseTo(to)), WriteMode.APPLY)),
+                () -> observe(topic)
+                        .filter(now -> now.id().equals(seen.id()))
+                        .map(now -> Recheck.of(now.partitionCount() == to, now.partitionCount() == from))
+                        .orElse(Recheck.UNKNOWN));
     }
 
     /**
@@ -200,18 +194,23 @@ public final class TopicOperations {
      */
     public void delete(String topic, Uuid id) {
         Topic seen = observe(topic).orElseThrow(() -> absent("delete", topic));
-        if (id.equals(Uuid.ZERO_UUID) || !seen.id().equals(id)) {
+        if (seen.id().equals(Uuid.ZERO_UUID)) {
+            throw new TopicOperationException(
+                    "Did not delete topic " + topic
+                            + ": the cluster reports no topic ids (Kafka 2.8 added them), so a recreated topic cannot be detected. Delete it by name with Admin.deleteTopics.",
+                    null);
+        }
+        if (!seen.id().equals(id)) {
             throw new TopicOperationException(
                     "Did not delete topic " + topic + ": its id is " + seen.id() + ", not " + id
                             + ". It is another topic of the same name; look at it before you delete it.",
                     null);
         }
-        join(
-                admin.deleteTopics(
-                                TopicCollection.ofTopicIds(List.of(id)),
-                                new DeleteTopicsOptions().timeoutMs(timeoutMs()))
-                        .all(),
-                "delete topic " + topic);
+        write(
+                "delete topic " + topic,
+                () -> calls.topics().delete(topic, id),
+                () -> Recheck.appliedIf(
+                        observe(topic).filter(now -> now.id().equals(id)).isEmpty()));
     }
 
     /**
@@ -223,8 +222,8 @@ public final class TopicOperations {
      * @throws TopicOperationException if one of them could not be read
      */
     public SortedMap<Integer, Long> offsetsAt(String topic, Instant time) {
-        SortedMap<Integer, Long> found = offsets(topic, OffsetSpec.forTimestamp(RecordTime.millis(time)));
-        SortedMap<Integer, Long> ends = offsets(topic, OffsetSpec.latest());
+        SortedMap<Integer, Long> found = offsets(topic, OffsetQuery.atTime(partition -> RecordTime.millis(time)));
+        SortedMap<Integer, Long> ends = offsets(topic, OffsetQuery.END);
         // Kafka answers -1 where no record is as young as that.
         found.replaceAll((partition, offset) -> offset < 0 ? ends.getOrDefault(partition, offset) : offset);
         return found;
@@ -238,7 +237,7 @@ public final class TopicOperations {
      * @throws TopicOperationException if one of them could not be read
      */
     public SortedMap<Integer, Long> earliestOffsets(String topic) {
-        return offsets(topic, OffsetSpec.earliest());
+        return offsets(topic, OffsetQuery.START);
     }
 
     /**
@@ -249,22 +248,21 @@ public final class TopicOperations {
      * @throws TopicOperationException if one of them could not be read
      */
     public SortedMap<Integer, Long> latestOffsets(String topic) {
-        return offsets(topic, OffsetSpec.latest());
+        return offsets(topic, OffsetQuery.END);
     }
 
-    private SortedMap<Integer, Long> offsets(String topic, OffsetSpec spec) {
+    private SortedMap<Integer, Long> offsets(String topic, OffsetQuery query) {
         Topic seen = observe(topic).orElseThrow(() -> absent("read offsets of", topic));
-        Map<TopicPartition, OffsetSpec> asked = new HashMap<>();
-        for (int index = 0; index < seen.partitionCount(); index++) {
-            asked.put(seen.topicPartition(index), spec);
-        }
-        ListOffsetsResult answers = admin.listOffsets(asked, new ListOffsetsOptions().timeoutMs(timeoutMs()));
         SortedMap<Integer, Long> offsets = new TreeMap<>();
-        asked.keySet()
-                .forEach(partition -> offsets.put(
-                        partition.partition(),
-                        join(answers.partitionResult(partition), "read the offset of " + partition)
-                                .offset()));
+        calls.leaders(List.of(seen))
+                .offsets(query, LeaderCalls.partitions(List.of(seen)))
+                .forEach((partition, reply) -> {
+                    try {
+                        offsets.put(partition.partition(), reply.get());
+                    } catch (KafkaException e) {
+                        throw failed("read the offset of " + partition, e);
+                    }
+                });
         return offsets;
     }
 
@@ -273,25 +271,38 @@ public final class TopicOperations {
         Set<String> keys = operations.stream()
                 .map(operation -> operation.configEntry().name())
                 .collect(Collectors.toSet());
-        ElrImpact.objection(observer(Set.of(topic), false).observe(), resource, keys)
-                .ifPresent(reason -> {
-                    throw new TopicOperationException(
-                            "Did not change configs of topic " + topic + ": " + reason + ".", null);
+        ClusterState before = observer(Set.of(topic), false).observe();
+        ElrImpact.objection(before, resource, keys).ifPresent(reason -> {
+            throw new TopicOperationException("Did not change configs of topic " + topic + ": " + reason + ".", null);
+        });
+        write(
+                "change configs of topic " + topic,
+                () -> AdminErrors.throwFirst(calls.configs().alter(Map.of(resource, operations), WriteMode.APPLY)),
+                () -> {
+                    ClusterState now = observer(Set.of(topic), false).observe();
+                    ConfigSet configs = now.topicConfigs().orElse(Map.of()).get(topic);
+                    return configs == null
+                            ? Recheck.UNKNOWN
+                            : Recheck.of(
+                                    TopicWrites.isApplied(operations, configs),
+                                    configs.equals(before.topicConfigs()
+                                                    .orElse(Map.of())
+                                                    .get(topic))
+                                            && ElrImpact.objection(now, resource, keys)
+                                                    .isEmpty());
                 });
-        Map<ConfigResource, Collection<AlterConfigOp>> changes = Map.of(resource, operations);
-        join(
-                admin.incrementalAlterConfigs(changes, new AlterConfigsOptions().timeoutMs(timeoutMs()))
-                        .all(),
-                "change configs of topic " + topic);
     }
 
-    private <T> T join(KafkaFuture<T> future, String what) {
+    private static void write(String what, Runnable write, Supplier<Recheck> recheck) {
         try {
-            return KafkaFutures.join(future, callTimeout, what);
+            AdminCalls.writeAndRecheck(write, recheck);
         } catch (KafkaException e) {
-            throw new TopicOperationException(
-                    "Did not " + what + ": " + e.getClass().getSimpleName() + ": " + e.getMessage(), e);
+            throw failed(what, e);
         }
+    }
+
+    private static TopicOperationException failed(String what, KafkaException error) {
+        return new TopicOperationException("Did not " + what + ": " + AdminErrors.reason(error), error);
     }
 
     private static void complete(List<Gap> gaps, String what) {
@@ -308,8 +319,9 @@ public final class TopicOperations {
     }
 
     private ClusterObserver observer(Set<String> names, boolean all) {
-        return ClusterObserver.builder(admin)
-                .callTimeout(callTimeout)
+        return ClusterObserver.builder(calls.admin())
+                .callTimeout(calls.callTimeout())
+                .withoutVisibilityCheck()
                 .sections(
                         all
                                 ? EnumSet.of(Section.TOPICS)
@@ -317,9 +329,5 @@ public final class TopicOperations {
                 .topics(name -> all || names.contains(name))
                 .topicsByName(names)
                 .build();
-    }
-
-    private int timeoutMs() {
-        return Math.toIntExact(callTimeout.toMillis());
     }
 }

@@ -2,6 +2,7 @@
 package io.quorate.topic.apply;
 
 import io.quorate.cluster.ClusterState;
+import io.quorate.internal.admin.AdminCalls;
 import io.quorate.observe.ClusterObserver;
 import io.quorate.observe.Section;
 import io.quorate.time.Time;
@@ -144,26 +145,27 @@ public final class TopicReconciler {
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
     public ReconcileResult apply(TopicPolicies policies, Mode mode, TopicConsent... consents) {
-        return apply(policies, mode, Set.of(consents), Occasion.ANY_TIME);
+        return apply(policies, mode, Set.of(consents), Occasion.ANY_TIME, calls());
     }
 
-    private ReconcileResult apply(TopicPolicies policies, Mode mode, Set<TopicConsent> consents, Occasion occasion) {
-        ReconcileResult first = applyOnce(policies, mode, consents, occasion);
+    private ReconcileResult apply(
+            TopicPolicies policies, Mode mode, Set<TopicConsent> consents, Occasion occasion, AdminCalls calls) {
+        ReconcileResult first = applyOnce(policies, mode, consents, occasion, calls);
         boolean hasNewReplicas = first.results().stream()
                 .anyMatch(result -> result.step() instanceof TopicStep.ChangeReplicationFactor
                         && result.outcome() == StepResult.Outcome.DONE);
         // A higher min.insync.replicas waits for the replicas that it needs.
-        return hasNewReplicas ? first.then(applyOnce(policies, mode, consents, occasion)) : first;
+        return hasNewReplicas ? first.then(applyOnce(policies, mode, consents, occasion, calls)) : first;
     }
 
     private ReconcileResult applyOnce(
-            TopicPolicies policies, Mode mode, Set<TopicConsent> consents, Occasion occasion) {
+            TopicPolicies policies, Mode mode, Set<TopicConsent> consents, Occasion occasion, AdminCalls calls) {
         TopicReport before = observe(policies);
         TopicChanges changes = plan(before, mode, consents, occasion);
         if (changes.steps().isEmpty()) {
             return new ReconcileResult(before, changes, List.of(), before);
         }
-        TopicChangeRun run = change(changes);
+        TopicChangeRun run = change(changes, calls);
         ClusterState after = finish(run, observer(policies));
         return new ReconcileResult(before, changes, run.results(), policies.validate(after));
     }
@@ -192,19 +194,23 @@ public final class TopicReconciler {
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
     public List<StepResult> apply(TopicChanges changes) {
-        TopicChangeRun run = change(changes);
+        TopicChangeRun run = change(changes, calls());
         finish(run, observer(changes));
         return run.results();
     }
 
-    private TopicChangeRun change(TopicChanges changes) {
+    private AdminCalls calls() {
+        return new AdminCalls(admin, callTimeout);
+    }
+
+    private TopicChangeRun change(TopicChanges changes, AdminCalls calls) {
         ClusterState now = observer(changes).observe();
         if (!now.clusterId().equals(changes.clusterId())) {
             throw new IllegalArgumentException("Did not change topics: the changes were planned for cluster "
                     + changes.clusterId() + ", and this is cluster " + now.clusterId() + ". Check bootstrap.servers.");
         }
         TopicChangeRun run = new TopicChangeRun(
-                new TopicCalls(admin, callTimeout), changes, now, topics -> observer(topics::contains, topics, Set.of())
+                calls, changes, now, topics -> observer(topics::contains, topics, TopicChangeRun.configKeys(changes))
                         .observe());
         run.change();
         return run;
@@ -225,8 +231,11 @@ public final class TopicReconciler {
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
     public TopicStartUp start(TopicPolicies policies, Mode mode, StartUpPolicy startUp, TopicConsent... consents) {
+        AdminCalls calls = startUp instanceof StartUpPolicy.ContinueAndRetry
+                ? calls()
+                : calls().withQuotaWait(startUp instanceof StartUpPolicy.WaitUpTo wait ? wait.timeout() : usableWithin);
         return TopicStartUp.start(
-                () -> apply(policies, mode, Set.of(consents), Occasion.START_UP), mode, startUp, time);
+                () -> apply(policies, mode, Set.of(consents), Occasion.START_UP, calls), mode, startUp, time);
     }
 
     private ClusterObserver observer(TopicPolicies policies) {
@@ -242,6 +251,7 @@ public final class TopicReconciler {
         return ClusterObserver.builder(admin)
                 .callTimeout(callTimeout)
                 .time(time)
+                .withoutVisibilityCheck()
                 .sections(EnumSet.of(Section.TOPICS, Section.TOPIC_CONFIGS, Section.FEATURES))
                 .topics(wanted)
                 .topicsByName(topics)

@@ -4,7 +4,7 @@ package io.quorate.topic.apply;
 import io.github.resilience4j.core.IntervalFunction;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Gap;
-import io.quorate.error.OperationInterruptedException;
+import io.quorate.internal.poll.Poller;
 import io.quorate.observe.ClusterObservationException;
 import io.quorate.time.Time;
 import io.quorate.topic.Mode;
@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -108,25 +109,38 @@ public final class TopicStartUp implements AutoCloseable {
         }
     }
 
+    /** {@code result} returns or throws what the attempt did; {@code retryFor} is empty if another attempt would find the same. */
+    private record Attempt(Supplier<ReconcileResult> result, Optional<String> retryFor) {}
+
     private ReconcileResult tryFor(Duration timeout, Failures failures) {
-        long deadline = time.nanos() + timeout.toNanos();
-        for (int attempts = 1; ; attempts++) {
-            String reason;
-            try {
-                ReconcileResult result = attempt.get();
-                Optional<String> hope = mayPass(result);
-                if (hope.isEmpty() || time.nanos() - deadline >= 0) {
-                    return result;
-                }
-                reason = hope.get();
-            } catch (ClusterObservationException e) {
-                if (e.gap().kind() != Gap.Kind.UNREACHABLE || time.nanos() - deadline >= 0) {
-                    throw e;
-                }
-                reason = e.gap().describe();
-            }
-            failures.failed(attempts, reason);
-            pause(attempts, deadline);
+        AtomicInteger attempts = new AtomicInteger();
+        return Poller.withBackoff(PAUSE, time)
+                .timeout(timeout)
+                .until(
+                        "topics at start-up",
+                        () -> {
+                            Attempt made = tryOnce();
+                            made.retryFor().ifPresent(reason -> failures.failed(attempts.incrementAndGet(), reason));
+                            return made;
+                        },
+                        made -> made.retryFor().isEmpty())
+                .last()
+                .result()
+                .get();
+    }
+
+    private Attempt tryOnce() {
+        try {
+            ReconcileResult result = attempt.get();
+            return new Attempt(() -> result, mayPass(result));
+        } catch (ClusterObservationException e) {
+            return new Attempt(
+                    () -> {
+                        throw e;
+                    },
+                    Optional.of(e.gap())
+                            .filter(gap -> gap.kind() == Gap.Kind.UNREACHABLE)
+                            .map(Gap::describe));
         }
     }
 
@@ -154,17 +168,6 @@ public final class TopicStartUp implements AutoCloseable {
     /** Brokers refuse to create a topic with more replicas than there are brokers; when all start at once, some come later. */
     private static boolean needsMoreBrokers(TopicPolicy policy, ClusterState state) {
         return policy.replicationFactor().orElse(0) > state.onlineBrokers().size();
-    }
-
-    private void pause(int attempts, long deadline) {
-        Duration left = Duration.ofNanos(Math.max(0, deadline - time.nanos()));
-        Duration pause = Duration.ofMillis(PAUSE.apply(attempts));
-        try {
-            time.sleep(pause.compareTo(left) < 0 ? pause : left);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new OperationInterruptedException("topics at start-up");
-        }
     }
 
     private static void tell(Runnable call) {

@@ -27,12 +27,19 @@ final class Usability {
                             .map(gap -> ", " + gap.describe())
                             .collect(Collectors.joining()));
         }
-        if (!state.topicConfigs().orElse(Map.of()).containsKey(name)) {
+        if (!state.topicConfigs().orElse(Map.of()).containsKey(name) && !areConfigsWithheld(state, name)) {
             // The broker that was asked for the configs is not the one that knows the topic, and has not heard of it
             // yet.
             return Optional.of("the configs of topic " + name + " are not seen");
         }
         return unseen(state, topic.get(), result.step()).or(() -> unusable(state, topic.get()));
+    }
+
+    /** Waiting does not help if the principal may not read them, or the service does not report them. */
+    private static boolean areConfigsWithheld(ClusterState state, String topic) {
+        return state.topicConfigs().gaps().stream()
+                .anyMatch(gap -> gap.subject().equals(Gap.topicConfigsSubject(topic))
+                        && (gap.kind() == Gap.Kind.DENIED || gap.kind() == Gap.Kind.UNSUPPORTED));
     }
 
     private static Optional<String> unseen(ClusterState state, Topic topic, TopicStep step) {
@@ -77,9 +84,10 @@ final class Usability {
     }
 
     private static Optional<String> unusable(ClusterState state, Topic topic) {
-        int minIsr = state.minInSyncReplicas(topic.name()).orElse(Integer.MAX_VALUE);
+        int minIsr = state.minInSyncReplicas(topic.name()).orElse(1);
         return topic.partitions().stream()
-                .filter(partition -> partition.isOffline() || partition.isUnderMinIsr(minIsr))
+                .filter(partition ->
+                        partition.isOffline() || (!partition.replicas().isEmpty() && partition.isUnderMinIsr(minIsr)))
                 .map(partition -> topic.topicPartition(partition.index()) + " has "
                         + (partition.isOffline() ? "no leader" : "leader " + partition.leader()) + " and ISR "
                         + partition.isr() + " of " + partition.replicas())

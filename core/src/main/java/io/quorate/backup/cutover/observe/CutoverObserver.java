@@ -14,9 +14,9 @@ import io.quorate.group.ConsumerGroup;
 import io.quorate.group.ConsumerGroups;
 import io.quorate.group.GroupDescription;
 import io.quorate.group.ListedGroup;
-import io.quorate.internal.AccessReader;
-import io.quorate.internal.AdminReader;
 import io.quorate.internal.Durations;
+import io.quorate.internal.admin.AdminCalls;
+import io.quorate.internal.poll.Poller;
 import io.quorate.observe.ClusterObserver;
 import io.quorate.observe.Section;
 import io.quorate.time.Time;
@@ -33,6 +33,7 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.acl.AclBindingFilter;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,7 +49,7 @@ public final class CutoverObserver {
     /** Classic consumers, and groups that only commit: a group without members has no protocol. */
     private static final Set<String> CONSUMER_PROTOCOLS = Set.of("consumer", "");
 
-    private final AdminReader reader;
+    private final AdminCalls calls;
     private final @Nullable Consumer<byte[], byte[]> consumer;
     private final Predicate<String> topics;
     private final Predicate<String> groups;
@@ -57,7 +58,7 @@ public final class CutoverObserver {
     private final Time time;
 
     private CutoverObserver(Builder builder) {
-        this.reader = new AdminReader(builder.admin, builder.callTimeout);
+        this.calls = new AdminCalls(builder.admin, builder.callTimeout);
         this.consumer = builder.consumer;
         this.topics = builder.topics;
         this.groups = builder.groups;
@@ -84,21 +85,20 @@ public final class CutoverObserver {
      * @throws OperationInterruptedException if the thread is interrupted
      */
     public SeenCluster observe() {
-        ClusterState state = ClusterObserver.builder(reader.admin())
+        ClusterState state = ClusterObserver.builder(calls.admin())
                 .callTimeout(callTimeout)
                 .time(time)
                 .sections(Set.of(Section.TOPICS, Section.TOPIC_CONFIGS))
                 .topicConfigKeys(CutoverCheck.COMPARED_CONFIGS)
                 .build()
                 .observe();
-        LogReader logs = new LogReader(reader, partitions(state));
+        LogReader logs = new LogReader(calls, partitions(state));
         Observed<Map<TopicPartition, Long>> before = logs.ends();
         long lookedAt = time.nanos();
 
-        AccessReader access = new AccessReader(reader);
-        var acls = access.acls(Set::copyOf);
-        var quotas = access.quotas(Map::copyOf);
-        ConsumerGroups consumerGroups = ConsumerGroups.builder(reader.admin())
+        var acls = calls.access().acls(AclBindingFilter.ANY).map(Set::copyOf).later("ACLs");
+        var quotas = calls.access().quotas().map(Map::copyOf).later("quotas");
+        ConsumerGroups consumerGroups = ConsumerGroups.builder(calls.admin())
                 .callTimeout(callTimeout)
                 .groups(groups)
                 .build();
@@ -125,7 +125,7 @@ public final class CutoverObserver {
                 workers.add(id);
             }
         });
-        return ConsumerGroups.builder(reader.admin())
+        return ConsumerGroups.builder(calls.admin())
                 .callTimeout(callTimeout)
                 .groups(groups.and(id -> !workers.contains(id)))
                 .build()
@@ -154,12 +154,7 @@ public final class CutoverObserver {
     }
 
     private void pause(Duration left) {
-        try {
-            time.sleep(left);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new OperationInterruptedException("the second look at the ends of the logs");
-        }
+        Poller.pause(time, left, "the second sample of the end offsets");
     }
 
     /** Builds a {@link CutoverObserver}. Not thread-safe. */

@@ -5,36 +5,35 @@ import io.quorate.backup.cutover.RecordStamp;
 import io.quorate.backup.cutover.SeenLog;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
-import io.quorate.internal.AdminReader;
 import io.quorate.internal.ByPartition;
-import io.quorate.internal.OffsetQuestion;
+import io.quorate.internal.admin.AdminCalls;
+import io.quorate.internal.admin.OffsetQuery;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /** Looks at where logs start and end. */
 final class LogReader {
-    private final AdminReader reader;
+    private final AdminCalls calls;
     private final List<TopicPartition> partitions;
 
-    LogReader(AdminReader reader, Set<TopicPartition> partitions) {
-        this.reader = reader;
+    LogReader(AdminCalls calls, Set<TopicPartition> partitions) {
+        this.calls = calls;
         this.partitions = partitions.stream().sorted(ByPartition.ORDER).toList();
     }
 
     Observed<Map<TopicPartition, Long>> ends() {
-        return offsets(OffsetQuestion.END);
+        return offsets(OffsetQuery.END);
     }
 
     /** The second look: what was not seen at the first is not seen. */
     Observed<Map<TopicPartition, SeenLog>> again(Observed<Map<TopicPartition, Long>> before, RecordReader records) {
-        Observed<Map<TopicPartition, Long>> starts = offsets(OffsetQuestion.START);
+        Observed<Map<TopicPartition, Long>> starts = offsets(OffsetQuery.START);
         Observed<Map<TopicPartition, Long>> ends = ends();
         List<Gap> gaps = new ArrayList<>(before.gaps());
         gaps.addAll(starts.gaps());
@@ -60,8 +59,8 @@ final class LogReader {
         return Observed.of(logs, gaps);
     }
 
-    private Observed<Map<TopicPartition, Long>> offsets(OffsetQuestion question) {
-        var asked = question.ask(reader, partitions, ListOffsetsResultInfo::offset);
+    private Observed<Map<TopicPartition, Long>> offsets(OffsetQuery question) {
+        var asked = question.send(calls.leaders(List.of()), partitions);
         Map<TopicPartition, Long> offsets = new HashMap<>();
         List<Gap> gaps = new ArrayList<>();
         for (TopicPartition partition : partitions) {

@@ -6,7 +6,6 @@ import io.quorate.backup.cutover.RecordStamp;
 import io.quorate.backup.cutover.SeenLog;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
-import io.quorate.internal.AdminReader;
 import io.quorate.internal.ByPartition;
 import io.quorate.time.Time;
 import java.time.Duration;
@@ -102,7 +101,8 @@ final class RecordReader {
         Map<TopicPartition, Observed<Optional<RecordStamp>>> found = new HashMap<>();
         List<TopicPartition> inOrder =
                 ranges.keySet().stream().sorted(ByPartition.ORDER).toList();
-        for (List<TopicPartition> chunk : AdminReader.chunks(inOrder, CHUNK)) {
+        for (int from = 0; from < inOrder.size(); from += CHUNK) {
+            List<TopicPartition> chunk = inOrder.subList(from, Math.min(from + CHUNK, inOrder.size()));
             Map<TopicPartition, Range> part = new HashMap<>(ranges);
             part.keySet().retainAll(chunk);
             if (consumer == null) {

@@ -5,7 +5,7 @@ import io.quorate.backup.cutover.RecordStamp;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.error.OperationInterruptedException;
-import io.quorate.internal.Gaps;
+import io.quorate.internal.admin.AdminErrors;
 import io.quorate.time.Time;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -73,7 +73,7 @@ final class RecordScan {
                     Observed.unavailable(
                             failure == null
                                     ? new Gap(subject, Gap.Kind.UNREACHABLE, "not read within " + timeout)
-                                    : Gaps.of(subject, failure)));
+                                    : AdminErrors.gap(subject, failure)));
         }
         return found;
     }

@@ -1,20 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.quorate.internal;
+package io.quorate.internal.admin;
 
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
-import org.apache.kafka.clients.admin.DescribeClusterOptions;
-import org.apache.kafka.clients.admin.DescribeConsumerGroupsOptions;
-import org.apache.kafka.clients.admin.DescribeTopicsOptions;
-import org.apache.kafka.clients.admin.DescribeTransactionsOptions;
 import org.apache.kafka.common.KafkaException;
-import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.acl.AclOperation;
-import org.apache.kafka.common.errors.TransactionalIdNotFoundException;
 
 /**
  * Finds out whether listings are complete. Kafka silently leaves out what the principal may not describe, so that a cluster looks empty
@@ -24,18 +19,20 @@ import org.apache.kafka.common.errors.TransactionalIdNotFoundException;
  * <p>A principal who may describe all but some, by an ACL that denies those, is not detected.
  */
 public final class Visibility {
-    private static final String NOBODYS = "_.quorate-asks-whether-listings-are-whole._";
+    /** A name that no resource has and no prefix covers. */
+    public static final String UNUSED_NAME = "_.quorate-asks-whether-listings-are-whole._";
+
     private static final String GROUPS = "groups that this principal may not describe";
 
-    private final AdminReader reader;
+    private final AdminCalls calls;
 
-    public Visibility(AdminReader reader) {
-        this.reader = reader;
+    public Visibility(AdminCalls calls) {
+        this.calls = calls;
     }
 
     /** Returns why the list of topics, and of commits in them, may lack some; empty if it does not. */
     public Optional<Gap> topics() {
-        return topic(NOBODYS).filter(gap -> gap.kind() != Gap.Kind.VANISHED);
+        return topic(UNUSED_NAME).filter(gap -> gap.kind() != Gap.Kind.VANISHED);
     }
 
     /** Returns why the list of groups may lack some; empty if it does not. */
@@ -49,10 +46,10 @@ public final class Visibility {
             return Optional.empty();
         }
         return failure(
-                        reader.admin()
-                                .describeConsumerGroups(
-                                        List.of(NOBODYS), reader.bounded(new DescribeConsumerGroupsOptions()))
-                                .all(),
+                        calls.groups().offlineCoordinator(UNUSED_NAME).or(() -> calls.groups()
+                                .describeConsumerGroups(List.of(UNUSED_NAME), group -> group)
+                                .only()
+                                .error()),
                         GROUPS)
                 .filter(gap -> gap.kind() != Gap.Kind.VANISHED);
     }
@@ -60,40 +57,32 @@ public final class Visibility {
     /** Returns why the list of transactions may lack some; empty if it does not. */
     public Optional<Gap> transactions() {
         return failure(
-                reader.admin()
-                        .describeTransactions(List.of(NOBODYS), reader.bounded(new DescribeTransactionsOptions()))
-                        .description(NOBODYS),
-                "transactional ids that this principal may not describe");
+                        calls.transactions()
+                                .describe(List.of(UNUSED_NAME))
+                                .only()
+                                .error(),
+                        "transactional ids that this principal may not describe")
+                .filter(gap -> gap.kind() != Gap.Kind.VANISHED);
     }
 
     /** With that right, all groups are listed ({@code KafkaApis.handleListGroupsRequest}). Brokers before 2.3 do not say. */
     private boolean mayDescribeCluster() {
-        DescribeClusterOptions options = reader.bounded(new DescribeClusterOptions().includeAuthorizedOperations(true));
-        return reader.ask(
-                        GROUPS,
-                        reader.admin().describeCluster(options).authorizedOperations(),
-                        allowed -> allowed != null && allowed.contains(AclOperation.DESCRIBE))
-                .get()
-                .orElse(false);
+        return calls.cluster()
+                .authorizedOperations()
+                .observed(GROUPS)
+                .orElse(Set.of())
+                .contains(AclOperation.DESCRIBE);
     }
 
     private Optional<Gap> topic(String name) {
         return failure(
-                reader.admin()
-                        .describeTopics(List.of(name), reader.bounded(new DescribeTopicsOptions()))
-                        .allTopicNames(),
+                calls.topics().describe(List.of(name), topic -> topic).only().error(),
                 "topics that this principal may not describe");
     }
 
-    private Optional<Gap> failure(KafkaFuture<?> asked, String subject) {
-        try {
-            reader.join(asked, subject);
-            return Optional.empty();
-        } catch (TransactionalIdNotFoundException e) {
-            return Optional.empty();
-        } catch (KafkaException e) {
-            return Optional.of(Gaps.of(subject, e));
-        }
+    private static Optional<Gap> failure(Optional<KafkaException> error, String subject) {
+        return error.map(found -> AdminErrors.gap(subject, found))
+                .map(gap -> new Gap(subject, gap.kind(), gap.cause().replace(UNUSED_NAME, "*")));
     }
 
     /** A listing with what may be missing in it: denied if nothing at all was seen. */

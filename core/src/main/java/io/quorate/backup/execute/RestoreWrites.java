@@ -1,0 +1,140 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.backup.execute;
+
+import io.quorate.backup.plan.Placement;
+import io.quorate.backup.plan.RestoreStep;
+import io.quorate.backup.plan.RestoreStep.AddPartitions;
+import io.quorate.backup.plan.RestoreStep.CommitOffsets;
+import io.quorate.backup.plan.RestoreStep.CreateAcl;
+import io.quorate.backup.plan.RestoreStep.CreateTopic;
+import io.quorate.backup.plan.RestoreStep.SetConfigs;
+import io.quorate.backup.plan.RestoreStep.SetQuota;
+import io.quorate.internal.admin.AdminCalls;
+import io.quorate.internal.admin.ShareOffsets;
+import io.quorate.internal.admin.WriteMode;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.NewPartitions;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.quota.ClientQuotaAlteration;
+import org.apache.kafka.common.quota.ClientQuotaEntity;
+
+/** Turns the steps of a restore into writes. */
+final class RestoreWrites {
+    private final AdminCalls calls;
+
+    RestoreWrites(AdminCalls calls) {
+        this.calls = calls;
+    }
+
+    /** Returns the failures. What brokers cannot validate (ACLs, commits) is left out of a validation. */
+    Map<RestoreStep, KafkaException> write(List<RestoreStep> steps, WriteMode mode) {
+        Map<RestoreStep, KafkaException> failures = new LinkedHashMap<>();
+        failures.putAll(topics(only(CreateTopic.class, steps), mode));
+        failures.putAll(partitions(only(AddPartitions.class, steps), mode));
+        failures.putAll(configs(only(SetConfigs.class, steps), mode));
+        failures.putAll(quotas(only(SetQuota.class, steps), mode));
+        if (mode == WriteMode.APPLY) {
+            failures.putAll(acls(only(CreateAcl.class, steps)));
+            failures.putAll(offsets(only(CommitOffsets.class, steps)));
+        }
+        return failures;
+    }
+
+    private static <S extends RestoreStep> List<S> only(Class<S> kind, List<RestoreStep> steps) {
+        return steps.stream().filter(kind::isInstance).map(kind::cast).toList();
+    }
+
+    private Map<CreateTopic, KafkaException> topics(List<CreateTopic> steps, WriteMode mode) {
+        return AdminCalls.byKey(
+                steps,
+                CreateTopic::topic,
+                calls.topics()
+                        .create(steps.stream().map(RestoreWrites::newTopic).toList(), mode));
+    }
+
+    private static NewTopic newTopic(CreateTopic step) {
+        if (step.placement() == Placement.AS_IN_BACKUP) {
+            Map<Integer, List<Integer>> assignment = new HashMap<>();
+            step.replicas().forEach(replicas -> assignment.put(assignment.size(), replicas));
+            return new NewTopic(step.topic(), assignment).configs(step.configs());
+        }
+        return new NewTopic(step.topic(), step.replicas().size(), (short) step.replicationFactor())
+                .configs(step.configs());
+    }
+
+    private Map<AddPartitions, KafkaException> partitions(List<AddPartitions> steps, WriteMode mode) {
+        Map<String, NewPartitions> wanted = new HashMap<>();
+        steps.forEach(step -> wanted.put(step.topic(), NewPartitions.increaseTo(step.to())));
+        return AdminCalls.byKey(steps, AddPartitions::topic, calls.topics().addPartitions(wanted, mode));
+    }
+
+    private Map<SetConfigs, KafkaException> configs(List<SetConfigs> steps, WriteMode mode) {
+        Map<ConfigResource, Collection<AlterConfigOp>> wanted = new HashMap<>();
+        for (SetConfigs step : steps) {
+            List<AlterConfigOp> sets = step.values().entrySet().stream()
+                    .map(entry -> new AlterConfigOp(
+                            new ConfigEntry(entry.getKey(), entry.getValue()), AlterConfigOp.OpType.SET))
+                    .toList();
+            wanted.put(resource(step), sets);
+        }
+        return AdminCalls.byKey(steps, RestoreWrites::resource, calls.configs().alter(wanted, mode));
+    }
+
+    private static ConfigResource resource(SetConfigs step) {
+        return step.scope().resource(step.name());
+    }
+
+    private Map<SetQuota, KafkaException> quotas(List<SetQuota> steps, WriteMode mode) {
+        Map<ClientQuotaEntity, List<ClientQuotaAlteration.Op>> wanted = new LinkedHashMap<>();
+        steps.forEach(step -> wanted.put(
+                entity(step),
+                step.quota().limits().entrySet().stream()
+                        .map(limit -> new ClientQuotaAlteration.Op(limit.getKey(), limit.getValue()))
+                        .toList()));
+        return AdminCalls.byKey(steps, RestoreWrites::entity, calls.access().alterQuotas(wanted, mode));
+    }
+
+    private static ClientQuotaEntity entity(SetQuota step) {
+        return step.quota().kafkaEntity();
+    }
+
+    private Map<CreateAcl, KafkaException> acls(List<CreateAcl> steps) {
+        List<AclBinding> wanted = steps.stream().map(CreateAcl::acl).toList();
+        return AdminCalls.byKey(steps, CreateAcl::acl, calls.access().createAcls(wanted));
+    }
+
+    /** Kafka takes or leaves each partition by itself, so the step is done only if all are. */
+    private Map<CommitOffsets, KafkaException> offsets(List<CommitOffsets> steps) {
+        Map<String, KafkaException> failures = new HashMap<>();
+        Map<String, Map<TopicPartition, OffsetAndMetadata>> commits = new LinkedHashMap<>();
+        for (CommitOffsets step : steps) {
+            if (step.typeName().equals("Share")) {
+                Map<TopicPartition, Long> starts = new HashMap<>();
+                step.commits().forEach((partition, commit) -> starts.put(partition, commit.offset()));
+                ShareOffsets.write(calls, step.group(), starts)
+                        .values()
+                        .forEach(error -> failures.putIfAbsent(step.group(), error));
+            } else {
+                Map<TopicPartition, OffsetAndMetadata> wanted =
+                        commits.computeIfAbsent(step.group(), group -> new HashMap<>());
+                step.commits()
+                        .forEach((partition, commit) -> wanted.put(
+                                partition,
+                                new OffsetAndMetadata(commit.offset(), commit.leaderEpoch(), commit.metadata())));
+            }
+        }
+        failures.putAll(calls.groups().commit(commits));
+        return AdminCalls.byKey(steps, CommitOffsets::group, failures);
+    }
+}

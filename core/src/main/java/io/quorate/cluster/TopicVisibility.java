@@ -1,0 +1,112 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.cluster;
+
+import java.util.Collections;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/**
+ * Whether a topic listing is complete. Kafka omits the topics that the principal may not describe, without an error, so a decision about
+ * a whole broker or cluster must check this first. Immutable.
+ */
+public final class TopicVisibility {
+    private static final String SUBJECT = "topics that this principal may not describe";
+    private static final int MAX_NAMES = 5;
+
+    /** What is known about the listing. */
+    public enum Status {
+        /** The principal sees every topic. */
+        COMPLETE,
+        /** Some topics are hidden from the principal. */
+        PARTIAL,
+        /** Completeness could not be checked, or was not. */
+        UNKNOWN,
+        /** Completeness could not be checked, and the caller has acknowledged that. */
+        ASSUMED_COMPLETE
+    }
+
+    private final Status status;
+    private final Set<String> hiddenTopics;
+    private final Optional<Gap> gap;
+
+    private TopicVisibility(Status status, Set<String> hiddenTopics, Optional<Gap> gap) {
+        this.status = status;
+        this.hiddenTopics = Collections.unmodifiableSet(new TreeSet<>(hiddenTopics));
+        this.gap = gap;
+    }
+
+    /** {@return the visibility of a complete listing} */
+    public static TopicVisibility complete() {
+        return new TopicVisibility(Status.COMPLETE, Set.of(), Optional.empty());
+    }
+
+    /**
+     * Returns the visibility of a listing that lacks topics.
+     *
+     * @param hiddenTopics the topics that are known to be hidden; at least one
+     * @return the visibility
+     */
+    public static TopicVisibility partial(Set<String> hiddenTopics) {
+        if (hiddenTopics.isEmpty()) {
+            throw new IllegalArgumentException("Expected at least one hidden topic");
+        }
+        String names = hiddenTopics.stream().sorted().limit(MAX_NAMES).collect(Collectors.joining(", "))
+                + (hiddenTopics.size() > MAX_NAMES ? " and " + (hiddenTopics.size() - MAX_NAMES) + " more" : "");
+        return new TopicVisibility(
+                Status.PARTIAL,
+                hiddenTopics,
+                Optional.of(new Gap(
+                        SUBJECT,
+                        Gap.Kind.DENIED,
+                        "the topic list is partial: brokers host hidden topics (" + names
+                                + "). Grant DESCRIBE on all topics, and remove any DENY ACL that overrides it")));
+    }
+
+    /**
+     * Returns the visibility of a listing that could not be checked.
+     *
+     * @param reason what prevented the check
+     * @return the visibility
+     */
+    public static TopicVisibility unknown(Gap reason) {
+        return new TopicVisibility(
+                Status.UNKNOWN,
+                Set.of(),
+                Optional.of(
+                        new Gap(
+                                SUBJECT,
+                                reason.kind(),
+                                "cannot verify that the topic list is complete (" + reason.subject() + ": "
+                                        + reason.cause()
+                                        + "). Fix that or, if this principal may describe every topic, acknowledge it with assumeAllTopicsVisible() on the builder of Quorate or ClusterObserver")));
+    }
+
+    /** {@return {@code ASSUMED_COMPLETE} if this is {@code UNKNOWN}, otherwise this: topics known to be hidden cannot be acknowledged} */
+    public TopicVisibility acknowledged() {
+        return status == Status.UNKNOWN
+                ? new TopicVisibility(Status.ASSUMED_COMPLETE, Set.of(), Optional.empty())
+                : this;
+    }
+
+    /** {@return what is known about the listing} */
+    public Status status() {
+        return status;
+    }
+
+    /** {@return the topics that are known to be hidden, in alphabetical order} */
+    public Set<String> hiddenTopics() {
+        return hiddenTopics;
+    }
+
+    /** {@return why the listing cannot be relied on, with the remedy; empty if it is complete or assumed to be} */
+    public Optional<Gap> gap() {
+        return gap;
+    }
+
+    @Override
+    public String toString() {
+        return gap.map(Gap::cause).orElse(status.name());
+    }
+}

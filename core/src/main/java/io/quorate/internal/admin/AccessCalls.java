@@ -1,0 +1,110 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.internal.admin;
+
+import static java.util.Objects.requireNonNull;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterClientQuotasOptions;
+import org.apache.kafka.clients.admin.CreateAclsOptions;
+import org.apache.kafka.clients.admin.DeleteAclsOptions;
+import org.apache.kafka.clients.admin.DescribeAclsOptions;
+import org.apache.kafka.clients.admin.DescribeClientQuotasOptions;
+import org.apache.kafka.clients.admin.DescribeUserScramCredentialsOptions;
+import org.apache.kafka.clients.admin.UserScramCredentialsDescription;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclBindingFilter;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.quota.ClientQuotaAlteration;
+import org.apache.kafka.common.quota.ClientQuotaEntity;
+import org.apache.kafka.common.quota.ClientQuotaFilter;
+
+/** ACLs, quotas and SCRAM users. */
+public final class AccessCalls {
+    private final AdminCalls calls;
+    private final Admin admin;
+
+    AccessCalls(AdminCalls calls) {
+        this.calls = calls;
+        this.admin = calls.admin();
+    }
+
+    /** Fails on a cluster without an authorizer. */
+    public Reply<Collection<AclBinding>> acls(AclBindingFilter filter) {
+        return calls.read(Call.single("DescribeAcls", timeoutMs -> admin.describeAcls(
+                                filter, new DescribeAclsOptions().timeoutMs(timeoutMs))
+                        .values())
+                .needsOnCluster(AclOperation.DESCRIBE));
+    }
+
+    public Reply<Map<ClientQuotaEntity, Map<String, Double>>> quotas() {
+        return calls.read(Call.single("DescribeClientQuotas", timeoutMs -> admin.describeClientQuotas(
+                                ClientQuotaFilter.all(), new DescribeClientQuotasOptions().timeoutMs(timeoutMs))
+                        .entities())
+                .needsOnCluster(AclOperation.DESCRIBE_CONFIGS));
+    }
+
+    public Reply<Map<String, UserScramCredentialsDescription>> scramUsers() {
+        return calls.read(Call.single("DescribeUserScramCredentials", timeoutMs -> admin.describeUserScramCredentials(
+                                List.of(), new DescribeUserScramCredentialsOptions().timeoutMs(timeoutMs))
+                        .all())
+                .needsOnCluster(AclOperation.DESCRIBE));
+    }
+
+    /** An ACL that exists already is no failure. */
+    public Map<AclBinding, KafkaException> createAcls(Collection<AclBinding> acls) {
+        return calls.write(
+                acls,
+                new Call<AclBinding, Void>(
+                                "CreateAcls",
+                                (batch, timeoutMs) ->
+                                        admin.createAcls(batch, new CreateAclsOptions().timeoutMs(timeoutMs))
+                                                .values()::get)
+                        .needsOnCluster(AclOperation.ALTER));
+    }
+
+    /** Deletes exactly these. An ACL that is already gone is no failure. */
+    public Map<AclBinding, KafkaException> deleteAcls(Collection<AclBinding> acls) {
+        return calls.write(
+                acls,
+                new Call<AclBinding, AclBinding>("DeleteAcls", (batch, timeoutMs) -> {
+                            var futures = admin.deleteAcls(
+                                            batch.stream()
+                                                    .map(AclBinding::toFilter)
+                                                    .toList(),
+                                            new DeleteAclsOptions().timeoutMs(timeoutMs))
+                                    .values();
+                            return acl -> requireNonNull(futures.get(acl.toFilter()))
+                                    .thenApply(matches -> {
+                                        for (var match : matches.values()) {
+                                            if (match.exception() != null) {
+                                                throw match.exception();
+                                            }
+                                        }
+                                        return acl;
+                                    });
+                        })
+                        .needsOnCluster(AclOperation.ALTER));
+    }
+
+    public Map<ClientQuotaEntity, KafkaException> alterQuotas(
+            Map<ClientQuotaEntity, List<ClientQuotaAlteration.Op>> changes, WriteMode mode) {
+        return calls.write(
+                changes.keySet(),
+                new Call<ClientQuotaEntity, Void>(
+                                "AlterClientQuotas",
+                                (batch, timeoutMs) -> admin.alterClientQuotas(
+                                                batch.stream()
+                                                        .map(entity ->
+                                                                new ClientQuotaAlteration(entity, changes.get(entity)))
+                                                        .toList(),
+                                                new AlterClientQuotasOptions()
+                                                        .timeoutMs(timeoutMs)
+                                                        .validateOnly(mode == WriteMode.VALIDATE_ONLY))
+                                        .values()::get)
+                        .needsOnCluster(AclOperation.ALTER_CONFIGS));
+    }
+}

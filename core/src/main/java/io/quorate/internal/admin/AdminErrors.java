@@ -1,0 +1,207 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.internal.admin;
+
+import io.quorate.cluster.Gap;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.function.Function;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.errors.AuthenticationException;
+import org.apache.kafka.common.errors.AuthorizationException;
+import org.apache.kafka.common.errors.BrokerIdNotRegisteredException;
+import org.apache.kafka.common.errors.ClusterAuthorizationException;
+import org.apache.kafka.common.errors.DisconnectException;
+import org.apache.kafka.common.errors.DuplicateVoterException;
+import org.apache.kafka.common.errors.ElectionNotNeededException;
+import org.apache.kafka.common.errors.GroupAuthorizationException;
+import org.apache.kafka.common.errors.GroupIdNotFoundException;
+import org.apache.kafka.common.errors.InvalidRequestException;
+import org.apache.kafka.common.errors.NetworkException;
+import org.apache.kafka.common.errors.NoReassignmentInProgressException;
+import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.common.errors.SecurityDisabledException;
+import org.apache.kafka.common.errors.ThrottlingQuotaExceededException;
+import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.errors.TopicAuthorizationException;
+import org.apache.kafka.common.errors.TopicExistsException;
+import org.apache.kafka.common.errors.TransactionalIdAuthorizationException;
+import org.apache.kafka.common.errors.TransactionalIdNotFoundException;
+import org.apache.kafka.common.errors.UnknownTopicIdException;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.apache.kafka.common.errors.UnsupportedEndpointTypeException;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
+import org.apache.kafka.common.errors.VoterNotFoundException;
+import org.apache.kafka.common.resource.ResourceType;
+
+/** The one classification of Kafka's errors. */
+public final class AdminErrors {
+    private AdminErrors() {}
+
+    /** What an error means for the caller. */
+    public enum Kind {
+        /** Not applied, and the cause is transient. */
+        RETRIABLE,
+        /** No response arrived, so a write may have been applied: read before writing again. */
+        OUTCOME_UNKNOWN,
+        /** Authentication or authorization failed. Waiting does not help. */
+        DENIED,
+        /** The cluster does not offer the call. */
+        UNSUPPORTED,
+        /** The resource does not exist, as far as the broker that answered knows. */
+        NOT_FOUND,
+        /** The change is not needed: the topic exists, the preferred replica leads, and so on. */
+        ALREADY_DONE,
+        /** Any other error. */
+        REJECTED
+    }
+
+    public static Kind classify(Throwable thrown) {
+        Throwable error = unwrap(thrown);
+        if (error instanceof AuthorizationException || error instanceof AuthenticationException) {
+            return Kind.DENIED;
+        }
+        if (error instanceof UnsupportedVersionException
+                || error instanceof UnsupportedEndpointTypeException
+                || error instanceof SecurityDisabledException) {
+            return Kind.UNSUPPORTED;
+        }
+        // Kafka marks several errors of the next two kinds as retriable, so these come first.
+        if (error instanceof UnknownTopicOrPartitionException
+                || error instanceof UnknownTopicIdException
+                || error instanceof GroupIdNotFoundException
+                || error instanceof TransactionalIdNotFoundException
+                || error instanceof BrokerIdNotRegisteredException
+                || error instanceof VoterNotFoundException) {
+            return Kind.NOT_FOUND;
+        }
+        if (error instanceof TopicExistsException
+                || error instanceof ElectionNotNeededException
+                || error instanceof NoReassignmentInProgressException
+                || error instanceof DuplicateVoterException) {
+            return Kind.ALREADY_DONE;
+        }
+        if (error instanceof TimeoutException
+                || error instanceof DisconnectException
+                || error instanceof NetworkException) {
+            return Kind.OUTCOME_UNKNOWN;
+        }
+        return error instanceof RetriableException ? Kind.RETRIABLE : Kind.REJECTED;
+    }
+
+    /** Whether the same call may succeed later. */
+    public static boolean isTransient(Throwable error) {
+        Kind kind = classify(error);
+        return kind == Kind.RETRIABLE || kind == Kind.OUTCOME_UNKNOWN;
+    }
+
+    /** Whether a write should be repeated after a new read. The layer has already waited for a mutation quota as long as it may. */
+    public static boolean isWorthRewriting(Throwable error) {
+        return isTransient(error) && throttleTime(error).isEmpty();
+    }
+
+    /** Whether the error says that the cluster has no authorizer. */
+    public static boolean isSecurityDisabled(Throwable error) {
+        return error instanceof SecurityDisabledException;
+    }
+
+    /** The broker's own reason. */
+    public static String reason(Throwable thrown) {
+        Throwable error = unwrap(thrown);
+        return error.getClass().getSimpleName() + ": " + error.getMessage()
+                + throttleTime(error)
+                        .map(wait -> " Retry in " + (wait.toSeconds() + 1)
+                                + " s, or raise the controller_mutation_rate quota.")
+                        .orElse("");
+    }
+
+    /** The gap that an error leaves. */
+    public static Gap gap(String subject, Throwable error) {
+        Gap.Kind kind =
+                switch (classify(error)) {
+                    case RETRIABLE, OUTCOME_UNKNOWN -> Gap.Kind.UNREACHABLE;
+                    case DENIED -> Gap.Kind.DENIED;
+                    case UNSUPPORTED -> Gap.Kind.UNSUPPORTED;
+                    case NOT_FOUND -> Gap.Kind.VANISHED;
+                    case ALREADY_DONE, REJECTED -> Gap.Kind.FAILED;
+                };
+        return new Gap(subject, kind, (kind == Gap.Kind.VANISHED ? "being created or deleted, " : "") + reason(error));
+    }
+
+    /** The gaps that the failures of a write leave. */
+    public static <K> List<Gap> gaps(Map<K, KafkaException> failures, Function<K, String> subject) {
+        return failures.entrySet().stream()
+                .map(failure -> gap(subject.apply(failure.getKey()), failure.getValue()))
+                .toList();
+    }
+
+    /** Throws the first failure of a write, if there is one. */
+    public static void throwFirst(Map<?, KafkaException> failures) {
+        if (!failures.isEmpty()) {
+            throw failures.values().iterator().next();
+        }
+    }
+
+    static Optional<Duration> throttleTime(Throwable error) {
+        return error instanceof ThrottlingQuotaExceededException quota
+                ? Optional.of(Duration.ofMillis(quota.throttleTimeMs()))
+                : Optional.empty();
+    }
+
+    /**
+     * A cluster that has no configs of some type calls the request invalid (groups on 2.8 to 3.6, brokers on MSK Serverless), omits the
+     * resource (2.1), or takes it for an unknown topic (Event Hubs).
+     */
+    static KafkaException ofDescribeConfigs(ConfigResource resource, KafkaException error) {
+        boolean unsupported = resource.type() != ConfigResource.Type.TOPIC
+                && (error instanceof InvalidRequestException
+                        || error instanceof UnknownTopicOrPartitionException
+                        || error.getClass() == ApiException.class);
+        return unsupported
+                ? new UnsupportedVersionException("the cluster does not report these configs: " + reason(error), error)
+                : error;
+    }
+
+    /** Kafka's authorization errors do not name the operation. Adds it, and keeps the error's type. */
+    static KafkaException withMissingAcl(KafkaException thrown, List<RequiredAcl> required) {
+        Throwable error = unwrap(thrown);
+        if (error instanceof TopicAuthorizationException topic) {
+            return new TopicAuthorizationException(
+                    denial(error, required, ResourceType.TOPIC), topic.unauthorizedTopics());
+        }
+        if (error instanceof GroupAuthorizationException group) {
+            return new GroupAuthorizationException(denial(error, required, ResourceType.GROUP), group.groupId());
+        }
+        if (error instanceof TransactionalIdAuthorizationException) {
+            return new TransactionalIdAuthorizationException(denial(error, required, ResourceType.TRANSACTIONAL_ID));
+        }
+        if (error instanceof ClusterAuthorizationException) {
+            return new ClusterAuthorizationException(denial(error, required, ResourceType.CLUSTER), error);
+        }
+        return thrown;
+    }
+
+    private static String denial(Throwable error, List<RequiredAcl> required, ResourceType type) {
+        // Some messages contain the whole request, config values included.
+        String message = String.valueOf(error.getMessage());
+        return (message.startsWith("Request ") ? "Authorization failed." : message)
+                + required.stream()
+                        .filter(acl -> acl.type() == type)
+                        .findFirst()
+                        .map(acl -> " Missing ACL: " + acl.describe())
+                        .orElse("");
+    }
+
+    /** The client wraps some errors in a plain {@link KafkaException}. */
+    private static Throwable unwrap(Throwable error) {
+        Throwable cause = error.getCause();
+        boolean wrapper = error.getClass() == KafkaException.class || error instanceof ExecutionException;
+        return wrapper && (cause instanceof ApiException || cause instanceof ExecutionException)
+                ? unwrap(cause)
+                : error;
+    }
+}

@@ -1,0 +1,121 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.internal.admin;
+
+import static java.util.Objects.requireNonNull;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.AlterConfigsOptions;
+import org.apache.kafka.clients.admin.ClientMetricsResourceListing;
+import org.apache.kafka.clients.admin.Config;
+import org.apache.kafka.clients.admin.DescribeConfigsOptions;
+import org.apache.kafka.clients.admin.ListClientMetricsResourcesOptions;
+import org.apache.kafka.clients.admin.ListConfigResourcesOptions;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.config.ConfigResource;
+
+/** Configs of topics, brokers, groups and metrics subscriptions. */
+public final class ConfigCalls {
+    private final AdminCalls calls;
+    private final Admin admin;
+
+    ConfigCalls(AdminCalls calls) {
+        this.calls = calls;
+        this.admin = calls.admin();
+    }
+
+    public static ConfigResource topic(String name) {
+        return new ConfigResource(ConfigResource.Type.TOPIC, name);
+    }
+
+    public static ConfigResource broker(int nodeId) {
+        return new ConfigResource(ConfigResource.Type.BROKER, String.valueOf(nodeId));
+    }
+
+    /** The client sends each broker's resource to that broker, so a dead one delays no other. */
+    public <K, T> Replies<K, T> describe(
+            Collection<K> keys, Function<K, ConfigResource> resource, BiFunction<K, Config, T> convert) {
+        return describe(keys, resource, convert, DescribeConfigsOptions::new);
+    }
+
+    public Reply<Config> describe(ConfigResource resource) {
+        return describe(List.of(resource), key -> key, (key, config) -> config).only();
+    }
+
+    private <K, T> Replies<K, T> describe(
+            Collection<K> keys,
+            Function<K, ConfigResource> resource,
+            BiFunction<K, Config, T> convert,
+            Supplier<DescribeConfigsOptions> options) {
+        return calls.read(
+                keys,
+                new Call<K, T>("DescribeConfigs", (batch, timeoutMs) -> {
+                            var futures = admin.describeConfigs(
+                                            batch.stream().map(resource).toList(),
+                                            options.get().timeoutMs(timeoutMs))
+                                    .values();
+                            return key -> requireNonNull(futures.get(resource.apply(key)))
+                                    .thenApply(config -> convert.apply(key, config));
+                        })
+                        .translating((key, error) -> AdminErrors.ofDescribeConfigs(resource.apply(key), error))
+                        .needs(key -> acl(AclOperation.DESCRIBE_CONFIGS, resource.apply(key))));
+    }
+
+    public Reply<Config> describeWithSynonyms(ConfigResource resource) {
+        return describe(List.of(resource), key -> key, (key, config) -> config, () -> new DescribeConfigsOptions()
+                        .includeSynonyms(true))
+                .only();
+    }
+
+    public Map<ConfigResource, KafkaException> alter(
+            Map<ConfigResource, ? extends Collection<AlterConfigOp>> changes, WriteMode mode) {
+        return calls.write(
+                changes.keySet(),
+                new Call<ConfigResource, Void>(
+                                "IncrementalAlterConfigs",
+                                (batch, timeoutMs) -> admin.incrementalAlterConfigs(
+                                                AdminCalls.subset(changes, batch),
+                                                new AlterConfigsOptions()
+                                                        .timeoutMs(timeoutMs)
+                                                        .validateOnly(mode == WriteMode.VALIDATE_ONLY))
+                                        .values()::get)
+                        .records(resource ->
+                                requireNonNull(changes.get(resource)).size())
+                        .needs(resource -> acl(AclOperation.ALTER_CONFIGS, resource)));
+    }
+
+    /** The resources of a type that have configs. Needs {@code ClientFeature.CONFIG_RESOURCES}. */
+    public Reply<List<String>> names(ConfigResource.Type type) {
+        return calls.read(Call.single("ListConfigResources", timeoutMs -> admin.listConfigResources(
+                                        Set.of(type), new ListConfigResourcesOptions().timeoutMs(timeoutMs))
+                                .all())
+                        .needsOnCluster(AclOperation.DESCRIBE_CONFIGS))
+                .map(all -> all.stream().map(ConfigResource::name).toList());
+    }
+
+    @SuppressWarnings({"deprecation", "removal"}) // the only listing before 4.1
+    public Reply<List<String>> metricsSubscriptions() {
+        return calls.read(Call.single("ListClientMetricsResources", timeoutMs -> admin.listClientMetricsResources(
+                                        new ListClientMetricsResourcesOptions().timeoutMs(timeoutMs))
+                                .all())
+                        .needsOnCluster(AclOperation.DESCRIBE_CONFIGS))
+                .map(all -> all.stream().map(ClientMetricsResourceListing::name).toList());
+    }
+
+    private static RequiredAcl acl(AclOperation operation, ConfigResource resource) {
+        // By name: old clients have no GROUP.
+        return switch (resource.type().name()) {
+            case "TOPIC" -> RequiredAcl.topic(operation, resource.name());
+            case "GROUP" -> RequiredAcl.group(operation, resource.name());
+            default -> RequiredAcl.cluster(operation);
+        };
+    }
+}

@@ -1,0 +1,169 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.internal.admin;
+
+import static java.util.Objects.requireNonNull;
+
+import io.quorate.cluster.Gap;
+import io.quorate.cluster.Observed;
+import io.quorate.cluster.Partition;
+import io.quorate.cluster.Topic;
+import io.quorate.internal.ByPartition;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
+import java.util.function.IntPredicate;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.DescribeProducersOptions;
+import org.apache.kafka.clients.admin.DescribeProducersResult;
+import org.apache.kafka.clients.admin.ListOffsetsOptions;
+import org.apache.kafka.clients.admin.ListOffsetsResult;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.errors.LeaderNotAvailableException;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+
+/**
+ * Calls that go to the leaders of partitions. For a partition that has no leader or does not exist, {@code Admin} requests metadata
+ * without a pause until the call times out, so such a partition fails here at once and is never sent.
+ *
+ * <p>Remembers the leaders, so use it for one operation only. Not thread-safe.
+ */
+public final class LeaderCalls {
+    private static final int MAX_PARTITIONS = 1000;
+
+    private final AdminCalls calls;
+    private final Map<String, Reply<Layout>> topics = new HashMap<>();
+
+    private record Layout(int partitions, IntPredicate hasLeader) {}
+
+    LeaderCalls(AdminCalls calls, Collection<Topic> observed) {
+        this.calls = calls;
+        for (Topic topic : observed) {
+            Layout layout = new Layout(topic.partitionCount(), index -> topic.leader(index) != Partition.NO_LEADER);
+            topics.put(topic.name(), () -> layout);
+        }
+    }
+
+    public <T> Replies<TopicPartition, T> offsets(
+            OffsetQuery query,
+            Collection<TopicPartition> partitions,
+            Function<ListOffsetsResult.ListOffsetsResultInfo, T> convert) {
+        return read(
+                partitions,
+                new Call<TopicPartition, T>("ListOffsets", (batch, timeoutMs) -> {
+                            Map<TopicPartition, OffsetSpec> specs = new HashMap<>();
+                            batch.forEach(partition ->
+                                    specs.put(partition, query.spec().apply(partition)));
+                            return Call.converted(
+                                    calls.admin()
+                                                    .listOffsets(
+                                                            specs,
+                                                            new ListOffsetsOptions(query.isolation())
+                                                                    .timeoutMs(timeoutMs))::partitionResult,
+                                    convert);
+                        })
+                        .needs(partition -> RequiredAcl.topic(AclOperation.DESCRIBE, partition.topic())));
+    }
+
+    public Replies<TopicPartition, Long> offsets(OffsetQuery query, Collection<TopicPartition> partitions) {
+        return offsets(query, partitions, ListOffsetsResult.ListOffsetsResultInfo::offset);
+    }
+
+    public Replies<TopicPartition, DescribeProducersResult.PartitionProducerState> producers(
+            Collection<TopicPartition> partitions) {
+        return read(
+                partitions,
+                new Call<TopicPartition, DescribeProducersResult.PartitionProducerState>(
+                                "DescribeProducers",
+                                (batch, timeoutMs) -> calls.admin()
+                                                .describeProducers(
+                                                        batch, new DescribeProducersOptions().timeoutMs(timeoutMs))
+                                        ::partitionResult)
+                        .needs(partition -> RequiredAcl.topic(AclOperation.READ, partition.topic())));
+    }
+
+    /** The partition count of each topic that can be described. */
+    public Observed<Map<String, Integer>> partitionCounts(Set<String> names) {
+        describeUnknown(names);
+        Map<String, Integer> counts = new HashMap<>();
+        List<Gap> gaps = new ArrayList<>();
+        for (String name : new TreeSet<>(names)) {
+            Observed<Layout> layout = requireNonNull(topics.get(name)).observed(() -> Gap.topicSubject(name));
+            layout.value().ifPresent(found -> counts.put(name, found.partitions()));
+            gaps.addAll(layout.gaps());
+        }
+        return Observed.of(counts, gaps);
+    }
+
+    private <T> Replies<TopicPartition, T> read(Collection<TopicPartition> partitions, Call<TopicPartition, T> call) {
+        // Partitions of a topic go into the same batch, so that a request names the topic once.
+        ByPartition<TopicPartition> grouped = new ByPartition<>();
+        partitions.forEach(partition -> grouped.put(partition, partition));
+        AtomicBoolean isRetry = new AtomicBoolean();
+        return calls.read(grouped.values(), call.maxKeys(MAX_PARTITIONS).guardedBy(keys -> {
+            Set<String> names = keys.stream().map(TopicPartition::topic).collect(Collectors.toSet());
+            if (isRetry.getAndSet(true)) {
+                names.forEach(topics::remove); // the first attempt may have failed because a leader was lost
+            }
+            describeUnknown(names);
+            return this::obstacle;
+        }));
+    }
+
+    private void describeUnknown(Set<String> names) {
+        calls.topics()
+                .describe(
+                        names.stream()
+                                .filter(name -> !topics.containsKey(name))
+                                .sorted()
+                                .toList(),
+                        LeaderCalls::layout)
+                .forEach(topics::put);
+    }
+
+    private static Layout layout(TopicDescription topic) {
+        BitSet led = new BitSet();
+        topic.partitions()
+                .forEach(info -> led.set(
+                        info.partition(),
+                        info.leader() != null && !info.leader().isEmpty()));
+        return new Layout(topic.partitions().size(), led::get);
+    }
+
+    /** Why a partition of a described topic cannot be sent. */
+    Optional<KafkaException> obstacle(TopicPartition partition) {
+        Layout layout;
+        try {
+            layout = requireNonNull(topics.get(partition.topic())).get();
+        } catch (KafkaException e) {
+            return Optional.of(e);
+        }
+        if (partition.partition() < 0 || partition.partition() >= layout.partitions()) {
+            return Optional.of(new UnknownTopicOrPartitionException("Partition " + partition
+                    + " does not exist: the topic's partition count is " + layout.partitions()));
+        }
+        return layout.hasLeader().test(partition.partition())
+                ? Optional.empty()
+                : Optional.of(new LeaderNotAvailableException(
+                        "Partition " + partition + " has no leader. Start a broker that hosts one of its replicas."));
+    }
+
+    /** Every partition of the topics. */
+    public static List<TopicPartition> partitions(Collection<Topic> topics) {
+        return topics.stream()
+                .flatMap(topic -> IntStream.range(0, topic.partitionCount()).mapToObj(topic::topicPartition))
+                .toList();
+    }
+}

@@ -1,0 +1,110 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.internal.admin;
+
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterPartitionReassignmentsOptions;
+import org.apache.kafka.clients.admin.AlterReplicaLogDirsOptions;
+import org.apache.kafka.clients.admin.DescribeLogDirsOptions;
+import org.apache.kafka.clients.admin.ElectLeadersOptions;
+import org.apache.kafka.clients.admin.ListPartitionReassignmentsOptions;
+import org.apache.kafka.clients.admin.LogDirDescription;
+import org.apache.kafka.clients.admin.NewPartitionReassignment;
+import org.apache.kafka.clients.admin.PartitionReassignment;
+import org.apache.kafka.common.ElectionType;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.TopicPartitionReplica;
+import org.apache.kafka.common.acl.AclOperation;
+
+/** Reassignments, leader elections and log dirs. */
+public final class ReplicaCalls {
+    /** A request for 10,000 partitions is applied in part and answered with an unknown error (seen on 4.3.1). */
+    private static final int MAX_PARTITIONS = 500;
+
+    private final AdminCalls calls;
+    private final Admin admin;
+
+    ReplicaCalls(AdminCalls calls) {
+        this.calls = calls;
+        this.admin = calls.admin();
+    }
+
+    public Reply<Map<TopicPartition, PartitionReassignment>> reassignments() {
+        return calls.read(Call.single("ListPartitionReassignments", timeoutMs -> admin.listPartitionReassignments(
+                                new ListPartitionReassignmentsOptions().timeoutMs(timeoutMs))
+                        .reassignments())
+                .needsOnCluster(AclOperation.DESCRIBE));
+    }
+
+    /** An empty target cancels the partition's reassignment. */
+    public Map<TopicPartition, KafkaException> reassign(
+            Map<TopicPartition, Optional<NewPartitionReassignment>> targets,
+            Supplier<AlterPartitionReassignmentsOptions> options) {
+        return calls.write(
+                targets.keySet(),
+                new Call<TopicPartition, Void>(
+                                "AlterPartitionReassignments",
+                                (batch, timeoutMs) -> admin.alterPartitionReassignments(
+                                                AdminCalls.subset(targets, batch),
+                                                options.get().timeoutMs(timeoutMs))
+                                        .values()::get)
+                        .maxKeys(MAX_PARTITIONS)
+                        .needsOnCluster(AclOperation.ALTER));
+    }
+
+    /** Kafka reports the errors of partitions inside a successful result. An election that is not needed is no failure. */
+    public Map<TopicPartition, KafkaException> electPreferredLeaders(Collection<TopicPartition> partitions) {
+        return calls.write(
+                partitions,
+                new Call<TopicPartition, TopicPartition>("ElectLeaders", (batch, timeoutMs) -> {
+                            var result = admin.electLeaders(
+                                            ElectionType.PREFERRED,
+                                            new HashSet<>(batch),
+                                            new ElectLeadersOptions().timeoutMs(timeoutMs))
+                                    .partitions();
+                            return partition -> result.thenApply(errors -> {
+                                Throwable error = errors.getOrDefault(partition, Optional.empty())
+                                        .orElse(null);
+                                if (error != null && AdminErrors.classify(error) != AdminErrors.Kind.ALREADY_DONE) {
+                                    throw error instanceof KafkaException known ? known : new KafkaException(error);
+                                }
+                                return partition;
+                            });
+                        })
+                        .maxKeys(MAX_PARTITIONS)
+                        .needsOnCluster(AclOperation.ALTER));
+    }
+
+    public <T> Replies<Integer, T> logDirs(
+            Collection<Integer> brokers, Function<Map<String, LogDirDescription>, T> convert) {
+        return calls.read(
+                brokers,
+                new Call<Integer, T>(
+                                "DescribeLogDirs",
+                                (batch, timeoutMs) -> Call.converted(
+                                        admin.describeLogDirs(batch, new DescribeLogDirsOptions().timeoutMs(timeoutMs))
+                                                .descriptions()::get,
+                                        convert))
+                        .maxKeys(1)
+                        .needsOnCluster(AclOperation.DESCRIBE));
+    }
+
+    public Map<TopicPartitionReplica, KafkaException> moveToLogDirs(Map<TopicPartitionReplica, String> targets) {
+        return calls.write(
+                targets.keySet(),
+                new Call<TopicPartitionReplica, Void>(
+                                "AlterReplicaLogDirs",
+                                (batch, timeoutMs) -> admin.alterReplicaLogDirs(
+                                                AdminCalls.subset(targets, batch),
+                                                new AlterReplicaLogDirsOptions().timeoutMs(timeoutMs))
+                                        .values()::get)
+                        .maxKeys(MAX_PARTITIONS)
+                        .needsOnCluster(AclOperation.ALTER));
+    }
+}

@@ -1,0 +1,210 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.internal.admin;
+
+import static java.util.Objects.requireNonNull;
+
+import io.quorate.cluster.Gap;
+import io.quorate.cluster.Observed;
+import io.quorate.error.OperationInterruptedException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.KafkaFuture;
+import org.apache.kafka.common.errors.TimeoutException;
+import org.jspecify.annotations.Nullable;
+
+/** The replies to one call, one for each key, in the order of the keys. Not thread-safe. */
+public final class Replies<K, V> {
+    /** The client ends its calls at their timeout; this is for a client whose thread has died. */
+    private static final Duration GRACE = Duration.ofSeconds(5);
+
+    private final Call<K, V> call;
+    private final Duration timeout;
+    private final ReadRetry retry;
+    private final List<Slot> slots = new ArrayList<>();
+    private boolean complete;
+    private boolean clientIsDead;
+
+    Replies(Call<K, V> call, Collection<K> keys, Duration timeout, ReadRetry retry) {
+        this.call = call;
+        this.timeout = timeout;
+        this.retry = retry;
+        keys.forEach(key -> slots.add(new Slot(key)));
+        if (!call.isSequential()) {
+            send(slots, timeout);
+        }
+    }
+
+    /** Hands out each reply without waiting for it. */
+    public void forEach(BiConsumer<K, Reply<V>> action) {
+        slots.forEach(slot -> action.accept(slot.key, slot));
+    }
+
+    /** The reply to a call with one key. */
+    public Reply<V> only() {
+        return slots.get(0);
+    }
+
+    /** Waits for all values, and throws the first error. */
+    public Map<K, V> all() {
+        Map<K, V> values = new LinkedHashMap<>();
+        forEach((key, reply) -> values.put(key, reply.get()));
+        return values;
+    }
+
+    /** Waits, and returns the error of each key that failed. */
+    public Map<K, KafkaException> failures() {
+        await();
+        Map<K, KafkaException> failures = new LinkedHashMap<>();
+        for (Slot slot : slots) {
+            if (slot.failure != null) {
+                failures.put(slot.key, slot.failure);
+            }
+        }
+        return failures;
+    }
+
+    /** Waits, passes on each value, and returns a gap for each error. */
+    public List<Gap> collect(Function<K, String> subject, BiConsumer<K, V> action) {
+        List<Gap> gaps = new ArrayList<>();
+        forEach((key, reply) -> {
+            try {
+                action.accept(key, reply.get());
+            } catch (KafkaException e) {
+                gaps.add(AdminErrors.gap(subject.apply(key), e));
+            }
+        });
+        return gaps;
+    }
+
+    /** Waits, and returns the values with a gap for each error. */
+    public Observed<Map<K, V>> observed(Function<K, String> subject) {
+        Map<K, V> values = new LinkedHashMap<>();
+        List<Gap> gaps = collect(subject, values::put);
+        return Observed.of(values, gaps);
+    }
+
+    private void await() {
+        if (complete) {
+            return;
+        }
+        if (call.isSequential()) {
+            sendInTurn();
+        } else {
+            awaitWithRetry(slots);
+        }
+        complete = true;
+    }
+
+    /** Stops after a batch without any response: the others would only add their timeouts. */
+    private void sendInTurn() {
+        KafkaException unanswered = null;
+        for (List<Slot> batch : call.batches(slots, slot -> slot.key)) {
+            if (unanswered != null) {
+                for (Slot slot : batch) {
+                    slot.failure = unanswered;
+                }
+                continue;
+            }
+            send(batch, timeout);
+            awaitWithRetry(batch);
+            if (batch.stream().allMatch(slot -> slot.failure instanceof TimeoutException)) {
+                unanswered =
+                        new TimeoutException("Not sent, because an earlier " + call.name() + " request timed out.");
+            }
+        }
+    }
+
+    private void awaitWithRetry(List<Slot> sent) {
+        retry.run(
+                call,
+                () -> {
+                    sent.forEach(Slot::join);
+                    return sent.stream().filter(Slot::isRetriable).findFirst().map(slot -> slot.failure);
+                },
+                limit -> send(sent.stream().filter(Slot::isRetriable).toList(), limit));
+    }
+
+    private void send(List<Slot> wanted, Duration limit) {
+        Function<K, Optional<KafkaException>> guard = call.guard(keys(wanted));
+        for (Slot slot : wanted) {
+            slot.failure = guard.apply(slot.key).orElse(null);
+            slot.withheld = slot.failure != null;
+        }
+        for (List<Slot> batch :
+                call.batches(wanted.stream().filter(slot -> !slot.withheld).toList(), slot -> slot.key)) {
+            try {
+                Call.Futures<K, V> futures = call.send(keys(batch), limit);
+                batch.forEach(slot -> slot.future = requireNonNull(futures.of(slot.key), call.name()));
+            } catch (KafkaException e) {
+                batch.stream()
+                        .filter(slot -> slot.future == null)
+                        .forEach(slot -> slot.failure = call.explain(slot.key, e));
+            }
+        }
+    }
+
+    private List<K> keys(List<Slot> some) {
+        return some.stream().map(slot -> slot.key).toList();
+    }
+
+    private final class Slot implements Reply<V> {
+        private final K key;
+        private @Nullable KafkaFuture<V> future;
+        private @Nullable V value;
+        private @Nullable KafkaException failure;
+        private boolean withheld;
+
+        Slot(K key) {
+            this.key = key;
+        }
+
+        @Override
+        public V get() {
+            await();
+            if (failure != null) {
+                throw failure;
+            }
+            return requireNonNull(value);
+        }
+
+        boolean isRetriable() {
+            return failure != null && !withheld && !clientIsDead && AdminErrors.isTransient(failure);
+        }
+
+        void join() {
+            if (future == null) {
+                return;
+            }
+            try {
+                // Twice the timeout: describeTopics makes two requests, each with the whole of it.
+                value = future.isDone()
+                        ? future.get()
+                        : future.get(
+                                clientIsDead
+                                        ? 0
+                                        : timeout.multipliedBy(2).plus(GRACE).toMillis(),
+                                TimeUnit.MILLISECONDS);
+            } catch (ExecutionException e) {
+                failure = call.explain(
+                        key, e.getCause() instanceof KafkaException cause ? cause : new KafkaException(e.getCause()));
+            } catch (java.util.concurrent.TimeoutException e) {
+                clientIsDead = true;
+                failure = new TimeoutException("No response to " + call.name() + " within " + timeout, e);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw new OperationInterruptedException(call.name());
+            }
+            future = null;
+        }
+    }
+}

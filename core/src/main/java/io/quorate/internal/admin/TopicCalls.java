@@ -1,0 +1,107 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.internal.admin;
+
+import static java.util.Objects.requireNonNull;
+
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.CreatePartitionsOptions;
+import org.apache.kafka.clients.admin.CreateTopicsOptions;
+import org.apache.kafka.clients.admin.DeleteTopicsOptions;
+import org.apache.kafka.clients.admin.DescribeTopicsOptions;
+import org.apache.kafka.clients.admin.ListTopicsOptions;
+import org.apache.kafka.clients.admin.NewPartitions;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicCollection;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.acl.AclOperation;
+
+/** Topics and their partitions. */
+public final class TopicCalls {
+    private final AdminCalls calls;
+    private final Admin admin;
+
+    TopicCalls(AdminCalls calls) {
+        this.calls = calls;
+        this.admin = calls.admin();
+    }
+
+    /** The topics that the principal may describe, internal ones too. */
+    public Reply<Set<String>> names() {
+        return calls.read(Call.single("Metadata", timeoutMs -> admin.listTopics(
+                        new ListTopicsOptions().timeoutMs(timeoutMs).listInternal(true))
+                .names()));
+    }
+
+    public <T> Replies<String, T> describe(Collection<String> names, Function<TopicDescription, T> convert) {
+        return calls.read(
+                names,
+                new Call<String, T>(
+                                "DescribeTopics",
+                                (batch, timeoutMs) -> Call.converted(
+                                        admin.describeTopics(batch, new DescribeTopicsOptions().timeoutMs(timeoutMs))
+                                                .topicNameValues()::get,
+                                        convert))
+                        .needs(name -> RequiredAcl.topic(AclOperation.DESCRIBE, name)));
+    }
+
+    public Map<String, KafkaException> create(Collection<NewTopic> topics, WriteMode mode) {
+        Map<String, NewTopic> byName = new LinkedHashMap<>();
+        topics.forEach(topic -> byName.put(topic.name(), topic));
+        return calls.write(
+                byName.keySet(),
+                new Call<String, Void>(
+                                "CreateTopics",
+                                (batch, timeoutMs) -> admin.createTopics(
+                                                batch.stream().map(byName::get).toList(),
+                                                new CreateTopicsOptions()
+                                                        .timeoutMs(timeoutMs)
+                                                        .retryOnQuotaViolation(false)
+                                                        .validateOnly(mode == WriteMode.VALIDATE_ONLY))
+                                        .values()::get)
+                        .records(name -> records(requireNonNull(byName.get(name))))
+                        .needs(name -> RequiredAcl.topic(AclOperation.CREATE, name)));
+    }
+
+    private static int records(NewTopic topic) {
+        int partitions = topic.replicasAssignments() == null
+                ? Math.max(1, topic.numPartitions())
+                : topic.replicasAssignments().size();
+        return 1 + partitions + (topic.configs() == null ? 0 : topic.configs().size());
+    }
+
+    public Map<String, KafkaException> addPartitions(Map<String, NewPartitions> partitions, WriteMode mode) {
+        return calls.write(
+                partitions.keySet(),
+                new Call<String, Void>(
+                                "CreatePartitions",
+                                (batch, timeoutMs) -> admin.createPartitions(
+                                                AdminCalls.subset(partitions, batch),
+                                                new CreatePartitionsOptions()
+                                                        .timeoutMs(timeoutMs)
+                                                        .retryOnQuotaViolation(false)
+                                                        .validateOnly(mode == WriteMode.VALIDATE_ONLY))
+                                        .values()::get)
+                        .records(name -> requireNonNull(partitions.get(name)).totalCount())
+                        .needs(name -> RequiredAcl.topic(AclOperation.ALTER, name)));
+    }
+
+    /** Deletes by id, or by name if the id is {@code Uuid.ZERO_UUID}. */
+    public void delete(String name, Uuid id) {
+        TopicCollection topic = id.equals(Uuid.ZERO_UUID)
+                ? TopicCollection.ofTopicNames(List.of(name))
+                : TopicCollection.ofTopicIds(List.of(id));
+        calls.write(Call.single("DeleteTopics", timeoutMs -> admin.deleteTopics(
+                                topic,
+                                new DeleteTopicsOptions().timeoutMs(timeoutMs).retryOnQuotaViolation(false))
+                        .all())
+                .needs(key -> RequiredAcl.topic(AclOperation.DELETE, name)));
+    }
+}

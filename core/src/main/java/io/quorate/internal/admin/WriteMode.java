@@ -1,0 +1,9 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.internal.admin;
+
+/** Whether brokers apply a write or only validate it. */
+public enum WriteMode {
+    APPLY,
+    /** For topics and partitions, this spends as much mutation quota as {@link #APPLY}. */
+    VALIDATE_ONLY
+}

@@ -1,0 +1,21 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.result;
+
+import io.quorate.error.KafkaOperationException;
+
+/** Thrown by {@link OperationResult#throwIfFailed()}. */
+public final class OperationFailedException extends KafkaOperationException {
+    private static final long serialVersionUID = 1L;
+
+    private final transient OperationResult result;
+
+    OperationFailedException(OperationResult result) {
+        super(result.describe(), null);
+        this.result = result;
+    }
+
+    /** {@return the result of the operation} */
+    public OperationResult result() {
+        return result;
+    }
+}

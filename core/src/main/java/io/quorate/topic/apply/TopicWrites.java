@@ -1,0 +1,85 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.topic.apply;
+
+import io.quorate.cluster.ConfigSet;
+import io.quorate.cluster.ConfigValue;
+import io.quorate.internal.admin.AdminCalls;
+import io.quorate.internal.admin.ConfigCalls;
+import io.quorate.internal.admin.WriteMode;
+import io.quorate.topic.TopicStep;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.NewPartitions;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.config.ConfigResource;
+
+/** Turns the steps of a topic plan into writes. */
+final class TopicWrites {
+    private TopicWrites() {}
+
+    /** Returns the failures. Nothing is validated first: brokers accept or reject each topic separately, and validation spends mutation quota. */
+    static Map<TopicStep, KafkaException> write(AdminCalls calls, List<TopicStep> steps) {
+        Map<TopicStep, KafkaException> failures = new HashMap<>();
+        // Configs first: the others may wait for a quota, and the checks before a config change must be recent.
+        List<TopicStep.AlterConfigs> alterations = only(TopicStep.AlterConfigs.class, steps);
+        Map<ConfigResource, List<AlterConfigOp>> ops = new LinkedHashMap<>();
+        alterations.forEach(step -> ops.put(ConfigCalls.topic(step.topic()), operations(step)));
+        failures.putAll(AdminCalls.byKey(
+                alterations,
+                step -> ConfigCalls.topic(step.topic()),
+                calls.configs().alter(ops, WriteMode.APPLY)));
+
+        List<TopicStep.GrowPartitions> growths = only(TopicStep.GrowPartitions.class, steps);
+        Map<String, NewPartitions> partitions = new LinkedHashMap<>();
+        growths.forEach(step -> partitions.put(step.topic(), NewPartitions.increaseTo(step.to())));
+        failures.putAll(
+                AdminCalls.byKey(growths, TopicStep::topic, calls.topics().addPartitions(partitions, WriteMode.APPLY)));
+
+        List<TopicStep.Create> creations = only(TopicStep.Create.class, steps);
+        failures.putAll(AdminCalls.byKey(
+                creations,
+                TopicStep::topic,
+                calls.topics()
+                        .create(creations.stream().map(TopicWrites::newTopic).toList(), WriteMode.APPLY)));
+        return failures;
+    }
+
+    /** Whether a topic's own configs are as these operations leave them. */
+    static boolean isApplied(List<AlterConfigOp> operations, ConfigSet configs) {
+        return operations.stream().allMatch(operation -> {
+            Optional<String> own = Optional.ofNullable(
+                            configs.values().get(operation.configEntry().name()))
+                    .filter(value -> value.source() == ConfigValue.Source.DYNAMIC_TOPIC)
+                    .map(ConfigValue::value);
+            return operation.opType() == AlterConfigOp.OpType.DELETE
+                    ? own.isEmpty()
+                    : own.equals(Optional.of(operation.configEntry().value()));
+        });
+    }
+
+    private static NewTopic newTopic(TopicStep.Create step) {
+        return new NewTopic(step.topic(), step.partitions(), (short) step.replicationFactor()).configs(step.configs());
+    }
+
+    static List<AlterConfigOp> operations(TopicStep.AlterConfigs step) {
+        List<AlterConfigOp> operations = new ArrayList<>();
+        step.set()
+                .forEach((key, value) ->
+                        operations.add(new AlterConfigOp(new ConfigEntry(key, value), AlterConfigOp.OpType.SET)));
+        step.removed()
+                .forEach(key ->
+                        operations.add(new AlterConfigOp(new ConfigEntry(key, ""), AlterConfigOp.OpType.DELETE)));
+        return operations;
+    }
+
+    private static <S extends TopicStep> List<S> only(Class<S> kind, List<TopicStep> steps) {
+        return steps.stream().filter(kind::isInstance).map(kind::cast).toList();
+    }
+}
