@@ -51,8 +51,9 @@
     <quorate.it.forks>2</quorate.it.forks>
     <!-- A module picks the order in which its longest classes come early, so that none runs alone at the end. -->
     <quorate.it.order>reversealphabetical</quorate.it.order>
-    <!-- Builds that test compile only the files that changed: Error Prone takes a minute for all of core. -->
-    <quorate.compile.whole>false</quorate.compile.whole>
+    <!-- The JUnit tag expression that selects integration tests; the slow profile negates it. -->
+    <quorate.it.tags>smoke</quorate.it.tags>
+    <quorate.boot.skip>true</quorate.boot.skip>
     <snakeyaml.engine.version>2.10</snakeyaml.engine.version>
     <j2html.version>1.6.0</j2html.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
@@ -76,7 +77,12 @@
     <palantir.version>2.80.0</palantir.version>
     <checkstyle.version>10.26.1</checkstyle.version>
     <jacoco.version>0.8.15</jacoco.version>
-    <quorate.compiler.plugin>-Xplugin:ErrorProne -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -Xep:InlineMeSuggester:OFF -XepExcludedPaths:.*/generated-.*</quorate.compiler.plugin>
+    <!-- The lint profile turns these checks on. -->
+    <quorate.compiler.plugin>-XDignored</quorate.compiler.plugin>
+    <maven.javadoc.skip>true</maven.javadoc.skip>
+    <spotless.check.skip>true</spotless.check.skip>
+    <checkstyle.skip>true</checkstyle.skip>
+    <mdep.analyze.skip>true</mdep.analyze.skip>
     <!-- jacoco puts its agent here, for unit tests -->
     <argLine/>
     <!-- packages that decide, joined with ':'; a module names its own, and its unit tests must cover their branches -->
@@ -377,7 +383,6 @@
           <version>3.15.0</version>
           <configuration>
             <parameters>true</parameters>
-            <useIncrementalCompilation>${quorate.compile.whole}</useIncrementalCompilation>
             <showWarnings>true</showWarnings>
             <compilerArgs>
               <arg>-Xlint:all,-processing,-options</arg>
@@ -444,6 +449,7 @@
           <version>3.5.4</version>
           <configuration>
             <forkCount>${quorate.it.forks}</forkCount>
+            <groups>${quorate.it.tags}</groups>
             <runOrder>${quorate.it.order}</runOrder>
             <!-- The brokers need the processors: no optimizing compiler, no collector threads, no coverage agent. -->
             <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>
@@ -763,7 +769,7 @@
 
   <profiles>
     <profile>
-      <!-- Whoever says -DskipTests wants the jars soon: checks belong to the build that tests. -->
+      <!-- Without tests there is no coverage to check. -->
       <id>without-tests</id>
       <activation>
         <property>
@@ -771,14 +777,82 @@
         </property>
       </activation>
       <properties>
-        <quorate.compiler.plugin>-XDignored</quorate.compiler.plugin>
-        <quorate.compile.whole>true</quorate.compile.whole>
-        <maven.javadoc.skip>true</maven.javadoc.skip>
-        <spotless.check.skip>true</spotless.check.skip>
-        <checkstyle.skip>true</checkstyle.skip>
-        <mdep.analyze.skip>true</mdep.analyze.skip>
         <jacoco.skip>true</jacoco.skip>
       </properties>
+    </profile>
+    <profile>
+      <!-- Exactly the tests that a plain "mvn verify" leaves out. -->
+      <id>slow</id>
+      <properties>
+        <quorate.it.tags>!smoke</quorate.it.tags>
+        <quorate.boot.skip>${skipITs}</quorate.boot.skip>
+        <jacoco.skip>true</jacoco.skip>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <configuration>
+              <skip>true</skip>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- An integration test that is selected by name runs whatever its tier. -->
+      <id>named-tests</id>
+      <activation>
+        <property>
+          <name>it.test</name>
+        </property>
+      </activation>
+      <properties>
+        <quorate.it.tags>any() | none()</quorate.it.tags>
+        <quorate.boot.skip>true</quorate.boot.skip>
+      </properties>
+    </profile>
+    <profile>
+      <!-- Error Prone, NullAway, format, sizes, declared dependencies and Javadoc. -->
+      <id>lint</id>
+      <properties>
+        <quorate.compiler.plugin>-Xplugin:ErrorProne -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -Xep:InlineMeSuggester:OFF -XepExcludedPaths:.*/generated-.*</quorate.compiler.plugin>
+        <maven.javadoc.skip>false</maven.javadoc.skip>
+        <spotless.check.skip>false</spotless.check.skip>
+        <checkstyle.skip>false</checkstyle.skip>
+        <mdep.analyze.skip>false</mdep.analyze.skip>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-clean-plugin</artifactId>
+            <executions>
+              <execution>
+                <!-- Error Prone sees only the files that javac compiles. -->
+                <id>compile-everything</id>
+                <phase>initialize</phase>
+                <goals>
+                  <goal>clean</goal>
+                </goals>
+                <configuration>
+                  <excludeDefaultDirectories>true</excludeDefaultDirectories>
+                  <filesets>
+                    <fileset>
+                      <directory>${project.build.directory}</directory>
+                      <includes>
+                        <include>*classes/**</include>
+                        <include>generated-*/**</include>
+                      </includes>
+                    </fileset>
+                  </filesets>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
     <profile>
       <!-- What a release has beside the jars: a bill of materials of each. .ci/release uses it. -->

@@ -217,6 +217,7 @@
             <configuration>
               <includes>
                 <include>io/quorate/architecture/**</include>
+                <include>META-INF/services/net.jqwik.*</include>
                 <!-- resolves what other modules' tests run as child processes -->
                 <include>io/quorate/testkit/distribution/Artifacts.class</include>
               </includes>
@@ -251,7 +252,7 @@
               <goal>integration-test</goal>
             </goals>
             <configuration>
-              <groups>alone</groups>
+              <groups>alone &amp; (${quorate.it.tags})</groups>
               <forkCount>1</forkCount>
             </configuration>
           </execution>

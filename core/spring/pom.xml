@@ -15,8 +15,6 @@
 
   <properties>
     <quorate.module.name>io.quorate.spring</quorate.module.name>
-    <!-- Spring's annotation processors have to see every class. -->
-    <quorate.compile.whole>true</quorate.compile.whole>
     <!-- What both lines of Spring Boot share is compiled against the older one. -->
     <spring-boot.version>3.5.16</spring-boot.version>
     <spring-boot4.version>4.0.10</spring-boot4.version>
@@ -248,8 +246,8 @@
           <invokerPropertiesFile>${quorate.boot.lines}</invokerPropertiesFile>
           <!-- the testkit, too -->
           <scope>test</scope>
-          <skipInstallation>${skipITs}</skipInstallation>
-          <skipInvocation>${skipITs}</skipInvocation>
+          <skipInstallation>${quorate.boot.skip}</skipInstallation>
+          <skipInvocation>${quorate.boot.skip}</skipInvocation>
         </configuration>
         <executions>
           <execution>

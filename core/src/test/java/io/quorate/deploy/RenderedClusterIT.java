@@ -24,6 +24,8 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.config.types.Password;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -48,15 +50,18 @@ class RenderedClusterIT {
         SCRAM_OVER_TLS
     }
 
+    @Test
+    @Tag("smoke")
+    void securedNodesOfTheCurrentReleaseFormTheDeclaredCluster() throws Exception {
+        nodesFromRenderedFilesFormTheDeclaredCluster(Layout.SCRAM_OVER_TLS, CURRENT);
+    }
+
     static Stream<Arguments> layouts() {
         if (System.getProperty("quorate.layouts", "").equals("all")) {
             return Stream.of("3.9.2", "4.0.1", CURRENT)
                     .flatMap(release -> Stream.of(Layout.values()).map(layout -> Arguments.of(layout, release)));
         }
-        return Stream.of(
-                Arguments.of(Layout.DYNAMIC, "3.9.2"),
-                Arguments.of(Layout.RACKS, "4.0.1"),
-                Arguments.of(Layout.SCRAM_OVER_TLS, CURRENT));
+        return Stream.of(Arguments.of(Layout.DYNAMIC, "3.9.2"), Arguments.of(Layout.RACKS, "4.0.1"));
     }
 
     @ParameterizedTest

@@ -15,12 +15,14 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @KafkaTest(nodes = 1)
 @Timeout(value = 240, unit = TimeUnit.SECONDS)
+@Tag("smoke")
 class ClientsIT {
     @Test
     void aFileWithErrorsEndsWithOneAndASoundOneWithZero(@TempDir Path directory) throws Exception {

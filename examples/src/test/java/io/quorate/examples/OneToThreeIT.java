@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -25,6 +26,7 @@ class OneToThreeIT {
     private static final long SIGINT = 1L << 1;
 
     @Test
+    @Tag("smoke")
     void makesOneBrokerThreeUnderLoadAndLosesNothing() throws Exception {
         Examples.Ended ended = Examples.run("one-to-three");
 

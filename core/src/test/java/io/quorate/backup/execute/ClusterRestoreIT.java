@@ -59,10 +59,12 @@ import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** One cluster with an authorizer and SCRAM users for all; each test looks at names of its own, or puts back what it takes. */
+@Tag("smoke")
 class ClusterRestoreIT {
     private static final TopicPartition KEPT_0 = new TopicPartition("kept", 0);
 

@@ -44,6 +44,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -265,6 +266,7 @@ class ReassignmentExecutorIT extends LiveReassignments {
     }
 
     @Test
+    @Tag("smoke")
     void emptiesABrokerAndKeepsNewPartitionsFromIt() throws Exception {
         assumeTrue(Brokers.areAtLeast("4.3"));
         LivePlan target = create("drained 1,4>1,2 2,3>2,3 4,3>1,3", Map.of());

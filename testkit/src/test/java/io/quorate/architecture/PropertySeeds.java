@@ -1,0 +1,28 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.architecture;
+
+import net.jqwik.api.lifecycle.AroundPropertyHook;
+import net.jqwik.api.lifecycle.PropagationMode;
+import net.jqwik.api.lifecycle.PropertyExecutionResult;
+import net.jqwik.api.lifecycle.PropertyExecutor;
+import net.jqwik.api.lifecycle.PropertyLifecycleContext;
+
+/**
+ * Fixes the seed of every jqwik property that has none of its own, in all modules; jqwik has no setting for that. {@code
+ * -Dquorate.seed=random} explores fresh seeds, and {@code -Dquorate.seed=NUMBER} repeats the one that a failure reported.
+ */
+public final class PropertySeeds implements AroundPropertyHook {
+    @Override
+    public PropertyExecutionResult aroundProperty(PropertyLifecycleContext context, PropertyExecutor property) {
+        String seed = System.getProperty("quorate.seed", "1");
+        if (!seed.equals("random") && context.attributes().seed().isEmpty()) {
+            context.attributes().setSeed(seed);
+        }
+        return property.execute();
+    }
+
+    @Override
+    public PropagationMode propagateTo() {
+        return PropagationMode.ALL_DESCENDANTS;
+    }
+}
