@@ -6,67 +6,32 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.testkit.Alone;
 import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.testkit.cluster.Timeouts;
-import java.time.Duration;
 import java.util.List;
-import java.util.Map;
-import org.apache.kafka.clients.admin.NewTopic;
-import org.junit.jupiter.api.Test;
+import org.apache.kafka.common.config.ConfigResource;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** What the testkit's timeouts are for. The quickest of some counts: load may delay one, but it hastens none. */
+/** Failover works with both sets of timeouts. {@link FailOverBenchmark} measures how long it takes. */
 @Alone
 class FailOverIT {
-    private static final Duration SOON = Duration.ofSeconds(5);
-    private static final Duration WHOLE = Duration.ofSeconds(90);
+    @ParameterizedTest
+    @CsvSource({"FAST, 2000", "KAFKA_DEFAULTS, 9000"})
+    void aKilledLeaderIsReplacedAlsoIfItWasTheActiveController(Timeouts timeouts, String sessionMs) throws Exception {
+        try (TestCluster cluster = TestCluster.builder().timeouts(timeouts).start()) {
+            ConfigResource broker = new ConfigResource(ConfigResource.Type.BROKER, "1");
+            assertThat(cluster.admin()
+                            .describeConfigs(List.of(broker))
+                            .all()
+                            .get()
+                            .values())
+                    .extracting(
+                            config -> config.get("broker.session.timeout.ms").value())
+                    .containsExactly(sessionMs);
 
-    /**
-     * If it was the active controller, too, another one has to be elected first, which then gives every broker a session of its
-     * own to be heard of.
-     */
-    @Test
-    void aKilledLeaderIsReplacedInLessThanFiveSecondsAlsoIfItWasTheActiveController() throws Exception {
-        try (TestCluster cluster = TestCluster.builder().start()) {
-            View.await(
-                    120,
-                    () -> timeToANewLeader(cluster, besidesTheController(cluster))
-                                    .compareTo(SOON)
-                            < 0);
-            View.await(
-                    120,
-                    () -> timeToANewLeader(cluster, Target.activeController().nodeId(cluster))
-                                    .compareTo(SOON)
-                            < 0);
-        }
-    }
-
-    @Test
-    void withTheDefaultsOfKafkaItTakesLonger() throws Exception {
-        try (TestCluster cluster =
-                TestCluster.builder().timeouts(Timeouts.KAFKA_DEFAULTS).start()) {
-            // The session of 9 s may have been renewed up to a heartbeat, 2 s and under load more, before the kill.
-            assertThat(timeToANewLeader(cluster, besidesTheController(cluster))).isGreaterThan(SOON);
-        }
-    }
-
-    private static int besidesTheController(TestCluster cluster) {
-        return Target.activeController().nodeId(cluster) % 3 + 1;
-    }
-
-    /** Gives a node a partition to lead, and kills it. */
-    private static Duration timeToANewLeader(TestCluster cluster, int victim) throws Exception {
-        cluster.start(1, 2, 3); // who was killed before
-        String topic = "led-by-" + victim + "-" + cluster.node(victim).pid().orElseThrow();
-        int next = victim % 3 + 1;
-        cluster.admin()
-                .createTopics(List.of(new NewTopic(topic, Map.of(0, List.of(victim, next, next % 3 + 1)))))
-                .all()
-                .get();
-        Recovery.of(cluster).await(WHOLE);
-        try (View view = View.besides(cluster, victim)) {
-            view.eventually(40, () -> view.brokers().size() == 3 && view.leader(topic) == victim);
-            long start = System.nanoTime();
-            cluster.kill(victim);
-            view.eventually(40, () -> view.leader(topic) > 0 && view.leader(topic) != victim);
-            return Duration.ofNanos(System.nanoTime() - start);
+            // Each call fails unless another broker becomes the leader.
+            FailOverBenchmark.timeToANewLeader(cluster, FailOverBenchmark.besidesTheController(cluster));
+            FailOverBenchmark.timeToANewLeader(
+                    cluster, Target.activeController().nodeId(cluster));
         }
     }
 }
