@@ -40,6 +40,7 @@ class OneToThreeIT {
                 .containsPattern("\\[ok\\] +every ISR full: (\\d+) of \\1 partitions")
                 .containsPattern("\\[ok\\] +quorum 3 of 3")
                 .containsPattern("\\[ok\\] +lag back to normal")
+                .containsPattern("whole run +[1-9]\\d* ms")
                 .doesNotContain("[FAIL]", "Exception");
     }
 

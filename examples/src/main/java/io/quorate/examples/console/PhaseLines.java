@@ -11,7 +11,7 @@ public final class PhaseLines {
     private PhaseLines() {}
 
     /**
-     * Prints a line for each phase.
+     * Prints a line for each phase, and one for the whole run, in which no outage is cut at the end of a phase.
      *
      * @param out where to
      * @param report a report of a workload that has ended
@@ -26,5 +26,10 @@ public final class PhaseLines {
                     phase.length().toMillis() / 1e3,
                     phase.acknowledged());
         }
+        out.printf(
+                Locale.ROOT,
+                "  %-26s %5d ms%n",
+                "whole run",
+                report.longestTimeWithoutAck().toMillis());
     }
 }

@@ -71,7 +71,7 @@ final class EmbeddedCluster {
         job.backUp(backup);
 
         say("Starting brokers 2 and 3");
-        workload.mark("brokers 2 and 3 start");
+        beginPhase(workload, "brokers 2 and 3 start");
         cluster.addNode(NodeSpec.combined(2));
         cluster.addNode(NodeSpec.combined(3));
         awaitFullIsr(cluster);
@@ -81,27 +81,33 @@ final class EmbeddedCluster {
         out.print(plan.describe());
 
         say("Doing it");
-        workload.mark("one becomes three");
+        beginPhase(workload, "one becomes three");
         DurabilityResult result = job.run(plan, PATIENCE).throwIfFailed();
         out.printf(Locale.ROOT, "Done in %.1f s%n", result.took().toMillis() / 1e3);
 
         int victim = activeController(cluster);
         say("Killing broker " + victim + ", the active controller, with SIGKILL");
-        workload.mark("broker " + victim + " is killed");
+        beginPhase(workload, "broker " + victim + " is killed");
         cluster.kill(victim);
         awaitAnotherController(cluster, victim);
         out.println("The others took over; " + workload.snapshot().describe());
 
         say("Broker " + victim + " comes back");
-        workload.mark("broker " + victim + " comes back");
+        beginPhase(workload, "broker " + victim + " comes back");
         cluster.start(victim);
         awaitFullIsr(cluster);
         out.println("Every ISR is full again; electing the preferred leaders");
         job.settle(PATIENCE);
 
-        workload.mark("three brokers");
+        beginPhase(workload, "three brokers");
         Time.system().sleep(CALM);
         return check(cluster, workload, job);
+    }
+
+    /** Producers recover later than the cluster does. A phase that ended before them would show only a part of its outage. */
+    private static void beginPhase(Workload workload, String name) {
+        workload.awaitTraffic(PATIENCE);
+        workload.mark(name);
     }
 
     private boolean check(TestCluster cluster, Workload workload, DurabilityJob job) {
