@@ -14,12 +14,20 @@ import java.util.Objects;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A backup that a released version wrote of a cluster with something in every section. */
+@ParameterizedClass
+@ValueSource(strings = {"76c3d39", "2319528"})
 class ReleasedBackupTest {
-    private static final ReleasedFile FILE = ReleasedFile.of("76c3d39/cluster-backup.json");
+    private final ReleasedFile file;
+    private final ClusterBackup backup;
 
-    private final ClusterBackup backup = ClusterBackup.readFrom(FILE.path());
+    ReleasedBackupTest(String release) {
+        file = ReleasedFile.of(release + "/cluster-backup.json");
+        backup = ClusterBackup.readFrom(file.path());
+    }
 
     @Test
     void hasWhatARestoreNeeds() {
@@ -43,7 +51,7 @@ class ReleasedBackupTest {
         Path again = directory.resolve("again.json");
         backup.writeTo(again);
 
-        ReleasedFile.assertWhole(FILE.text(), Files.readString(again));
+        ReleasedFile.assertWhole(file.text(), Files.readString(again));
     }
 
     private static <K, V> V in(Observed<Map<K, V>> section, K key) {

@@ -2,13 +2,16 @@
 package io.quorate.topic.yaml;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 
 import io.quorate.architecture.ReleasedFile;
 import io.quorate.topic.PartitionRange;
 import io.quorate.topic.TopicPolicies;
 import io.quorate.topic.TopicPolicy;
 import io.quorate.topic.TopicRules;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Test;
 
@@ -65,6 +68,55 @@ class ReleasedPoliciesTest {
         assertThat(policies.rules().minInSyncReplicas()).hasValue(2);
         assertThat(policies.rules().forbidsUncleanLeaderElection()).isTrue();
         assertThat(policies.topics()).containsExactly("orders");
+    }
+
+    @Test
+    void aClusterPolicyKeepsItsDefaultsAndGrantsExactlyTheSameAcls() {
+        var policy = ClusterPolicyFile.read(
+                List.of(ReleasedFile.of("2319528/cluster-policy.yaml").path()));
+
+        assertThat(policy.topics().policies())
+                .allSatisfy(topic -> assertThat(topic.replicationFactor()).hasValue(1))
+                .extracting(
+                        topic -> topic.topic().orElseThrow(),
+                        topic -> topic.partitions().orElseThrow(),
+                        TopicPolicy::isKeyed,
+                        TopicPolicy::owner,
+                        TopicPolicy::configs)
+                .containsExactly(
+                        tuple(
+                                "shop.orders",
+                                new PartitionRange(4, 4),
+                                true,
+                                "team-shop",
+                                Map.of("retention.ms", "259200000")),
+                        tuple(
+                                "shop.audit",
+                                new PartitionRange(1, 3),
+                                false,
+                                "",
+                                Map.of("retention.bytes", "-1", "retention.ms", "-1", "segment.bytes", "67108864")));
+        assertThat(policy.access().grants().stream().flatMap(grant -> grant.acls().stream()))
+                .allMatch(acl -> acl.entry().principal().equals("User:shop")
+                        && acl.entry().host().equals("*"))
+                .map(acl -> "%s %s %s %s %s"
+                        .formatted(
+                                acl.entry().permissionType(),
+                                acl.entry().operation(),
+                                acl.pattern().resourceType(),
+                                acl.pattern().patternType(),
+                                acl.pattern().name()))
+                .containsExactlyInAnyOrder(
+                        "ALLOW READ GROUP LITERAL shop.billing",
+                        "ALLOW READ TOPIC PREFIXED shop.",
+                        "DENY DELETE TOPIC LITERAL shop.audit",
+                        "DENY WRITE TOPIC LITERAL shop.audit",
+                        "ALLOW WRITE TOPIC LITERAL shop.orders",
+                        "ALLOW WRITE TRANSACTIONAL_ID PREFIXED shop.tx-");
+        assertThat(policy.access().quotas()).singleElement().satisfies(quota -> {
+            assertThat(quota.entity()).isEqualTo(Map.of("user", Optional.of("shop")));
+            assertThat(quota.limits()).isEqualTo(Map.of("producer_byte_rate", 1e7, "consumer_byte_rate", 2e7));
+        });
     }
 
     private static TopicPolicies read(String name) {

@@ -13,23 +13,38 @@ import java.util.Optional;
 import org.apache.kafka.common.config.ConfigResource;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Journals that a released version wrote: one of a run that was killed while replicas moved, and both plans after their end. */
+@ParameterizedClass
+@CsvSource({
+    "76c3d39, cc3ddfe237816fd0119fc547afb4b68e, 0e88c98b6b6f11c7beca9f58cf600994",
+    "2319528, 5f1977c8f5c5c3174e4e0d6f50ece13f, d42e42fb69153c166b6c84f82722b390"
+})
 class ReleasedJournalTest {
     private static final String CLUSTER = "q1Sh-9_ISia_zwGINzRvyQ";
-    private static final String MOVE = "cc3ddfe237816fd0119fc547afb4b68e";
-    private static final String ROLLBACK = "0e88c98b6b6f11c7beca9f58cf600994";
 
     @TempDir
     private Path directory;
 
+    private final String release;
+    private final String move;
+    private final String rollback;
+
+    ReleasedJournalTest(String release, String move, String rollback) {
+        this.release = release;
+        this.move = move;
+        this.rollback = rollback;
+    }
+
     @Test
     void aKilledRunIsFoundWithWhatItOwes() throws IOException {
         FileJournal journal = FileJournal.in(
-                ReleasedFile.of("76c3d39/reassignment-journal-killed").copyTo(directory));
+                ReleasedFile.of(release + "/reassignment-journal-killed").copyTo(directory));
 
-        assertThat(journal.unfinished(CLUSTER)).containsExactly(MOVE);
-        try (JournalSession session = journal.open(CLUSTER, MOVE)) {
+        assertThat(journal.unfinished(CLUSTER)).containsExactly(move);
+        try (JournalSession session = journal.open(CLUSTER, move)) {
             JournalState state = JournalState.of(session);
             assertThat(state.isWhole()).isTrue();
             assertThat(state.isSettled()).isFalse();
@@ -52,10 +67,10 @@ class ReleasedJournalTest {
     @Test
     void runsThatHaveEndedOweNothing() throws IOException {
         FileJournal journal = FileJournal.in(
-                ReleasedFile.of("76c3d39/reassignment-journal-ended").copyTo(directory));
+                ReleasedFile.of(release + "/reassignment-journal-ended").copyTo(directory));
 
         assertThat(journal.unfinished(CLUSTER)).isEmpty();
-        for (String plan : List.of(MOVE, ROLLBACK)) {
+        for (String plan : List.of(move, rollback)) {
             try (JournalSession session = journal.open(CLUSTER, plan)) {
                 JournalState state = JournalState.of(session);
                 assertThat(state.outcome()).contains(JournalRecord.Ended.Outcome.FINISHED);
@@ -68,7 +83,7 @@ class ReleasedJournalTest {
     /** The records of a topic are the lines of a file, by key. */
     @Test
     void recordsOfATopicAreThoseOfAFile() throws IOException {
-        List<String> lines = ReleasedFile.of("76c3d39/reassignment-journal-topic.txt")
+        List<String> lines = ReleasedFile.of(release + "/reassignment-journal-topic.txt")
                 .text()
                 .lines()
                 .map(line -> line.substring(line.indexOf('\t') + 1))
@@ -89,7 +104,10 @@ class ReleasedJournalTest {
             copy.append(Records.read(session));
         }
         ReleasedFile.assertWhole(
-                ReleasedFile.of("76c3d39/" + name + "/" + file).text().lines().collect(joining("\n")),
+                ReleasedFile.of(release + "/" + name + "/" + file)
+                        .text()
+                        .lines()
+                        .collect(joining("\n")),
                 Files.readString(again.resolve(file)));
     }
 }

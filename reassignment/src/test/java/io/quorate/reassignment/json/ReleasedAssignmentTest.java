@@ -20,7 +20,7 @@ import java.util.List;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Test;
 
-/** Assignments in Kafka's JSON that a released version and Kafka's own command wrote. */
+/** Assignments in Kafka's JSON that a released version and Kafka's own command wrote. 2319528 writes the same bytes. */
 class ReleasedAssignmentTest {
     private static final List<PlacementBroker> BROKERS = List.of(
             PlacementBroker.available(1, "a"), PlacementBroker.available(2, "b"), PlacementBroker.available(3, "c"));

@@ -5,21 +5,23 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.architecture.ReleasedFile;
 import java.nio.file.Path;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The history of a workload that a released version saved. */
 class ReleasedHistoryTest {
     @TempDir
     private Path directory;
 
-    @Test
-    void isJudgedAsItWasAndSavedWhole() {
+    @ParameterizedTest
+    @CsvSource({"76c3d39, 108", "2319528, 72"})
+    void isJudgedAsItWasAndSavedWhole(String release, long acknowledged) {
         WorkloadReport report = WorkloadHistory.load(
-                        ReleasedFile.of("76c3d39/workload.history").path())
+                        ReleasedFile.of(release + "/workload.history").path())
                 .judge();
         assertThat(report.isClean()).isTrue();
-        assertThat(report.acknowledged()).isEqualTo(108);
+        assertThat(report.acknowledged()).isEqualTo(acknowledged);
         assertThat(report.lost()).isZero();
 
         report.history().save(directory.resolve("again"));

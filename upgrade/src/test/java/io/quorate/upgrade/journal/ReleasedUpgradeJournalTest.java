@@ -11,28 +11,42 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Journals that a released version left when it was killed in the middle of a rolling restart. */
+@ParameterizedClass
+@CsvSource({"76c3d39, 6556b833-feed-41cf-ab80-5bb97c633bdd, 54", "2319528, 2150c07f-90c1-43fd-b506-3d0b0eb0fb9a, 36"})
 class ReleasedUpgradeJournalTest {
     private static final String CLUSTER = "q1Sh-9_ISia_zwGINzRvyQ";
 
     @TempDir
     private Path directory;
 
+    private final String release;
+    private final String runId;
+    private final String offset;
+
+    ReleasedUpgradeJournalTest(String release, String runId, String offset) {
+        this.release = release;
+        this.runId = runId;
+        this.offset = offset;
+    }
+
     @Test
     void tellsWhatWasBegunAndWhatTheClusterWasLike() throws IOException {
         List<UpgradeRecord> records = read("upgrade-journal-killed");
 
         assertThat(records.get(0).kind()).isEqualTo(Kind.RUN_BEGUN);
-        assertThat(records.get(0).value("runId")).isEqualTo("6556b833-feed-41cf-ab80-5bb97c633bdd");
+        assertThat(records.get(0).value("runId")).isEqualTo(runId);
         assertThat(records.get(0).value("from/3")).isEqualTo("4.3.1");
         assertThat(records)
                 .filteredOn(record -> record.kind() == Kind.BASELINE)
                 .singleElement()
                 .satisfies(baseline -> assertThat(baseline.value("offset orders-1 of group warehouse"))
-                        .isEqualTo("54"));
+                        .isEqualTo(offset));
         assertThat(records).extracting(UpgradeRecord::kind).doesNotContain(Kind.ENDED);
     }
 
@@ -46,12 +60,12 @@ class ReleasedUpgradeJournalTest {
         }
 
         ReleasedFile.assertWhole(
-                content(ReleasedFile.of("76c3d39/" + name + "/" + CLUSTER + "/upgrade.journal")),
+                content(ReleasedFile.of(release + "/" + name + "/" + CLUSTER + "/upgrade.journal")),
                 content(new ReleasedFile(again.resolve(CLUSTER).resolve("upgrade.journal"))));
     }
 
     private List<UpgradeRecord> read(String name) throws IOException {
-        Path copy = ReleasedFile.of("76c3d39/" + name).copyTo(directory);
+        Path copy = ReleasedFile.of(release + "/" + name).copyTo(directory);
         try (JournalSession session = FileUpgradeJournal.in(copy).open(CLUSTER)) {
             assertThat(session.token()).isEqualTo(2);
             return session.read();

@@ -17,9 +17,19 @@ import java.nio.file.Files;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Plans that a released version wrote. Whoever goes on with one of them has to find the same plan. */
+@ParameterizedClass
+@ValueSource(strings = {"76c3d39", "2319528"})
 class ReleasedPlanTest {
+    private final String release;
+
+    ReleasedPlanTest(String release) {
+        this.release = release;
+    }
+
     @Test
     void aPatchUpgradeIsThePlanThatItWas() throws IOException {
         UpgradePlan plan = read("upgrade-plan.json");
@@ -51,8 +61,8 @@ class ReleasedPlanTest {
         assertThat(plan.finalization()).hasSize(6);
     }
 
-    private static UpgradePlan read(String name) throws IOException {
-        ReleasedFile file = ReleasedFile.of("76c3d39/" + name);
+    private UpgradePlan read(String name) throws IOException {
+        ReleasedFile file = ReleasedFile.of(release + "/" + name);
         try (InputStream in = Files.newInputStream(file.path())) {
             UpgradePlan plan = UpgradePlanJson.read(in);
             ByteArrayOutputStream again = new ByteArrayOutputStream();

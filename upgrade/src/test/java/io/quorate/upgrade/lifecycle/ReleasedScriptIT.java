@@ -16,13 +16,23 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The script of a released version stays on hosts when the library is updated. A sleeping process stands for the broker. */
+@ParameterizedClass
+@ValueSource(strings = {"76c3d39", "2319528"})
 class ReleasedScriptIT {
     private static final Fence FENCE = new Fence("run", 2);
 
     @TempDir
     private Path host;
+
+    private final String release;
+
+    ReleasedScriptIT(String release) {
+        this.release = release;
+    }
 
     @Test
     void answersAsTheLibraryExpects() throws IOException {
@@ -60,7 +70,7 @@ class ReleasedScriptIT {
     }
 
     private String[] here(String... command) {
-        Path script = ReleasedFile.of("76c3d39/quorate-node").path().toAbsolutePath();
+        Path script = ReleasedFile.of(release + "/quorate-node").path().toAbsolutePath();
         return Stream.concat(
                         Stream.of(
                                 "env",

@@ -14,15 +14,18 @@ import io.fabric8.kubernetes.client.server.mock.KubernetesCrudDispatcher;
 import io.fabric8.kubernetes.client.server.mock.KubernetesMockServer;
 import io.fabric8.mockwebserver.Context;
 import io.fabric8.mockwebserver.MockWebServer;
+import io.quorate.architecture.ReleasedFile;
 import io.quorate.deploy.KubernetesManifests;
 import io.quorate.internal.DataFile;
 import io.quorate.topology.ClusterTopology;
 import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.lifecycle.ConfigProblem;
 import io.quorate.upgrade.lifecycle.Fence;
+import io.quorate.upgrade.lifecycle.FencedException;
 import io.quorate.upgrade.lifecycle.LifecycleException;
 import io.quorate.upgrade.version.KafkaVersion;
 import java.io.ByteArrayInputStream;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.util.HashMap;
 import java.util.List;
@@ -111,6 +114,26 @@ class ImagesAndSettingsIT {
 
         assertRefused(lifecycle, why);
         assertThat(kafka()).isEqualTo(before);
+    }
+
+    @Test
+    void rollsBackAndFencesByTheAnnotationsThatAReleaseWrote() throws IOException {
+        create(ReleasedFile.of("2319528/statefulset.yaml").text());
+        KubernetesLifecycle lifecycle = builder().statefulSet("set", 0).build();
+
+        assertThat(lifecycle.status(0).version()).contains(NEW);
+        assertThatExceptionOfType(FencedException.class)
+                .isThrownBy(() -> lifecycle.install(new Fence("older", 1), 0, OLD));
+        lifecycle.install(FENCE, 0, OLD);
+
+        String former = "a/kafka:4.0.2@sha256:12ab";
+        assertThat(template("set").getInitContainers())
+                .extracting(Container::getImage)
+                .containsExactly(former);
+        assertThat(template("set").getContainers())
+                .extracting(Container::getImage)
+                .as("the sidecar was not part of the upgrade")
+                .containsExactly(former, "a/kafka:next");
     }
 
     @Test

@@ -1,0 +1,85 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.upgrade.execute;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.architecture.ReleasedFile;
+import io.quorate.upgrade.execute.RunLog.Mode;
+import io.quorate.upgrade.journal.FileUpgradeJournal;
+import io.quorate.upgrade.journal.JournalSession;
+import io.quorate.upgrade.journal.UpgradeJournal;
+import io.quorate.upgrade.journal.UpgradeRecord;
+import io.quorate.upgrade.migration.state.BrokerMode;
+import io.quorate.upgrade.progress.UpgradeResult;
+import io.quorate.upgrade.progress.UpgradeResult.Outcome;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The journal that a release wrote while it migrated {@link SimulatedMigration} up to the finalization. */
+class ReleasedMigrationTest {
+    private static final String CLUSTER = "simulated";
+    private static final ReleasedFile JOURNAL = ReleasedFile.of("2319528/migration-journal");
+
+    @TempDir
+    private Path directory;
+
+    @Test
+    void everyRecordIsReadWhole() throws IOException {
+        Path again = directory.resolve("again");
+        append(FileUpgradeJournal.in(again), read(FileUpgradeJournal.in(JOURNAL.copyTo(directory))));
+
+        Path file = Path.of(CLUSTER, "upgrade.journal");
+        ReleasedFile.assertWhole(
+                Files.readString(JOURNAL.path().resolve(file)).replaceAll("(?m)^\\p{XDigit}{8} ", ""),
+                Files.readString(again.resolve(file)));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"FINALIZE, FINISHED, KRAFT", "ROLL_BACK, ROLLED_BACK, ZOOKEEPER"})
+    void theMigrationCanBeFinalizedOrRolledBack(Mode mode, Outcome outcome, BrokerMode brokers) throws IOException {
+        UpgradeJournal released = FileUpgradeJournal.in(JOURNAL.copyTo(directory));
+        List<UpgradeRecord> records = read(released);
+        // Brings the cluster to the journal's state under the same run id, which names the saved broker configs.
+        SimulatedMigration migration = new SimulatedMigration();
+        append(migration.simulation.journal(), records.subList(0, 1));
+        run(migration, migration.simulation.journal(), Mode.ROLL, Outcome.ROLLED);
+
+        run(migration, released, mode, outcome);
+
+        assertThat(Stream.of(1, 2, 3).map(migration::mode)).containsOnly(brokers);
+        assertThat(read(released))
+                .filteredOn(record -> record.kind() == UpgradeRecord.Kind.RUN_BEGUN)
+                .as("the released run is resumed")
+                .containsExactly(records.get(0));
+    }
+
+    private static void run(SimulatedMigration migration, UpgradeJournal journal, Mode mode, Outcome expected) {
+        UpgradeResult result = ZooKeeperMigration.begin(
+                        migration.simulation.with(journal).coordinator().build(),
+                        migration.plan(),
+                        mode,
+                        migration.access())
+                .await(Duration.ofSeconds(60));
+        assertThat(result.outcome()).as(result.describe()).isEqualTo(expected);
+    }
+
+    private static List<UpgradeRecord> read(UpgradeJournal journal) {
+        try (JournalSession session = journal.open(CLUSTER)) {
+            return session.read();
+        }
+    }
+
+    private static void append(UpgradeJournal journal, List<UpgradeRecord> records) {
+        try (JournalSession session = journal.open(CLUSTER)) {
+            records.forEach(session::append);
+        }
+    }
+}
