@@ -711,6 +711,12 @@
             <goals>
               <goal>prepare-agent</goal>
             </goals>
+            <configuration>
+              <!-- By default the agent also instruments Kafka, Spring and the test libraries, which slows tests down. -->
+              <includes>
+                <include>io.quorate.*</include>
+              </includes>
+            </configuration>
           </execution>
           <execution>
             <id>decisions-are-covered-by-unit-tests</id>
