@@ -3,7 +3,7 @@ package io.quorate.testkit.fault;
 
 import java.time.Duration;
 
-/** A fault that a {@link FaultSchedule} can draw. */
+/** A fault that a {@link FaultSchedule} can draw. Later releases may add constants. */
 public enum FaultKind {
     /** SIGKILL, and a start. */
     KILL {

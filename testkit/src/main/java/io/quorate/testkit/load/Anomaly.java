@@ -13,7 +13,7 @@ import org.apache.kafka.common.TopicPartition;
  * @param offset where it was read; -1 if it was not. Of a commit that regressed, the offset seen; -1 if there was none
  */
 public record Anomaly(Kind kind, TopicPartition partition, String producer, int sequence, long offset) {
-    /** What can be wrong with a record. */
+    /** What can be wrong with a record. Later releases may add constants. */
     public enum Kind {
         /** Acknowledged, and not in the log. */
         LOST,

@@ -3,7 +3,7 @@ package io.quorate.testkit.security;
 
 import java.util.Optional;
 
-/** The usual kinds of {@link Security}, for where a constant is needed. */
+/** The usual kinds of {@link Security}, for where a constant is needed. Later releases may add constants. */
 public enum SecurityKind {
     /** Plaintext; everybody is let in. */
     NONE,
