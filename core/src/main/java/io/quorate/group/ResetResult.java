@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.group;
 
+import io.quorate.result.OperationResult;
 import java.util.List;
 import java.util.stream.Collectors;
 
@@ -11,7 +12,8 @@ import java.util.stream.Collectors;
  * @param applied the partitions whose commits were written
  * @param problems why the others were not; if something was wrong before the first write, nothing was written
  */
-public record ResetResult(ResetPlan plan, List<OffsetChange> applied, List<ResetProblem> problems) {
+public record ResetResult(ResetPlan plan, List<OffsetChange> applied, List<ResetProblem> problems)
+        implements OperationResult {
     /**
      * Copies the lists.
      *
@@ -34,6 +36,7 @@ public record ResetResult(ResetPlan plan, List<OffsetChange> applied, List<Reset
      *
      * @return how many partitions were written, and a line for each problem
      */
+    @Override
     public String describe() {
         return "Reset " + applied.size() + " of " + plan.changes().size() + " partitions of group "
                 + plan.request().groupId()
@@ -49,5 +52,10 @@ public record ResetResult(ResetPlan plan, List<OffsetChange> applied, List<Reset
         if (!isComplete()) {
             throw new GroupResetException(this);
         }
+    }
+
+    @Override
+    public boolean isSuccess() {
+        return isComplete();
     }
 }

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.result;
 
+import io.quorate.cluster.Gap;
+import java.util.List;
+import java.util.stream.Collectors;
+
 /**
  * The result of an operation on a cluster. A refusal or a failure is a result, not an exception, so check it: call
  * {@link #throwIfFailed()}, or branch on {@link #isSuccess()}.
@@ -21,5 +25,35 @@ public interface OperationResult {
         if (!isSuccess()) {
             throw new OperationFailedException(this);
         }
+    }
+
+    /**
+     * Combines results.
+     *
+     * @param results results of operations or of their steps
+     * @return a result that is a success if each of them is
+     */
+    static OperationResult allOf(List<? extends OperationResult> results) {
+        return new Summary(
+                results.stream().allMatch(OperationResult::isSuccess),
+                results.isEmpty()
+                        ? "No changes."
+                        : results.stream().map(OperationResult::describe).collect(Collectors.joining("\n")));
+    }
+
+    /**
+     * Adapts an operation that returns what it could not do, such as {@code GroupChanges.deleteGroups}.
+     *
+     * @param failures what was not done, and why
+     * @return a result that is a success if there are none
+     */
+    static OperationResult ofFailures(List<Gap> failures) {
+        return new Summary(
+                failures.isEmpty(),
+                failures.isEmpty()
+                        ? "Done."
+                        : failures.stream()
+                                .map(gap -> "Not done: " + gap.subject() + ": " + gap.cause())
+                                .collect(Collectors.joining("\n")));
     }
 }

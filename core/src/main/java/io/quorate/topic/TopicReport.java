@@ -119,7 +119,7 @@ public record TopicReport(ClusterState state, List<TopicDrift> drifts, int compa
      */
     public void throwIfViolated() {
         if (!isAsDeclared()) {
-            throw new TopicsViolatedException(this);
+            throw new TopicsViolatedException(this, describe());
         }
     }
 

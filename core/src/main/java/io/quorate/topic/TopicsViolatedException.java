@@ -9,8 +9,14 @@ public final class TopicsViolatedException extends KafkaOperationException {
 
     private final transient TopicReport report;
 
-    TopicsViolatedException(TopicReport report) {
-        super("Topics are not as declared: " + report.describe(), null);
+    /**
+     * Creates the exception.
+     *
+     * @param report what was found
+     * @param details the violations, and why any attempt to fix them failed
+     */
+    public TopicsViolatedException(TopicReport report, String details) {
+        super("Topics are not as declared: " + details, null);
         this.report = report;
     }
 

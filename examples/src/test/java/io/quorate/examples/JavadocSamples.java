@@ -66,7 +66,7 @@ final class JavadocSamples {
         TopicReconciler topics = quorate.topics();
         TopicChanges changes = topics.plan(policies, Mode.CREATE_MISSING);
         System.out.println(changes.describe()); // nothing has been changed yet
-        topics.apply(changes);
+        topics.applyPlan(changes).throwIfFailed();
         // TopicReconciler end
 
         // TopicReport begin

@@ -13,6 +13,7 @@ import io.quorate.backup.AccessBackup;
 import io.quorate.backup.observe.SeenAccess;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.ConfigSet;
+import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.internal.Durations;
 import io.quorate.internal.admin.AdminCalls;
@@ -20,9 +21,11 @@ import io.quorate.internal.poll.Poller;
 import io.quorate.observe.ClusterObservationException;
 import io.quorate.observe.ClusterObserver;
 import io.quorate.observe.Section;
+import io.quorate.result.OperationResult;
 import io.quorate.time.Time;
 import io.quorate.topic.Mode;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
@@ -40,7 +43,7 @@ import org.slf4j.LoggerFactory;
  * AccessReconciler access = AccessReconciler.using(admin).as(Caller.of("User:deployer"));
  * AccessChanges changes = access.plan(policy, Mode.CREATE_MISSING, Set.of());
  * System.out.println(changes.describe()); // nothing has been changed yet
- * access.apply(changes);
+ * access.applyPlan(changes).throwIfFailed();
  * }</pre>
  *
  * <p>What is not declared stays, unless the declaration owns it and you consent. Rights are given before others are taken. A step is
@@ -188,6 +191,22 @@ public final class AccessReconciler {
                 .map(AccessStepResult::step)
                 .toList());
         return results;
+    }
+
+    /**
+     * Like {@link #apply(AccessChanges)}, with one result for the whole plan.
+     *
+     * @param changes the plan
+     * @return a success if every step was done and the plan left no violation out
+     */
+    public OperationResult applyPlan(AccessChanges changes) {
+        List<OperationResult> results = new ArrayList<>(apply(changes));
+        changes.leftOut()
+                .forEach(left -> results.add(OperationResult.ofFailures(List.of(new Gap(
+                        left.drift().subject(),
+                        Gap.Kind.NOT_ASKED,
+                        left.drift().describe() + " (" + left.reason() + ")")))));
+        return OperationResult.allOf(results);
     }
 
     /** Brokers hear of a change from the controller a moment later: who looks again must not see what was before. */

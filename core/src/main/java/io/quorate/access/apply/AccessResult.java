@@ -5,6 +5,7 @@ import io.quorate.access.AccessChanges;
 import io.quorate.access.AccessDrift;
 import io.quorate.access.AccessReport;
 import io.quorate.access.AccessStep;
+import io.quorate.result.OperationResult;
 import io.quorate.topic.PlanReport;
 import io.quorate.topic.PlanReport.Decision;
 import io.quorate.topic.PlanReport.Status;
@@ -25,7 +26,8 @@ import java.util.stream.Collectors;
  * @param after every drift that is left, read again from the cluster
  */
 public record AccessResult(
-        AccessReport before, AccessChanges changes, List<AccessStepResult> results, AccessReport after) {
+        AccessReport before, AccessChanges changes, List<AccessStepResult> results, AccessReport after)
+        implements OperationResult {
     /**
      * Copies the results.
      *
@@ -63,10 +65,16 @@ public record AccessResult(
     }
 
     /** {@return what was done, and what is left, for people} */
+    @Override
     public String describe() {
         String done = results.isEmpty()
                 ? "No access was changed."
                 : results.stream().map(AccessStepResult::describe).collect(Collectors.joining("\n"));
         return done + "\n" + after.describe();
+    }
+
+    @Override
+    public boolean isSuccess() {
+        return isAsDeclared();
     }
 }

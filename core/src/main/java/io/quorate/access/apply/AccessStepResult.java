@@ -2,6 +2,7 @@
 package io.quorate.access.apply;
 
 import io.quorate.access.AccessStep;
+import io.quorate.result.OperationResult;
 
 /**
  * The result of one step.
@@ -10,7 +11,7 @@ import io.quorate.access.AccessStep;
  * @param outcome how it ended
  * @param detail what the brokers said, or what was seen
  */
-public record AccessStepResult(AccessStep step, Outcome outcome, String detail) {
+public record AccessStepResult(AccessStep step, Outcome outcome, String detail) implements OperationResult {
     /** How a step ended. */
     public enum Outcome {
         /** Done. */
@@ -33,7 +34,13 @@ public record AccessStepResult(AccessStep step, Outcome outcome, String detail) 
     }
 
     /** {@return the result for people} */
+    @Override
     public String describe() {
         return outcome + ": " + step.describe() + (detail.isEmpty() ? "" : " (" + detail + ")");
+    }
+
+    @Override
+    public boolean isSuccess() {
+        return isDone();
     }
 }

@@ -2,6 +2,8 @@
 package io.quorate.backup.execute;
 
 import io.quorate.backup.plan.RestorePlan;
+import io.quorate.backup.plan.RestoreStep;
+import io.quorate.result.OperationResult;
 import java.util.List;
 
 /**
@@ -11,7 +13,8 @@ import java.util.List;
  * @param steps what became of each step that was going to write, in order
  * @param outdated why the plan does not fit the target any more; if there is any reason, nothing was written
  */
-public record RestoreResult(RestorePlan plan, List<StepResult> steps, List<String> outdated) {
+public record RestoreResult(RestorePlan plan, List<StepResult> steps, List<String> outdated)
+        implements OperationResult {
     /**
      * Copies the lists.
      *
@@ -48,11 +51,21 @@ public record RestoreResult(RestorePlan plan, List<StepResult> steps, List<Strin
     }
 
     /** {@return all of it for people; a line for each step, and for each reason why the plan did not fit} */
+    @Override
     public String describe() {
         StringBuilder text = new StringBuilder();
         outdated.forEach(reason ->
                 text.append("the plan does not fit any more: ").append(reason).append('\n'));
         steps.forEach(step -> text.append(step.describe()).append('\n'));
-        return text.toString();
+        for (RestoreStep.Outcome left : List.of(RestoreStep.Outcome.REFUSED, RestoreStep.Outcome.NOT_POSSIBLE)) {
+            plan.steps(left).forEach(step -> text.append(step.describe()).append('\n'));
+        }
+        return text.isEmpty() ? "Nothing to restore: the cluster matches the backup.\n" : text.toString();
+    }
+
+    /** {@return whether every write was made and the plan refused nothing; what no backup can restore, such as passwords, is only described} */
+    @Override
+    public boolean isSuccess() {
+        return isComplete() && plan.steps(RestoreStep.Outcome.REFUSED).isEmpty();
     }
 }

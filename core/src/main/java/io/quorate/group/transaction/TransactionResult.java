@@ -2,7 +2,9 @@
 package io.quorate.group.transaction;
 
 import io.quorate.cluster.Gap;
+import io.quorate.result.OperationResult;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /**
  * Which transactions of a plan were ended, and which were not.
@@ -10,7 +12,7 @@ import java.util.List;
  * @param ended the transactions that were ended, or had ended by themselves
  * @param left why the others were not; those of a refused plan have no gap each
  */
-public record TransactionResult(List<OpenTransaction> ended, List<Gap> left) {
+public record TransactionResult(List<OpenTransaction> ended, List<Gap> left) implements OperationResult {
     /**
      * Copies the lists.
      *
@@ -29,5 +31,16 @@ public record TransactionResult(List<OpenTransaction> ended, List<Gap> left) {
      */
     public boolean isComplete() {
         return left.isEmpty();
+    }
+
+    @Override
+    public boolean isSuccess() {
+        return isComplete();
+    }
+
+    @Override
+    public String describe() {
+        return "Transactions ended: " + ended.size()
+                + left.stream().map(gap -> "\n  not ended: " + gap.describe()).collect(Collectors.joining());
     }
 }

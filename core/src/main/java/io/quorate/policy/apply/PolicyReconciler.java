@@ -9,12 +9,15 @@ import io.quorate.policy.ClusterPolicy;
 import io.quorate.policy.PolicyChanges;
 import io.quorate.policy.PolicyConsents;
 import io.quorate.policy.PolicyReport;
+import io.quorate.result.OperationResult;
 import io.quorate.topic.Mode;
 import io.quorate.topic.TopicConsent;
 import io.quorate.topic.apply.ReconcileResult;
 import io.quorate.topic.apply.StepResult;
 import io.quorate.topic.apply.TopicReconciler;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Compares a cluster with everything that is declared about it, and changes it as far as you allow: topics first, then who may use
@@ -24,7 +27,7 @@ import java.util.List;
  * PolicyReconciler reconciler = quorate.policy();
  * PolicyChanges changes = reconciler.plan(ClusterPolicyFile.read(files), Mode.CREATE_MISSING, PolicyConsents.none());
  * System.out.println(changes.describe()); // nothing has been changed yet
- * reconciler.apply(changes);
+ * reconciler.applyPlan(changes).throwIfFailed();
  * }</pre>
  *
  * <p>It is a {@link TopicReconciler} and an {@link AccessReconciler} in one. Thread-safe.
@@ -133,12 +136,29 @@ public final class PolicyReconciler {
     }
 
     /**
+     * Like {@link #apply(PolicyChanges)}, with one result for the whole plan.
+     *
+     * @param changes the plan
+     * @return a success if every step was done and the plan left no violation out
+     */
+    public OperationResult applyPlan(PolicyChanges changes) {
+        List<OperationResult> results = new ArrayList<>();
+        if (!changes.topics().steps().isEmpty() || !changes.topics().leftOut().isEmpty()) {
+            results.add(topics.applyPlan(changes.topics()));
+        }
+        if (!changes.access().steps().isEmpty() || !changes.access().leftOut().isEmpty()) {
+            results.add(access.applyPlan(changes.access()));
+        }
+        return OperationResult.allOf(results);
+    }
+
+    /**
      * What became of planned changes.
      *
      * @param topics of each step for a topic, in their order
      * @param access of each step for access, in their order
      */
-    public record Applied(List<StepResult> topics, List<AccessStepResult> access) {
+    public record Applied(List<StepResult> topics, List<AccessStepResult> access) implements OperationResult {
         /**
          * Copies the lists.
          *
@@ -148,6 +168,22 @@ public final class PolicyReconciler {
         public Applied {
             topics = List.copyOf(topics);
             access = List.copyOf(access);
+        }
+
+        /** {@return whether every step was done; {@link PolicyReconciler#applyPlan} also counts what the plan left out} */
+        @Override
+        public boolean isSuccess() {
+            return steps().isSuccess();
+        }
+
+        @Override
+        public String describe() {
+            return steps().describe();
+        }
+
+        private OperationResult steps() {
+            return OperationResult.allOf(Stream.<OperationResult>concat(topics.stream(), access.stream())
+                    .toList());
         }
     }
 }

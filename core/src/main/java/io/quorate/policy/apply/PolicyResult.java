@@ -2,6 +2,7 @@
 package io.quorate.policy.apply;
 
 import io.quorate.access.apply.AccessResult;
+import io.quorate.result.OperationResult;
 import io.quorate.topic.PlanReport;
 import io.quorate.topic.apply.ReconcileResult;
 
@@ -11,7 +12,7 @@ import io.quorate.topic.apply.ReconcileResult;
  * @param topics of the topics
  * @param access of who may use them
  */
-public record PolicyResult(ReconcileResult topics, AccessResult access) {
+public record PolicyResult(ReconcileResult topics, AccessResult access) implements OperationResult {
     /** {@return whether nothing is left to do} */
     public boolean isAsDeclared() {
         return topics.isAsDeclared() && access.isAsDeclared();
@@ -23,7 +24,13 @@ public record PolicyResult(ReconcileResult topics, AccessResult access) {
     }
 
     /** {@return what was done, and what is left, for people} */
+    @Override
     public String describe() {
         return topics.describe() + "\n" + access.describe();
+    }
+
+    @Override
+    public boolean isSuccess() {
+        return isAsDeclared();
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.topic.apply;
 
+import io.quorate.result.OperationResult;
 import io.quorate.topic.PlanReport;
 import io.quorate.topic.PlanReport.Decision;
 import io.quorate.topic.PlanReport.Status;
@@ -8,6 +9,7 @@ import io.quorate.topic.TopicChanges;
 import io.quorate.topic.TopicDrift;
 import io.quorate.topic.TopicReport;
 import io.quorate.topic.TopicStep;
+import io.quorate.topic.TopicsViolatedException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -24,7 +26,8 @@ import java.util.stream.Collectors;
  * @param results what became of each step, in the order of the steps
  * @param after every drift that is left, read again from the cluster
  */
-public record ReconcileResult(TopicReport before, TopicChanges changes, List<StepResult> results, TopicReport after) {
+public record ReconcileResult(TopicReport before, TopicChanges changes, List<StepResult> results, TopicReport after)
+        implements OperationResult {
     /**
      * Copies the results.
      *
@@ -53,7 +56,10 @@ public record ReconcileResult(TopicReport before, TopicChanges changes, List<Ste
      * @throws io.quorate.topic.TopicsViolatedException if there is a violation left; the message lists every one
      */
     public void throwIfViolated() {
-        after.throwIfViolated();
+        if (!after.isAsDeclared()) {
+            throw new TopicsViolatedException(
+                    after, results.stream().allMatch(StepResult::isSuccess) ? after.describe() : describe());
+        }
     }
 
     /**
@@ -99,10 +105,32 @@ public record ReconcileResult(TopicReport before, TopicChanges changes, List<Ste
      *
      * @return what was done, and what is left
      */
+    @Override
     public String describe() {
         String done = results.isEmpty()
-                ? "Nothing was changed."
+                ? "No topic was changed."
                 : results.stream().map(StepResult::describe).collect(Collectors.joining("\n"));
-        return done + "\n" + after.describe();
+        // A drift's own remedy for a missing topic is the mode that has just failed to create it.
+        Set<String> notCreated = results.stream()
+                .filter(result -> !result.isSuccess())
+                .map(result -> result.step().topic())
+                .collect(Collectors.toSet());
+        List<TopicDrift> others = after.drifts().stream()
+                .filter(drift -> !(drift instanceof TopicDrift.Missing && notCreated.contains(drift.topic())))
+                .toList();
+        String leftOut = changes.leftOut().stream()
+                .map(left -> "\nNot changed: " + left.drift().topic() + " (" + left.reason() + ")")
+                .distinct()
+                .collect(Collectors.joining());
+        return done
+                + leftOut
+                + (others.isEmpty() && !isSuccess()
+                        ? ""
+                        : "\n" + new TopicReport(after.state(), others, after.comparedTopics()).describe());
+    }
+
+    @Override
+    public boolean isSuccess() {
+        return isAsDeclared();
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.topic.apply;
 
+import io.quorate.result.OperationResult;
 import io.quorate.topic.TopicStep;
 
 /**
@@ -10,7 +11,7 @@ import io.quorate.topic.TopicStep;
  * @param outcome how it ended
  * @param detail what the brokers said, or what was seen
  */
-public record StepResult(TopicStep step, Outcome outcome, String detail) {
+public record StepResult(TopicStep step, Outcome outcome, String detail) implements OperationResult {
     /** How a step ended. */
     public enum Outcome {
         /** Done, and the topic is usable. */
@@ -34,7 +35,13 @@ public record StepResult(TopicStep step, Outcome outcome, String detail) {
     }
 
     /** {@return the result for people} */
+    @Override
     public String describe() {
         return outcome + ": " + step.describe() + (detail.isEmpty() ? "" : " (" + detail + ")");
+    }
+
+    @Override
+    public boolean isSuccess() {
+        return outcome == Outcome.DONE || outcome == Outcome.DONE_BY_ANOTHER;
     }
 }

@@ -25,9 +25,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.Uuid;
 import org.slf4j.Logger;
@@ -60,9 +62,11 @@ final class TopicChangeRun {
 
     static Set<String> configKeys(TopicChanges changes) {
         return changes.steps().stream()
-                .filter(TopicStep.AlterConfigs.class::isInstance)
-                .map(TopicStep.AlterConfigs.class::cast)
-                .flatMap(step -> step.before().keySet().stream())
+                .flatMap(step -> step instanceof TopicStep.Create creation
+                        ? creation.configs().keySet().stream()
+                        : step instanceof TopicStep.AlterConfigs alteration
+                                ? alteration.before().keySet().stream()
+                                : Stream.empty())
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
@@ -125,6 +129,32 @@ final class TopicChangeRun {
         return gap(state.topics(), Gap.topicSubject(step.topic()))
                 .filter(gap -> gap.kind() == Gap.Kind.DENIED)
                 .isPresent();
+    }
+
+    /** Where no validation follows: a topic that another client created must match the plan to count as done. */
+    void refuseDifferentTopics(ClusterState state) {
+        for (StepResult result : results()) {
+            if (result.outcome() == Outcome.DONE_BY_ANOTHER && result.step() instanceof TopicStep.Create step) {
+                Topic found = state.topic(step.topic()).orElseThrow();
+                String expected = shape(step.partitions(), step.replicationFactor(), step.configs());
+                String actual = shape(
+                        found.partitionCount(),
+                        found.replicationFactor(0),
+                        values(state, step.topic(), step.configs().keySet()));
+                if (!actual.equals(expected)) {
+                    end(
+                            step,
+                            Outcome.REFUSED_STALE,
+                            "another client created the topic: expected " + expected + ", found " + actual
+                                    + "; plan again");
+                }
+            }
+        }
+    }
+
+    private static String shape(int partitions, int replicationFactor, Map<String, String> configs) {
+        return "partitions=" + partitions + " replicationFactor=" + replicationFactor + " configs="
+                + new TreeMap<>(configs);
     }
 
     List<StepResult> results() {

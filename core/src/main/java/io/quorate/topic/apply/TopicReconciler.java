@@ -2,9 +2,11 @@
 package io.quorate.topic.apply;
 
 import io.quorate.cluster.ClusterState;
+import io.quorate.cluster.Gap;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.observe.ClusterObserver;
 import io.quorate.observe.Section;
+import io.quorate.result.OperationResult;
 import io.quorate.time.Time;
 import io.quorate.topic.Mode;
 import io.quorate.topic.TopicChanges;
@@ -14,6 +16,7 @@ import io.quorate.topic.TopicReport;
 import io.quorate.topic.TopicStep;
 import io.quorate.topic.apply.ReplicaSteps.Occasion;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Objects;
@@ -31,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * TopicReconciler topics = quorate.topics();
  * TopicChanges changes = topics.plan(policies, Mode.CREATE_MISSING);
  * System.out.println(changes.describe()); // nothing has been changed yet
- * topics.apply(changes);
+ * topics.applyPlan(changes).throwIfFailed();
  * }</pre>
  *
  * <ol>
@@ -195,8 +198,24 @@ public final class TopicReconciler {
      */
     public List<StepResult> apply(TopicChanges changes) {
         TopicChangeRun run = change(changes, calls());
-        finish(run, observer(changes));
+        run.refuseDifferentTopics(finish(run, observer(changes)));
         return run.results();
+    }
+
+    /**
+     * Like {@link #apply(TopicChanges)}, with one result for the whole plan.
+     *
+     * @param changes the plan
+     * @return a success if every step was done and the plan left no violation out
+     */
+    public OperationResult applyPlan(TopicChanges changes) {
+        List<OperationResult> results = new ArrayList<>(apply(changes));
+        changes.leftOut()
+                .forEach(left -> results.add(OperationResult.ofFailures(List.of(new Gap(
+                        left.drift().topic(),
+                        Gap.Kind.NOT_ASKED,
+                        left.drift().describe() + " (" + left.reason() + ")")))));
+        return OperationResult.allOf(results);
     }
 
     private AdminCalls calls() {

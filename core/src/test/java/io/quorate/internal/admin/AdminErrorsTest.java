@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.quorate.internal;
+package io.quorate.internal.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -19,11 +19,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-class GapsTest {
+class AdminErrorsTest {
     @ParameterizedTest
     @MethodSource
     void tellsDeniedUnreachableUnsupportedAndVanishedApart(Throwable error, Gap.Kind kind) {
-        assertThat(Gaps.of("topic orders", error).kind()).isEqualTo(kind);
+        assertThat(AdminErrors.gap("topic orders", error).kind()).isEqualTo(kind);
     }
 
     static Stream<Arguments> tellsDeniedUnreachableUnsupportedAndVanishedApart() {
@@ -42,9 +42,9 @@ class GapsTest {
 
     @Test
     void keepsWhatKafkaSaid() {
-        assertThat(Gaps.of("quorum", new TimeoutException("late")).describe())
+        assertThat(AdminErrors.gap("quorum", new TimeoutException("late")).describe())
                 .isEqualTo("quorum: UNREACHABLE (TimeoutException: late)");
-        assertThat(Gaps.of("topic a", new UnknownTopicOrPartitionException("gone"))
+        assertThat(AdminErrors.gap("topic a", new UnknownTopicOrPartitionException("gone"))
                         .cause())
                 .isEqualTo("being created or deleted, UnknownTopicOrPartitionException: gone");
     }

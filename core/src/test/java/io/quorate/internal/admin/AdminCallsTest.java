@@ -1,0 +1,144 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.internal.admin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.cluster.Gap;
+import io.quorate.error.OperationInterruptedException;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.errors.ClusterAuthorizationException;
+import org.apache.kafka.common.errors.ThrottlingQuotaExceededException;
+import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.internals.KafkaFutureImpl;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Scripted calls: the client is never used. */
+class AdminCallsTest {
+    private final List<List<String>> sent = new ArrayList<>();
+    private ServerSocket socket;
+    private AdminCalls calls;
+
+    @BeforeEach
+    void connect() throws IOException {
+        socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+        calls = new AdminCalls(
+                Admin.create(Map.of("bootstrap.servers", "localhost:" + socket.getLocalPort())),
+                Duration.ofSeconds(10));
+    }
+
+    @AfterEach
+    void close() throws IOException {
+        calls.admin().close(Duration.ZERO);
+        socket.close();
+    }
+
+    /** Key "b" fails with these errors in turn. */
+    private Call<String, String> failing(Throwable... errors) {
+        Iterator<Throwable> left = List.of(errors).iterator();
+        return new Call<>("Test", (batch, timeoutMs) -> {
+            sent.add(batch);
+            return key -> {
+                KafkaFutureImpl<String> future = new KafkaFutureImpl<>();
+                if (key.equals("b") && left.hasNext()) {
+                    future.completeExceptionally(left.next());
+                } else {
+                    future.complete(key);
+                }
+                return future;
+            };
+        });
+    }
+
+    @Test
+    void aReadRepeatsOnlyTheKeysThatTimedOut() {
+        assertThat(calls.read(List.of("a", "b"), failing(new TimeoutException()))
+                        .all())
+                .containsOnlyKeys("a", "b");
+        assertThat(sent).containsExactly(List.of("a", "b"), List.of("b"));
+    }
+
+    @Test
+    void aReadIsRepeatedOnceAndKeepsTheOtherValues() {
+        var read = calls.read(List.of("a", "b"), failing(new TimeoutException(), new TimeoutException("second")))
+                .observed(key -> key);
+
+        assertThat(read.orElse(Map.of())).containsOnlyKeys("a");
+        assertThat(read.gaps()).containsExactly(new Gap("b", Gap.Kind.UNREACHABLE, "TimeoutException: second"));
+    }
+
+    @Test
+    void aDenialIsNotRepeatedAndNamesTheAclWithoutQuotingTheRequest() {
+        var call = failing(new ClusterAuthorizationException("Request Request(password=secret) needs ALTER"))
+                .needsOnCluster(AclOperation.ALTER);
+
+        assertThatThrownBy(calls.read(List.of("b"), call)::all)
+                .isInstanceOf(ClusterAuthorizationException.class)
+                .hasMessage("Authorization failed. Missing ACL: ALTER on the cluster");
+        assertThat(sent).hasSize(1);
+    }
+
+    @Test
+    void anErrorThatIsNotKafkasIsWrapped() {
+        assertThatThrownBy(calls.read(List.of("b"), failing(new IllegalStateException()))::all)
+                .isInstanceOf(KafkaException.class)
+                .hasRootCauseInstanceOf(IllegalStateException.class);
+    }
+
+    @Test
+    void aWriteThatTimesOutIsNotRepeatedAndHoldsBackLaterBatches() {
+        assertThat(calls.write(
+                        List.of("a", "b", "c"), failing(new TimeoutException()).maxKeys(1)))
+                .containsOnlyKeys("b", "c");
+        assertThat(sent).containsExactly(List.of("a"), List.of("b"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"APPLIED,1,0", "NOT_APPLIED,2,0", "UNKNOWN,1,1"})
+    void aNewReadDecidesWhetherAWriteIsRepeated(Recheck found, int writes, int failures) {
+        var call = failing(new TimeoutException());
+
+        assertThat(AdminCalls.writeAndRecheck(List.of("a", "b"), keys -> calls.write(keys, call), keys -> key -> found))
+                .hasSize(failures);
+        assertThat(sent).hasSize(writes);
+    }
+
+    @Test
+    void aThrottledWriteWaitsOnlyIfTheWaitIsWithinItsLimit() {
+        var call = failing(
+                new ThrottlingQuotaExceededException(1, "Quota."),
+                new ThrottlingQuotaExceededException(3_600_000, "Quota."));
+
+        assertThat(calls.write(List.of("a", "b"), call).values())
+                .map(AdminErrors::reason)
+                .singleElement()
+                .asString()
+                .contains("3601 s", "controller_mutation_rate");
+        assertThat(sent).containsExactly(List.of("a", "b"), List.of("b"));
+    }
+
+    @Test
+    void anInterruptIsKept() {
+        Reply<String> never = calls.read(Call.single("Metadata", timeoutMs -> new KafkaFutureImpl<>()));
+        Thread.currentThread().interrupt();
+
+        assertThatThrownBy(never::get)
+                .isInstanceOf(OperationInterruptedException.class)
+                .hasMessageContaining("Metadata");
+        assertThat(Thread.interrupted()).isTrue();
+    }
+}
