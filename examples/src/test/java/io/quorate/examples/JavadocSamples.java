@@ -38,7 +38,6 @@ import io.quorate.upgrade.execute.RollingUpgradeCoordinator;
 import io.quorate.upgrade.journal.UpgradeJournal;
 import io.quorate.upgrade.lifecycle.BrokerLifecycle;
 import io.quorate.upgrade.plan.UpgradePlan;
-import io.quorate.upgrade.progress.UpgradeResult;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -177,8 +176,7 @@ final class JavadocSamples {
         RollingUpgradeCoordinator coordinator = RollingUpgradeCoordinator.builder(quorate, nodes, journal)
                 .listener(event -> System.out.println(event.describe()))
                 .build();
-        UpgradeResult result = coordinator.start(plan).await(Duration.ofHours(2));
+        coordinator.start(plan).await(Duration.ofHours(2)).throwIfFailed();
         // RollingUpgradeCoordinator end
-        System.out.println(result.describe());
     }
 }

@@ -22,8 +22,8 @@ import java.util.Objects;
  * UpgradePlan plan = upgrades.plan(KafkaVersion.of("4.4.0"));
  * System.out.println(plan.describe());                           // nothing has been changed yet
  *
- * upgrades.start(plan).await(Duration.ofHours(2));               // every node runs the new release; can be undone
- * upgrades.finalizeUpgrade(plan).await(Duration.ofHours(1));     // feature levels; cannot be undone
+ * upgrades.start(plan).await(Duration.ofHours(2)).throwIfFailed();               // every node runs the new release; can be undone
+ * upgrades.finalizeUpgrade(plan).await(Duration.ofHours(1)).throwIfFailed();     // feature levels; cannot be undone
  * }</pre>
  *
  * <p>If the process dies, call the same method again with the same journal: it looks at the cluster and continues. For time-outs,

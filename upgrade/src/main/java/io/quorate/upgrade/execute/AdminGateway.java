@@ -8,7 +8,11 @@ import io.quorate.cluster.Endpoint;
 import io.quorate.cluster.Observed;
 import io.quorate.group.ConsumerGroup;
 import io.quorate.group.ConsumerGroups;
-import io.quorate.internal.KafkaFutures;
+import io.quorate.internal.admin.AdminCalls;
+import io.quorate.internal.admin.AdminErrors;
+import io.quorate.internal.admin.ConfigCalls;
+import io.quorate.internal.admin.OffsetQuery;
+import io.quorate.internal.admin.WriteMode;
 import io.quorate.observe.ClusterObserver;
 import io.quorate.observe.KafkaVersionProbe;
 import io.quorate.observe.Section;
@@ -28,37 +32,28 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
-import org.apache.kafka.clients.admin.AlterConfigsOptions;
 import org.apache.kafka.clients.admin.ConfigEntry;
-import org.apache.kafka.clients.admin.DescribeConfigsOptions;
-import org.apache.kafka.clients.admin.ElectLeadersOptions;
 import org.apache.kafka.clients.admin.FeatureUpdate;
-import org.apache.kafka.clients.admin.ListOffsetsOptions;
-import org.apache.kafka.clients.admin.OffsetSpec;
-import org.apache.kafka.clients.admin.UpdateFeaturesOptions;
-import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.errors.AuthorizationException;
-import org.apache.kafka.common.errors.UnsupportedVersionException;
 
-/** Speaks to brokers. Nothing is tried twice here: the run looks again, and decides again. */
+/** Calls the brokers. No write is repeated here: the run reads again first. */
 final class AdminGateway implements ClusterGateway {
-    private static final int MOST_PARTITIONS = 500;
+
     private static final String MIN_INSYNC_REPLICAS = "min.insync.replicas";
 
-    private final Admin admin;
+    private final AdminCalls calls;
     private final BrokerLifecycle lifecycle;
     private final Set<Integer> brokers;
-    private final Duration callTimeout;
+
     private final Era era;
 
     AdminGateway(Admin admin, BrokerLifecycle lifecycle, Era era, Set<Integer> brokers, Duration callTimeout) {
-        this.admin = admin;
+        this.calls = new AdminCalls(admin, callTimeout);
         this.lifecycle = lifecycle;
         this.brokers = Set.copyOf(brokers);
-        this.callTimeout = callTimeout;
+
         this.era = era;
     }
 
@@ -82,9 +77,10 @@ final class AdminGateway implements ClusterGateway {
         if (era != Era.KRAFT) {
             sections.removeAll(Set.of(Section.QUORUM, Section.FEATURES));
         }
-        return ClusterObserver.builder(admin)
-                .callTimeout(callTimeout)
-                .sections(sections)
+        ClusterObserver.Builder observer = ClusterObserver.builder(calls.admin())
+                .callTimeout(calls.callTimeout())
+                .sections(sections);
+        return (sections.contains(Section.TOPIC_CONFIGS) ? observer : observer.withoutVisibilityCheck())
                 .build()
                 .observe();
     }
@@ -92,34 +88,33 @@ final class AdminGateway implements ClusterGateway {
     /** Every client sends a question about a broker's configs to that broker, and every release knows it. */
     @Override
     public boolean answers(int brokerId) {
-        ConfigResource broker = new ConfigResource(ConfigResource.Type.BROKER, String.valueOf(brokerId));
-        try {
-            join(
-                    admin.describeConfigs(List.of(broker), new DescribeConfigsOptions().timeoutMs(timeoutMs()))
-                            .all(),
-                    "broker " + brokerId);
-            return true;
-        } catch (KafkaException e) {
-            return e instanceof AuthorizationException; // a refusal is an answer
-        }
+        // A refusal is a response too.
+        return calls.withoutRetries()
+                .configs()
+                .describe(ConfigCalls.broker(brokerId))
+                .error()
+                .map(AdminErrors::classify)
+                .map(kind -> kind == AdminErrors.Kind.DENIED || kind == AdminErrors.Kind.UNSUPPORTED)
+                .orElse(true);
     }
 
     @Override
     public Map<TopicPartition, Long> highWatermarks(Set<TopicPartition> partitions) {
-        Map<TopicPartition, OffsetSpec> latest = new HashMap<>();
-        partitions.forEach(partition -> latest.put(partition, OffsetSpec.latest()));
         Map<TopicPartition, Long> found = new HashMap<>();
-        join(
-                        admin.listOffsets(latest, new ListOffsetsOptions().timeoutMs(timeoutMs()))
-                                .all(),
-                        "high watermarks")
-                .forEach((partition, end) -> found.put(partition, end.offset()));
+        calls.leaders(List.of()).offsets(OffsetQuery.END, partitions).forEach((partition, reply) -> {
+            if (reply.error()
+                    .filter(error -> AdminErrors.classify(error) == AdminErrors.Kind.NOT_FOUND)
+                    .isEmpty()) {
+                found.put(partition, reply.get());
+            }
+        });
         return found;
     }
 
     @Override
     public Map<Integer, DetectedVersion> versions(Set<Integer> nodeIds) {
-        KafkaVersionProbe.Builder probe = KafkaVersionProbe.builder(admin).callTimeout(callTimeout);
+        KafkaVersionProbe.Builder probe =
+                KafkaVersionProbe.builder(calls.admin()).callTimeout(calls.callTimeout());
         Set<Integer> byAdmin = new HashSet<>();
         Set<Integer> direct = new HashSet<>();
         for (int node : nodeIds) {
@@ -140,27 +135,16 @@ final class AdminGateway implements ClusterGateway {
     }
 
     @Override
-    public boolean electPreferredLeaders(Set<TopicPartition> partitions) {
-        List<TopicPartition> all = List.copyOf(partitions);
-        try {
-            for (int from = 0; from < all.size(); from += MOST_PARTITIONS) {
-                Set<TopicPartition> some = Set.copyOf(all.subList(from, Math.min(all.size(), from + MOST_PARTITIONS)));
-                // What is refused for a partition is seen by the next look.
-                join(
-                        admin.electLeaders(
-                                        ElectionType.PREFERRED, some, new ElectLeadersOptions().timeoutMs(timeoutMs()))
-                                .partitions(),
-                        "elections of preferred leaders");
-            }
-            return true;
-        } catch (UnsupportedVersionException e) {
-            return false;
-        }
+    public Map<TopicPartition, KafkaException> electPreferredLeaders(Set<TopicPartition> partitions) {
+        return calls.replicas().electPreferredLeaders(partitions);
     }
 
     @Override
     public Observed<Map<String, Integer>> finalizedFeatures(int brokerId) {
-        return KafkaVersionProbe.builder(admin).callTimeout(callTimeout).build().finalizedFeatures(brokerId);
+        return KafkaVersionProbe.builder(calls.admin())
+                .callTimeout(calls.callTimeout())
+                .build()
+                .finalizedFeatures(brokerId);
     }
 
     @Override
@@ -168,13 +152,11 @@ final class AdminGateway implements ClusterGateway {
         FeatureUpdate.UpgradeType type = how == FeatureChange.LOWER_SAFELY
                 ? FeatureUpdate.UpgradeType.SAFE_DOWNGRADE
                 : FeatureUpdate.UpgradeType.UPGRADE;
-        UpdateFeaturesOptions options = new UpdateFeaturesOptions()
-                .validateOnly(how == FeatureChange.TRY)
-                .timeoutMs(timeoutMs());
-        join(
-                admin.updateFeatures(Map.of(feature, new FeatureUpdate((short) level, type)), options)
-                        .all(),
-                "a change of " + feature + " to " + level);
+        calls.cluster()
+                .updateFeature(
+                        feature,
+                        new FeatureUpdate((short) level, type),
+                        how == FeatureChange.TRY ? WriteMode.VALIDATE_ONLY : WriteMode.APPLY);
     }
 
     @Override
@@ -205,34 +187,25 @@ final class AdminGateway implements ClusterGateway {
     public void setClusterMinIsr(int minInSyncReplicas) {
         AlterConfigOp op = new AlterConfigOp(
                 new ConfigEntry(MIN_INSYNC_REPLICAS, String.valueOf(minInSyncReplicas)), AlterConfigOp.OpType.SET);
-        join(
-                admin.incrementalAlterConfigs(
-                                Map.of(new ConfigResource(ConfigResource.Type.BROKER, ""), List.of(op)),
-                                new AlterConfigsOptions().timeoutMs(timeoutMs()))
-                        .all(),
-                "the cluster-wide min.insync.replicas");
+        AdminErrors.throwFirst(calls.configs()
+                .alter(Map.of(new ConfigResource(ConfigResource.Type.BROKER, ""), List.of(op)), WriteMode.APPLY));
     }
 
     @Override
     public Observed<Map<String, ConsumerGroup>> groups() {
-        return ConsumerGroups.builder(admin).callTimeout(callTimeout).build().observe();
+        return ConsumerGroups.builder(calls.admin())
+                .callTimeout(calls.callTimeout())
+                .build()
+                .observe();
     }
 
     @Override
     public List<String> followingNobody(Set<Integer> brokerIds) {
-        return new RollCall(admin, callTimeout).missing(brokerIds);
+        return new RollCall(calls).missing(brokerIds);
     }
 
     @Override
     public void endProof() {
-        new RollCall(admin, callTimeout).end();
-    }
-
-    private <T> T join(org.apache.kafka.common.KafkaFuture<T> future, String what) {
-        return KafkaFutures.join(future, callTimeout, what);
-    }
-
-    private int timeoutMs() {
-        return Math.toIntExact(callTimeout.toMillis());
+        new RollCall(calls).end();
     }
 }

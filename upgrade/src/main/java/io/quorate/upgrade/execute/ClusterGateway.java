@@ -8,6 +8,7 @@ import io.quorate.upgrade.version.DetectedVersion;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -37,13 +38,14 @@ interface ClusterGateway {
     /** Whether this very broker answers a request, whatever the others still say of it. */
     boolean answers(int brokerId);
 
+    /** Omits partitions that no longer exist. */
     Map<TopicPartition, Long> highWatermarks(Set<TopicPartition> partitions);
 
     /** Finds out what each node runs; one that does not tell is unknown. */
     Map<Integer, DetectedVersion> versions(Set<Integer> nodeIds);
 
-    /** Returns false if the brokers cannot be asked to (before Kafka 2.4). */
-    boolean electPreferredLeaders(Set<TopicPartition> partitions);
+    /** Returns the error of each partition whose election failed. */
+    Map<TopicPartition, KafkaException> electPreferredLeaders(Set<TopicPartition> partitions);
 
     /** What a broker itself takes for finalized, level by feature; a gap while it does not know. */
     Observed<Map<String, Integer>> finalizedFeatures(int brokerId);

@@ -3,6 +3,7 @@ package io.quorate.upgrade.execute;
 
 import io.quorate.cluster.MetadataQuorum;
 import io.quorate.cluster.Observed;
+import io.quorate.internal.admin.AdminErrors;
 import io.quorate.upgrade.execute.RunLog.Action;
 import io.quorate.upgrade.lifecycle.ZooKeeperNodes;
 import io.quorate.upgrade.lifecycle.ZooKeeperNodes.Place;
@@ -14,7 +15,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import org.apache.kafka.common.KafkaException;
-import org.apache.kafka.common.errors.RetriableException;
 
 /**
  * Gives the decisions back from the quorum to a broker with ZooKeeper. Between the stop of the controllers and the election
@@ -82,8 +82,11 @@ final class HandOver {
                             () -> {
                                 try {
                                     return context.gateway().followingNobody(plan.brokerIds());
-                                } catch (RetriableException e) {
-                                    return List.of(String.valueOf(e.getMessage()));
+                                } catch (KafkaException e) {
+                                    if (!AdminErrors.isTransient(e)) {
+                                        throw e;
+                                    }
+                                    return List.of(AdminErrors.reason(e));
                                 }
                             });
             context.gateway().endProof();

@@ -2,7 +2,11 @@
 package io.quorate.upgrade.execute;
 
 import io.quorate.internal.Consumers;
-import io.quorate.internal.KafkaFutures;
+import io.quorate.internal.admin.AdminCalls;
+import io.quorate.internal.admin.AdminClients;
+import io.quorate.internal.admin.AdminErrors;
+import io.quorate.internal.admin.Reply;
+import io.quorate.internal.admin.WriteMode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -14,6 +18,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -23,8 +28,6 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.errors.RetriableException;
-import org.apache.kafka.common.errors.TopicExistsException;
 import org.apache.kafka.common.errors.UnknownServerException;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
@@ -39,6 +42,7 @@ final class KafkaCanary implements Canary {
     private final Map<TopicPartition, Long> next = new HashMap<>();
     private Optional<KafkaProducer<String, String>> producer = Optional.empty();
     private Optional<KafkaConsumer<String, String>> consumer = Optional.empty();
+    private int partitionCount;
     private int round;
 
     KafkaCanary(String topic, Map<String, Object> clientConfig) {
@@ -49,17 +53,33 @@ final class KafkaCanary implements Canary {
     /** While the controller changes, brokers in a migration speak of an unexpected error of the server (seen on 3.9.2). */
     @Override
     public List<String> createTopic() {
-        try (Admin admin = Admin.create(clientConfig)) {
-            int brokers = KafkaFutures.join(admin.describeCluster().nodes(), PATIENCE, "the brokers")
-                    .size();
-            NewTopic wanted = new NewTopic(topic, brokers, (short) Math.min(3, brokers));
-            KafkaFutures.join(admin.createTopics(List.of(wanted)).all(), PATIENCE, "topic " + topic);
+        try (Admin admin = AdminClients.create(clientConfig, PATIENCE)) {
+            partitionCount = describeOrCreate(new AdminCalls(admin, PATIENCE));
             return List.of();
-        } catch (TopicExistsException e) {
-            return List.of(); // left from an earlier run
-        } catch (RetriableException | UnknownServerException e) {
-            return List.of("Kafka could not create " + topic + " yet: " + e.getMessage());
+        } catch (KafkaException e) {
+            if (AdminErrors.isTransient(e)
+                    || AdminErrors.classify(e) == AdminErrors.Kind.ALREADY_DONE
+                    || e instanceof UnknownServerException) {
+                return List.of("Kafka could not create " + topic + " yet: " + AdminErrors.reason(e));
+            }
+            throw e;
         }
+    }
+
+    /** Returns the partition count. Reads before it writes, so it can be repeated after any error. */
+    int describeOrCreate(AdminCalls calls) {
+        Reply<Integer> existing = calls.topics()
+                .describe(List.of(topic), found -> found.partitions().size())
+                .only();
+        if (existing.error()
+                .filter(error -> AdminErrors.classify(error) == AdminErrors.Kind.NOT_FOUND)
+                .isEmpty()) {
+            return existing.get();
+        }
+        int brokers = calls.cluster().describe().get().nodes().size();
+        AdminErrors.throwFirst(calls.topics()
+                .create(List.of(new NewTopic(topic, brokers, (short) Math.min(3, brokers))), WriteMode.APPLY));
+        return brokers;
     }
 
     @Override
@@ -76,8 +96,8 @@ final class KafkaCanary implements Canary {
         KafkaConsumer<String, String> reader =
                 new KafkaConsumer<>(consuming, new StringDeserializer(), new StringDeserializer());
         consumer = Optional.of(reader);
-        List<TopicPartition> partitions = reader.partitionsFor(topic, PATIENCE).stream()
-                .map(found -> new TopicPartition(topic, found.partition()))
+        List<TopicPartition> partitions = IntStream.range(0, partitionCount)
+                .mapToObj(index -> new TopicPartition(topic, index))
                 .toList();
         reader.assign(partitions);
         next.putAll(reader.endOffsets(partitions, PATIENCE));
@@ -86,11 +106,16 @@ final class KafkaCanary implements Canary {
     @Override
     public List<String> check() {
         round++;
+        String operation = "WRITE";
         try {
             Map<TopicPartition, Long> written = write();
+            operation = "READ";
             return read(written);
         } catch (KafkaException e) {
-            return List.of("The canary topic " + topic + " could not be written and read: " + e);
+            return List.of("The canary topic " + topic + " could not be written and read: " + AdminErrors.reason(e)
+                    + (AdminErrors.classify(e) == AdminErrors.Kind.DENIED
+                            ? " Missing ACL: " + operation + " on topic " + topic + "."
+                            : ""));
         }
     }
 

@@ -2,7 +2,9 @@
 package io.quorate.upgrade.execute;
 
 import io.quorate.cluster.ClusterState;
+import io.quorate.cluster.Gap;
 import io.quorate.cluster.Topic;
+import io.quorate.internal.admin.AdminErrors;
 import io.quorate.observe.ClusterObservationException;
 import java.util.HashSet;
 import java.util.Map;
@@ -36,16 +38,21 @@ final class LeadersBack {
                                 + " partitions that they are the preferred leaders of." + problem);
                 break;
             }
-            try {
-                if (!context.gateway().electPreferredLeaders(preferred.away())) {
-                    context.board()
-                            .warn("Brokers before 2.4 cannot be asked to lead their partitions again; "
-                                    + "auto.leader.rebalance.enable does it, within minutes.");
-                    break;
-                }
-            } catch (KafkaException e) {
-                problem = " Preferred leaders were not elected: " + e;
+            Map<TopicPartition, KafkaException> failures = context.gateway().electPreferredLeaders(preferred.away());
+            if (failures.values().stream()
+                    .anyMatch(error -> AdminErrors.classify(error) == AdminErrors.Kind.UNSUPPORTED)) {
+                context.board()
+                        .warn(
+                                "The cluster does not support ElectLeaders, like Kafka before 2.4; auto.leader.rebalance.enable restores the preferred leaders within minutes.");
+                break;
             }
+            problem = failures.isEmpty()
+                    ? ""
+                    : " Failed elections: "
+                            + AdminErrors.gaps(failures, TopicPartition::toString).stream()
+                                    .limit(5)
+                                    .map(Gap::describe)
+                                    .toList();
             wait.pause();
             try {
                 preferred = Preferred.of(nodes, looks.observe());

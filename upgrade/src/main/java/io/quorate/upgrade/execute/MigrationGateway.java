@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 
 /** Brokers tell of brokers and topics; of the quorum only controllers tell, as long as some brokers use ZooKeeper. */
@@ -53,7 +54,7 @@ final class MigrationGateway implements ClusterGateway {
     }
 
     @Override
-    public boolean electPreferredLeaders(Set<TopicPartition> partitions) {
+    public Map<TopicPartition, KafkaException> electPreferredLeaders(Set<TopicPartition> partitions) {
         return brokers.electPreferredLeaders(partitions);
     }
 

@@ -1,80 +1,72 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.execute;
 
-import io.quorate.internal.KafkaFutures;
-import java.time.Duration;
-import java.util.ArrayList;
+import io.quorate.internal.admin.AdminCalls;
+import io.quorate.internal.admin.AdminErrors;
+import io.quorate.internal.admin.Recheck;
+import io.quorate.internal.admin.WriteMode;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.CreateTopicsOptions;
-import org.apache.kafka.clients.admin.DeleteTopicsOptions;
-import org.apache.kafka.clients.admin.DescribeLogDirsOptions;
 import org.apache.kafka.clients.admin.LogDirDescription;
 import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.common.errors.TopicExistsException;
-import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.Uuid;
 
 /** Finds out which brokers obey the controller: each is given a partition of a topic that is there for nothing else. */
 final class RollCall {
-    private static final String TOPIC = "quorate-roll-call";
+    static final String TOPIC = "quorate-roll-call";
 
-    private final Admin admin;
-    private final Duration callTimeout;
+    private final AdminCalls calls;
 
-    RollCall(Admin admin, Duration callTimeout) {
-        this.admin = admin;
-        this.callTimeout = callTimeout;
+    RollCall(AdminCalls calls) {
+        this.calls = calls;
     }
 
+    /** Reads before it writes, so it can be repeated after any error. */
     List<String> missing(Set<Integer> brokerIds) {
-        Map<Integer, List<Integer>> assignment = new TreeMap<>();
-        new TreeSet<>(brokerIds).forEach(broker -> assignment.put(assignment.size(), List.of(broker)));
-        try {
-            join(
-                    admin.createTopics(
-                                    List.of(new NewTopic(TOPIC, assignment)),
-                                    new CreateTopicsOptions().timeoutMs(millis()))
-                            .all(),
-                    "the topic " + TOPIC);
-        } catch (TopicExistsException e) {
-            // An earlier look has made it.
+        Set<Integer> brokers = new TreeSet<>(brokerIds);
+        if (!exists()) {
+            create(brokers);
         }
-        Map<Integer, Map<String, LogDirDescription>> dirs = join(
-                admin.describeLogDirs(brokerIds, new DescribeLogDirsOptions().timeoutMs(millis()))
-                        .allDescriptions(),
-                "log dirs");
-        List<String> missing = new ArrayList<>();
-        new TreeMap<>(dirs).forEach((broker, own) -> {
-            boolean hasIt = own.values().stream()
-                    .flatMap(dir -> dir.replicaInfos().keySet().stream())
-                    .anyMatch(partition -> partition.topic().equals(TOPIC));
-            if (!hasIt) {
-                missing.add("broker " + broker + " has not heard of the new controller");
-            }
-        });
-        return missing;
+        return calls.replicas().logDirs(brokers, RollCall::hasTopic).all().entrySet().stream()
+                .filter(broker -> !broker.getValue())
+                .map(broker -> "broker " + broker.getKey() + " has not heard of the new controller")
+                .toList();
     }
 
+    /** Deletes the topic. */
     void end() {
         try {
-            join(
-                    admin.deleteTopics(List.of(TOPIC), new DeleteTopicsOptions().timeoutMs(millis()))
-                            .all(),
-                    "the topic " + TOPIC);
-        } catch (UnknownTopicOrPartitionException e) {
-            // Nobody has made it.
+            AdminCalls.writeAndRecheck(
+                    () -> calls.topics().delete(TOPIC, Uuid.ZERO_UUID), () -> Recheck.appliedIf(!exists()));
+        } catch (KafkaException e) {
+            if (AdminErrors.classify(e) != AdminErrors.Kind.NOT_FOUND) {
+                throw e;
+            }
         }
     }
 
-    private int millis() {
-        return Math.toIntExact(callTimeout.toMillis());
+    private boolean exists() {
+        return calls.topics().names().get().contains(TOPIC);
     }
 
-    private <T> T join(org.apache.kafka.common.KafkaFuture<T> future, String what) {
-        return KafkaFutures.join(future, callTimeout, what);
+    private void create(Set<Integer> brokers) {
+        Map<Integer, List<Integer>> assignment = new TreeMap<>();
+        brokers.forEach(broker -> assignment.put(assignment.size(), List.of(broker)));
+        KafkaException error = calls.topics()
+                .create(List.of(new NewTopic(TOPIC, assignment)), WriteMode.APPLY)
+                .get(TOPIC);
+        if (error != null && AdminErrors.classify(error) != AdminErrors.Kind.ALREADY_DONE) {
+            throw error;
+        }
+    }
+
+    private static boolean hasTopic(Map<String, LogDirDescription> dirs) {
+        return dirs.values().stream()
+                .flatMap(dir -> dir.replicaInfos().keySet().stream())
+                .anyMatch(partition -> partition.topic().equals(TOPIC));
     }
 }

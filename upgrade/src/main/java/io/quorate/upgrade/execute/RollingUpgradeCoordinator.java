@@ -27,7 +27,7 @@ import org.apache.kafka.clients.admin.Admin;
  * RollingUpgradeCoordinator coordinator = RollingUpgradeCoordinator.builder(quorate, nodes, journal)
  *         .listener(event -> System.out.println(event.describe()))
  *         .build();
- * UpgradeResult result = coordinator.start(plan).await(Duration.ofHours(2));
+ * coordinator.start(plan).await(Duration.ofHours(2)).throwIfFailed();
  * }</pre>
  *
  * <ol>

@@ -118,7 +118,8 @@ public final class ZooKeeperMigration {
      * so nothing leads back behind it. Blocks. After a crash the same call continues.
      *
      * <pre>{@code
-     * migration.upgradeForGood(KafkaVersion.of("4.4.0"), way -> true, Duration.ofHours(6)); // without a stop
+     * migration.upgradeForGood(KafkaVersion.of("4.4.0"), way -> true, Duration.ofHours(6))
+     *         .forEach(UpgradeResult::throwIfFailed);
      * }</pre>
      *
      * @param target the release to arrive at

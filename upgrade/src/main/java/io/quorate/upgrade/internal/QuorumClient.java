@@ -5,7 +5,8 @@ import io.quorate.cluster.Gap;
 import io.quorate.cluster.MetadataQuorum;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.QuorumReplica;
-import io.quorate.internal.KafkaFutures;
+import io.quorate.internal.admin.AdminCalls;
+import io.quorate.internal.admin.AdminErrors;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
@@ -14,7 +15,6 @@ import java.util.OptionalLong;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.DescribeMetadataQuorumOptions;
 import org.apache.kafka.clients.admin.QuorumInfo;
 import org.apache.kafka.common.KafkaException;
 import org.jspecify.annotations.Nullable;
@@ -48,14 +48,17 @@ public final class QuorumClient implements AutoCloseable {
     /** The quorum as controllers see it. They answer little else, so {@code ClusterObserver} cannot ask them. */
     public Observed<MetadataQuorum> quorum() {
         try {
-            return Observed.present(ask(client -> translate(KafkaFutures.join(
-                    client.describeMetadataQuorum(new DescribeMetadataQuorumOptions()
-                                    .timeoutMs(Math.toIntExact(callTimeout.toMillis())))
-                            .quorumInfo(),
-                    callTimeout,
-                    "quorum"))));
+            return Observed.present(ask(client -> translate(new AdminCalls(client, callTimeout)
+                    .withoutRetries()
+                    .cluster()
+                    .quorum()
+                    .get())));
         } catch (KafkaException e) {
-            return Observed.unavailable(new Gap("quorum", Gap.Kind.UNREACHABLE, String.valueOf(e.getMessage())));
+            // A controller that is still starting reports other errors, even "unsupported", so only a denial is final.
+            return Observed.unavailable(
+                    AdminErrors.classify(e) == AdminErrors.Kind.DENIED
+                            ? AdminErrors.gap("quorum", e)
+                            : new Gap("quorum", Gap.Kind.UNREACHABLE, AdminErrors.reason(e)));
         }
     }
 

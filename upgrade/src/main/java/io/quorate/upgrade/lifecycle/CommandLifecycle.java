@@ -3,6 +3,8 @@ package io.quorate.upgrade.lifecycle;
 
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
+import io.quorate.error.OperationInterruptedException;
+import io.quorate.internal.poll.Poller;
 import io.quorate.time.Time;
 import io.quorate.upgrade.lifecycle.CommandRunner.Finished;
 import io.quorate.upgrade.version.KafkaVersion;
@@ -92,16 +94,12 @@ public final class CommandLifecycle implements BrokerLifecycle {
         Map<String, String> values = values(nodeId, fence);
         values.put("startId", request.startId());
         act(fence, nodeId, step, values, "");
-        long deadline = time.nanos() + request.timeout().toNanos();
-        while (!isGone(nodeId, request)) {
-            if (time.nanos() - deadline >= 0) {
-                throw new LifecycleException(
-                        nodeId,
-                        "Did not stop node " + nodeId + " within " + request.timeout() + ": "
-                                + status(nodeId).describe() + ". Look at its log; kill it if it hangs.",
-                        null);
-            }
-            pause(nodeId);
+        if (!awaitGone(nodeId, request)) {
+            throw new LifecycleException(
+                    nodeId,
+                    "Did not stop node " + nodeId + " within " + request.timeout() + ": "
+                            + status(nodeId).describe() + ". Look at its log; kill it if it hangs.",
+                    null);
         }
     }
 
@@ -111,11 +109,13 @@ public final class CommandLifecycle implements BrokerLifecycle {
         return status.isStopped() || (status.isRunning() && !status.startId().equals(Optional.of(request.startId())));
     }
 
-    private void pause(int nodeId) {
+    private boolean awaitGone(int nodeId, StopRequest request) {
         try {
-            time.sleep(LOOK);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+            return Poller.every(LOOK, time)
+                    .timeout(request.timeout())
+                    .until("node " + nodeId + " to stop", () -> isGone(nodeId, request), gone -> gone)
+                    .isMet();
+        } catch (OperationInterruptedException e) {
             throw new LifecycleException(nodeId, "Interrupted while node " + nodeId + " was to stop.", e);
         }
     }

@@ -2,19 +2,18 @@
 package io.quorate.upgrade.observe;
 
 import io.quorate.cluster.Observed;
-import io.quorate.internal.AdminReader;
+import io.quorate.internal.admin.LeaderCalls;
+import io.quorate.internal.admin.OffsetQuery;
 import io.quorate.upgrade.plan.Traffic;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
-import org.apache.kafka.clients.admin.ListOffsetsOptions;
-import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
 import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -26,10 +25,10 @@ final class TrafficReader {
     private static final Duration BEFORE = Duration.ofMinutes(55);
     private static final int SAMPLE = 1000;
 
-    private final AdminReader reader;
+    private final LeaderCalls leaders;
 
-    TrafficReader(AdminReader reader) {
-        this.reader = reader;
+    TrafficReader(LeaderCalls leaders) {
+        this.leaders = leaders;
     }
 
     Observed<Traffic> read(Set<TopicPartition> partitions, Instant now) {
@@ -89,20 +88,7 @@ final class TrafficReader {
     }
 
     private Observed<Map<TopicPartition, Long>> ask(String subject, List<TopicPartition> partitions, OffsetSpec when) {
-        Map<TopicPartition, OffsetSpec> question = new HashMap<>();
-        partitions.forEach(partition -> question.put(partition, when));
-        return reader.ask(
-                        subject,
-                        reader.admin()
-                                .listOffsets(question, reader.bounded(new ListOffsetsOptions()))
-                                .all(),
-                        TrafficReader::offsets)
-                .get();
-    }
-
-    private static Map<TopicPartition, Long> offsets(Map<TopicPartition, ListOffsetsResultInfo> infos) {
-        Map<TopicPartition, Long> offsets = new HashMap<>();
-        infos.forEach((partition, info) -> offsets.put(partition, info.offset()));
-        return offsets;
+        OffsetQuery query = new OffsetQuery(subject, partition -> when, IsolationLevel.READ_UNCOMMITTED);
+        return leaders.offsets(query, partitions).observed(partition -> subject);
     }
 }

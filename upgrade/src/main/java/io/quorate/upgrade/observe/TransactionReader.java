@@ -3,11 +3,10 @@ package io.quorate.upgrade.observe;
 
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
-import io.quorate.internal.AdminReader;
+import io.quorate.internal.admin.AdminCalls;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
-import org.apache.kafka.clients.admin.ListTransactionsOptions;
 import org.apache.kafka.clients.admin.TransactionState;
 
 /** Lists the transactions that have been open for longer than transactions may be. */
@@ -22,24 +21,22 @@ final class TransactionReader {
             TransactionState.PREPARE_ABORT,
             TransactionState.PREPARE_EPOCH_FENCE);
 
-    private final AdminReader reader;
+    private final AdminCalls calls;
 
-    TransactionReader(AdminReader reader) {
-        this.reader = reader;
+    TransactionReader(AdminCalls calls) {
+        this.calls = calls;
     }
 
     Observed<List<String>> read() {
-        ListTransactionsOptions options = reader.bounded(new ListTransactionsOptions())
-                .filterStates(UNFINISHED)
-                .filterOnDuration(TOO_LONG.toMillis());
-        Observed<List<String>> found = reader.ask(
-                        "transactions", reader.admin().listTransactions(options).all(), all -> all.stream()
-                                .map(open -> "transaction " + open.transactionalId() + " of producer "
-                                        + open.producerId() + " has been " + open.state() + " for more than "
-                                        + TOO_LONG.toMinutes() + " min")
-                                .sorted()
-                                .toList())
-                .get();
+        Observed<List<String>> found = calls.transactions()
+                .list(options -> options.filterStates(UNFINISHED).filterOnDuration(TOO_LONG.toMillis()))
+                .map(all -> all.stream()
+                        .map(open -> "transaction " + open.transactionalId() + " of producer "
+                                + open.producerId() + " has been " + open.state() + " for more than "
+                                + TOO_LONG.toMinutes() + " min")
+                        .sorted()
+                        .toList())
+                .observed("transactions");
         boolean tooOld = found.gaps().stream().anyMatch(gap -> gap.kind() == Gap.Kind.UNSUPPORTED);
         return tooOld
                 ? Observed.unavailable(new Gap(

@@ -16,6 +16,7 @@ import io.quorate.cluster.Topic;
 import io.quorate.group.ConsumerGroups;
 import io.quorate.internal.AdminReader;
 import io.quorate.internal.Durations;
+import io.quorate.internal.admin.AdminCalls;
 import io.quorate.observe.ClusterObserver;
 import io.quorate.observe.KafkaVersionProbe;
 import io.quorate.upgrade.lifecycle.BrokerLifecycle;
@@ -97,7 +98,7 @@ public final class UpgradeObserver {
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
     public UpgradeSurvey observe() {
-        AdminReader reader = new AdminReader(admin, callTimeout);
+        AdminCalls calls = new AdminCalls(admin, callTimeout);
         ClusterState state =
                 ClusterObserver.builder(admin).callTimeout(callTimeout).build().observe();
         Nodes nodes = nodes(state);
@@ -107,6 +108,8 @@ public final class UpgradeObserver {
         Map<Integer, InterBrokerProtocol> protocols = new TreeMap<>();
         software.forEach((node, seen) -> seen.protocol().value().ifPresent(found -> protocols.put(node, found)));
         Map<Integer, Observed<List<String>>> clients = oldClients(versions.keySet());
+        TrafficReader traffic =
+                new TrafficReader(calls.leaders(state.topics().orElse(Map.of()).values()));
         UpgradeSurvey.Builder survey = UpgradeSurvey.builder(state, era)
                 .versions(versions)
                 .protocols(protocols)
@@ -114,20 +117,19 @@ public final class UpgradeObserver {
                 .oldClients(clients)
                 .migratingControllers(
                         new MigrationReader(nodes.probe(), lifecycle).read(nodes.brokers(), nodes.voters()))
-                .hangingTransactions(new TransactionReader(reader).read())
-                .traffic(new TrafficReader(reader).read(partitions(state), state.observedAt()));
+                .hangingTransactions(new TransactionReader(calls).read())
+                .traffic(traffic.read(partitions(state), state.observedAt()));
         var groups =
                 ConsumerGroups.builder(admin).callTimeout(callTimeout).build().observe();
         survey.groups(groups.value()
                 .map(found -> Observed.of(Set.copyOf(found.keySet()), groups.gaps()))
                 .orElseGet(() -> Observed.unavailable(groups.gaps().get(0))));
         if (era == Era.ZOOKEEPER) {
-            zookeeperController(reader).ifPresent(survey::zookeeperController);
+            zookeeperController(calls).ifPresent(survey::zookeeperController);
         } else if (versions.values().stream()
                 .flatMap(version -> version.line().stream())
                 .anyMatch(line -> line.major() < 4)) {
-            survey.topicsAheadOfTheClock(
-                    new TrafficReader(reader).aheadOfTheClock(partitions(state), state.observedAt()));
+            survey.topicsAheadOfTheClock(traffic.aheadOfTheClock(partitions(state), state.observedAt()));
         }
         return survey.build();
     }
@@ -266,7 +268,8 @@ public final class UpgradeObserver {
     }
 
     /** It is only kept for the end: where it is not told, it goes when its turn comes. */
-    private static Optional<Integer> zookeeperController(AdminReader reader) {
+    private static Optional<Integer> zookeeperController(AdminCalls calls) {
+        AdminReader reader = new AdminReader(calls.admin(), calls.callTimeout());
         return reader.ask(
                         "controller",
                         reader.admin()

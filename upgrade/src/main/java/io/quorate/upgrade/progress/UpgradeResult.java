@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.progress;
 
+import io.quorate.result.OperationResult;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -24,7 +25,8 @@ public record UpgradeResult(
         Instant ended,
         List<String> reasons,
         List<String> warnings,
-        List<NodeTiming> timings) {
+        List<NodeTiming> timings)
+        implements OperationResult {
     /** How a run can end. */
     public enum Outcome {
         /** Every node runs the new release and the cluster was verified. What is irreversible waits for a separate call. */
@@ -74,7 +76,13 @@ public record UpgradeResult(
         return Duration.between(began, ended);
     }
 
-    /** {@return the result as text for people} */
+    /** {@return the same as {@link #isDone()}} */
+    @Override
+    public boolean isSuccess() {
+        return isDone();
+    }
+
+    @Override
     public String describe() {
         StringBuilder text = new StringBuilder(
                 "Run " + runId + ": " + outcome + " after " + duration().toSeconds() + " s");

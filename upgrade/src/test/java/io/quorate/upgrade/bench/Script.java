@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.bench;
 
-import io.quorate.internal.KafkaFutures;
 import io.quorate.observe.ClusterCondition;
 import io.quorate.observe.ClusterConditions;
 import io.quorate.observe.ClusterObserver;
@@ -91,7 +90,11 @@ final class Script {
 
     /** {@code kafka-leader-election.sh --election-type preferred --all-topic-partitions}. */
     void electPreferredLeaders() {
-        KafkaFutures.join(
-                cluster.admin().electLeaders(ElectionType.PREFERRED, null).partitions(), ATMOST, "elections");
+        cluster.admin()
+                .electLeaders(ElectionType.PREFERRED, null)
+                .partitions()
+                .toCompletionStage()
+                .toCompletableFuture()
+                .join();
     }
 }

@@ -29,8 +29,11 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
 
 /**
  * A cluster without processes. It changes only while time passes, and time passes only while somebody waits: what a run saw
@@ -291,12 +294,13 @@ final class SimulatedCluster implements ClusterGateway, Time {
     }
 
     @Override
-    public boolean electPreferredLeaders(Set<TopicPartition> wanted) {
+    public Map<TopicPartition, KafkaException> electPreferredLeaders(Set<TopicPartition> wanted) {
         if (isTooOldToElect) {
-            return false;
+            return wanted.stream()
+                    .collect(Collectors.toMap(key -> key, key -> new UnsupportedVersionException("too old")));
         }
         partitions.forEach(SimulatedPartition::elect);
-        return true;
+        return Map.of();
     }
 
     @Override

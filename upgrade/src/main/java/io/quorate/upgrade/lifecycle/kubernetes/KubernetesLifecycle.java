@@ -7,6 +7,8 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
+import io.quorate.error.OperationInterruptedException;
+import io.quorate.internal.poll.Poller;
 import io.quorate.time.Time;
 import io.quorate.upgrade.lifecycle.BrokerLifecycle;
 import io.quorate.upgrade.lifecycle.ConfigChange;
@@ -321,19 +323,14 @@ public final class KubernetesLifecycle implements BrokerLifecycle {
     }
 
     private boolean await(int nodeId, Duration atMost, BooleanSupplier condition) {
-        long deadline = time.nanos() + atMost.toNanos();
-        while (!condition.getAsBoolean()) {
-            if (time.nanos() - deadline >= 0) {
-                return false;
-            }
-            try {
-                time.sleep(LOOK);
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                throw new LifecycleException(nodeId, "Interrupted while waiting for node " + nodeId + ".", e);
-            }
+        try {
+            return Poller.every(LOOK, time)
+                    .timeout(atMost)
+                    .until("node " + nodeId, condition::getAsBoolean, met -> met)
+                    .isMet();
+        } catch (OperationInterruptedException e) {
+            throw new LifecycleException(nodeId, "Interrupted while waiting for node " + nodeId + ".", e);
         }
-        return true;
     }
 
     private void asking(int nodeId, String what, Consumer<NodeSet> act) {

@@ -83,7 +83,8 @@ public final class MigrationObserver {
         UpgradeSurvey cluster = observer.build().observe();
         Set<Integer> brokers = MigrationSurvey.brokerIds(cluster.state());
         Map<Integer, NodeSettings> files = new SettingsReader(settings.admin, settings.callTimeout)
-                .read(cluster.state().onlineBrokers());
+                .read(cluster.state().onlineBrokers())
+                .orElse(Map.of());
         return new MigrationSurvey(cluster, signs(brokers), files, obstacle(), note());
     }
 

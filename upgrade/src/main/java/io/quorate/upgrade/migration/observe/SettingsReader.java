@@ -1,47 +1,44 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.migration.observe;
 
-import io.quorate.internal.AdminReader;
+import io.quorate.cluster.Gap;
+import io.quorate.cluster.Observed;
+import io.quorate.internal.admin.AdminCalls;
+import io.quorate.internal.admin.ConfigCalls;
+import io.quorate.internal.admin.Reply;
 import io.quorate.upgrade.migration.plan.NodeSettings;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
-import org.apache.kafka.clients.admin.DescribeConfigsOptions;
-import org.apache.kafka.common.KafkaFuture;
-import org.apache.kafka.common.config.ConfigResource;
 
-/** Asks each broker for its own settings. One that does not answer is left out. */
+/** Asks each broker for its own settings. One that does not answer leaves a gap. */
 final class SettingsReader {
-    private final AdminReader reader;
+    private final AdminCalls calls;
 
     SettingsReader(Admin admin, Duration callTimeout) {
-        this.reader = new AdminReader(admin, callTimeout);
+        this.calls = new AdminCalls(admin, callTimeout);
     }
 
-    Map<Integer, NodeSettings> read(Set<Integer> brokers) {
+    Observed<Map<Integer, NodeSettings>> read(Set<Integer> brokers) {
         // One request each: one that does not answer does not hold up the others.
-        Map<Integer, KafkaFuture<Config>> futures = new TreeMap<>();
-        for (int node : new TreeSet<>(brokers)) {
-            ConfigResource broker = new ConfigResource(ConfigResource.Type.BROKER, String.valueOf(node));
-            DescribeConfigsOptions options = reader.bounded(new DescribeConfigsOptions().includeSynonyms(true));
-            reader.admin()
-                    .describeConfigs(List.of(broker), options)
-                    .values()
-                    .values()
-                    .forEach(future -> futures.put(node, future));
-        }
+        Map<Integer, Reply<Config>> replies = new TreeMap<>();
+        brokers.forEach(node -> replies.put(node, calls.configs().describeWithSynonyms(ConfigCalls.broker(node))));
         Map<Integer, NodeSettings> found = new TreeMap<>();
-        reader.collect(
-                futures, node -> "configs of broker " + node, (node, config) -> found.put(node, settings(config)));
-        return found;
+        List<Gap> gaps = new ArrayList<>();
+        replies.forEach((node, reply) -> {
+            Observed<Config> config = reply.observed("configs of broker " + node);
+            config.value().ifPresent(value -> found.put(node, settings(value)));
+            gaps.addAll(config.gaps());
+        });
+        return Observed.of(found, gaps);
     }
 
     private static NodeSettings settings(Config config) {

@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.migration.observe;
 
+import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
-import io.quorate.internal.KafkaFutures;
+import io.quorate.internal.admin.AdminCalls;
+import io.quorate.internal.admin.AdminErrors;
+import io.quorate.internal.admin.ConfigCalls;
 import io.quorate.observe.KafkaVersionProbe;
 import io.quorate.upgrade.internal.QuorumClient;
 import io.quorate.upgrade.lifecycle.NodeStatus;
@@ -18,11 +21,7 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import org.apache.kafka.clients.admin.DescribeConfigsOptions;
-import org.apache.kafka.clients.admin.ListTopicsOptions;
 import org.apache.kafka.common.KafkaException;
-import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
 /** Asks each node what it says of the migration. */
 final class SignReader {
@@ -38,13 +37,17 @@ final class SignReader {
 
     MigrationSigns read(Set<Integer> expected) {
         List<String> unseen = new ArrayList<>();
-        Map<Integer, NodeSettings> files = new SettingsReader(settings.admin, settings.callTimeout).read(expected);
+        Observed<Map<Integer, NodeSettings>> files =
+                new SettingsReader(settings.admin, settings.callTimeout).read(expected);
         Map<Integer, BrokerMode> modes = new TreeMap<>();
-        files.forEach((node, file) -> modes.put(node, mode(file)));
+        files.orElse(Map.of()).forEach((node, file) -> modes.put(node, mode(file)));
         new TreeSet<>(expected)
                 .stream()
                         .filter(node -> !modes.containsKey(node))
                         .forEach(node -> unseen.add("broker " + node + " does not tell its mode"));
+        files.gaps().stream()
+                .filter(gap -> gap.kind() != Gap.Kind.UNREACHABLE)
+                .forEach(gap -> unseen.add(gap.describe()));
         Map<Integer, Boolean> controllers = controllers(unseen);
         OptionalInt state = controllers.isEmpty() ? OptionalInt.empty() : state(controllers.keySet());
         boolean decides = modes.values().stream().allMatch(mode -> mode == BrokerMode.MIGRATION);
@@ -106,13 +109,10 @@ final class SignReader {
 
     private Optional<Boolean> copied() {
         try {
-            Set<String> topics = KafkaFutures.join(
-                    settings.admin
-                            .listTopics(
-                                    new ListTopicsOptions().listInternal(true).timeoutMs(millis()))
-                            .names(),
-                    settings.callTimeout,
-                    "topics");
+            Set<String> topics = new AdminCalls(settings.admin, settings.callTimeout)
+                    .topics()
+                    .names()
+                    .get();
             Optional<String> any = topics.stream().sorted().findFirst();
             return any.map(this::isKnown);
         } catch (KafkaException e) {
@@ -121,20 +121,18 @@ final class SignReader {
     }
 
     private boolean isKnown(String topic) {
-        ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
+
         try {
-            quorum.ask(admin -> KafkaFutures.join(
-                    admin.describeConfigs(List.of(resource), new DescribeConfigsOptions().timeoutMs(millis()))
-                            .all(),
-                    settings.callTimeout,
-                    "configs of " + topic + " at the controllers"));
+            quorum.ask(admin -> new AdminCalls(admin, settings.callTimeout)
+                    .configs()
+                    .describe(ConfigCalls.topic(topic))
+                    .get());
             return true;
-        } catch (UnknownTopicOrPartitionException e) {
+        } catch (KafkaException e) {
+            if (AdminErrors.classify(e) != AdminErrors.Kind.NOT_FOUND) {
+                throw e;
+            }
             return false;
         }
-    }
-
-    private int millis() {
-        return Math.toIntExact(settings.callTimeout.toMillis());
     }
 }
