@@ -14,6 +14,7 @@ import io.quorate.reassignment.internal.ending.Leftovers;
 import io.quorate.reassignment.internal.moves.MoveTable;
 import io.quorate.reassignment.internal.moves.ProgressMeter;
 import io.quorate.reassignment.internal.moves.Route;
+import io.quorate.reassignment.internal.run.CallErrors;
 import io.quorate.reassignment.internal.run.HaltException;
 import io.quorate.reassignment.internal.run.LeaderElection;
 import io.quorate.reassignment.internal.run.LogDirPlacement;
@@ -41,9 +42,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.errors.RetriableException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -311,7 +312,10 @@ final class ReassignmentRun {
         try {
             ClusterState state = context.gateway().observe(Set.of(), name -> false);
             brokers.look(state.onlineBrokers(), context.nanos());
-        } catch (ClusterObservationException | RetriableException e) {
+        } catch (ClusterObservationException | KafkaException e) {
+            if (!CallErrors.mayPass(e)) {
+                throw e;
+            }
             LOGGER.debug("It is not known which brokers are online", e);
         }
         return brokers.online();

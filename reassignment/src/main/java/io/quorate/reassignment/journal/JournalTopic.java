@@ -1,8 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.journal;
 
-import io.quorate.error.OperationInterruptedException;
-import io.quorate.internal.KafkaFutures;
+import io.quorate.internal.admin.AdminCalls;
+import io.quorate.internal.admin.AdminClients;
+import io.quorate.internal.admin.AdminErrors;
+import io.quorate.internal.admin.ConfigCalls;
+import io.quorate.internal.admin.OffsetQuery;
+import io.quorate.internal.admin.Recheck;
+import io.quorate.internal.admin.Reply;
+import io.quorate.internal.admin.WriteMode;
+import io.quorate.internal.poll.Poller;
 import io.quorate.time.Time;
 import java.time.Duration;
 import java.util.HashMap;
@@ -11,9 +18,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -21,9 +30,6 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.errors.TopicExistsException;
-import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
@@ -81,21 +87,15 @@ final class JournalTopic {
     }
 
     private Optional<String> cleanupPolicy(Admin admin) {
-        ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
-        try {
-            var answer = admin.describeConfigs(List.of(resource)).all();
-            return Optional.ofNullable(KafkaFutures.join(answer, callTimeout, "topic " + topic)
-                            .get(resource))
-                    .map(found -> found.get(CLEANUP_POLICY).value());
-        } catch (UnknownTopicOrPartitionException e) {
-            return Optional.empty();
-        }
+        Reply<Config> reply = calls(admin).configs().describe(ConfigCalls.topic(topic));
+        return reply.error().map(AdminErrors::classify).equals(Optional.of(AdminErrors.Kind.NOT_FOUND))
+                ? Optional.empty()
+                : Optional.of(reply.get().get(CLEANUP_POLICY).value());
     }
 
     /** Returns the cleanup policy of the new topic. */
     private String create(Admin admin) {
-        int brokers = KafkaFutures.join(admin.describeCluster().nodes(), callTimeout, "the brokers")
-                .size();
+        int brokers = calls(admin).cluster().describe().get().nodes().size();
         int replicas = Math.max(1, Math.min(3, brokers));
         NewTopic journal = new NewTopic(topic, 1, (short) replicas)
                 .configs(Map.of(
@@ -108,31 +108,22 @@ final class JournalTopic {
                         "16777216",
                         "min.cleanable.dirty.ratio",
                         "0.1"));
-        try {
-            KafkaFutures.join(
-                    admin.createTopics(List.of(journal)).all(), callTimeout, "the creation of topic " + topic);
-        } catch (TopicExistsException e) {
-            // Somebody else was faster. What they made is looked at like any other.
-        }
+        var failures = AdminCalls.writeAndRecheck(
+                List.of(topic),
+                names -> calls(admin).topics().create(List.of(journal), WriteMode.APPLY),
+                names -> name -> Recheck.appliedIf(cleanupPolicy(admin).isPresent()));
+        // A topic that another process created first is checked like any other.
+        failures.values().removeIf(error -> AdminErrors.classify(error) == AdminErrors.Kind.ALREADY_DONE);
+        AdminErrors.throwFirst(failures);
         // The broker that is asked may not have heard of the topic yet.
-        long deadline = time.nanos() + callTimeout.toNanos();
-        Optional<String> policy = cleanupPolicy(admin);
-        while (policy.isEmpty()) {
-            if (time.nanos() > deadline) {
-                throw new JournalException(
+        return Poller.every(PAUSE, time)
+                .timeout(callTimeout)
+                .until("topic " + topic, () -> cleanupPolicy(admin), Optional::isPresent)
+                .last()
+                .orElseThrow(() -> new JournalException(
                         "Did not open the journal: topic " + topic + " was created and not seen within " + callTimeout
                                 + ". Try again.",
-                        null);
-            }
-            try {
-                time.sleep(PAUSE);
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                throw new OperationInterruptedException("topic " + topic);
-            }
-            policy = cleanupPolicy(admin);
-        }
-        return policy.get();
+                        null));
     }
 
     /**
@@ -174,9 +165,20 @@ final class JournalTopic {
 
     private long end() {
         try (Admin admin = admin()) {
-            var ends = admin.listOffsets(Map.of(partition(), OffsetSpec.latest()));
-            return KafkaFutures.join(ends.partitionResult(partition()), callTimeout, "the end of topic " + topic)
-                    .offset();
+            // A broker may not know the new topic or its new leader yet.
+            Supplier<Reply<Long>> read = () -> calls(admin)
+                    .leaders(List.of())
+                    .offsets(OffsetQuery.END, List.of(partition()))
+                    .only();
+            Predicate<KafkaException> mayPass = error ->
+                    AdminErrors.isTransient(error) || AdminErrors.classify(error) == AdminErrors.Kind.NOT_FOUND;
+            return Poller.every(PAUSE, time)
+                    .timeout(callTimeout)
+                    .until("the end of topic " + topic, read, reply -> reply.error()
+                            .filter(mayPass)
+                            .isEmpty())
+                    .last()
+                    .get();
         }
     }
 
@@ -194,7 +196,11 @@ final class JournalTopic {
     }
 
     private Admin admin() {
-        return Admin.create(config(Map.of("default.api.timeout.ms", millis(), "request.timeout.ms", millis())));
+        return AdminClients.create(clientConfig, callTimeout);
+    }
+
+    private AdminCalls calls(Admin admin) {
+        return new AdminCalls(admin, callTimeout);
     }
 
     private Consumer<String, String> consumer() {
@@ -225,9 +231,17 @@ final class JournalTopic {
     }
 
     JournalException unreachable(KafkaException e) {
+        if (AdminErrors.classify(e) == AdminErrors.Kind.DENIED) {
+            // The errors of the producer and the consumer do not name the ACL.
+            return new JournalException(
+                    "Access to the journal was denied: " + AdminErrors.reason(e)
+                            + ". It needs READ, WRITE and DESCRIBE_CONFIGS on topic " + topic
+                            + " (and CREATE if it does not exist), and WRITE on transactional ids with the prefix quorate-reassignment-.",
+                    e);
+        }
         return new JournalException(
                 "Did not reach the journal in topic " + topic + ": "
-                        + e.getClass().getSimpleName() + ": " + e.getMessage()
+                        + AdminErrors.reason(e)
                         + ". No step is taken that is not in it; try again when the topic has a leader and enough replicas in sync.",
                 e);
     }

@@ -1,28 +1,27 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.throttle;
 
-import io.quorate.internal.AdminReader;
+import io.quorate.internal.admin.AdminCalls;
+import io.quorate.internal.admin.AdminErrors;
+import io.quorate.internal.admin.ConfigCalls;
+import io.quorate.internal.admin.WriteMode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.BiConsumer;
-import java.util.function.ToIntFunction;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
-import org.apache.kafka.clients.admin.AlterConfigsOptions;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
-import org.apache.kafka.clients.admin.DescribeConfigsOptions;
 import org.apache.kafka.common.KafkaException;
-import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.errors.UnsupportedVersionException;
 
-/** Speaks to brokers. Each broker is spoken to in a request of its own, so that one that is down delays nobody. */
+/** The throttle configs of real brokers. */
 final class AdminThrottleGateway implements ThrottleGateway {
     private static final Set<String> KEYS =
             Set.of(LEADER_REPLICAS, FOLLOWER_REPLICAS, LEADER_RATE, FOLLOWER_RATE, LOG_DIR_RATE);
@@ -30,47 +29,18 @@ final class AdminThrottleGateway implements ThrottleGateway {
     /** The controller writes the answer to a request as one batch of its log, which may have 8 MiB. */
     private static final int MOST_BYTES = 1 << 20;
 
-    private static final int MOST_TOPICS = 200;
-
-    private final AdminReader reader;
+    private final ConfigCalls configs;
 
     AdminThrottleGateway(Admin admin, Duration callTimeout) {
-        this.reader = new AdminReader(admin, callTimeout);
+        this.configs = new AdminCalls(admin, callTimeout).configs();
     }
 
     @Override
     public Reading read(Collection<ConfigResource> resources) {
-        Map<ConfigResource, KafkaFuture<Config>> futures = AdminReader.ordered();
-        for (List<ConfigResource> request : requests(resources, any -> 0)) {
-            var options = reader.bounded(new DescribeConfigsOptions());
-            futures.putAll(reader.admin().describeConfigs(request, options).values());
-        }
+        var replies = configs.describe(resources, resource -> resource, AdminThrottleGateway::own);
         Map<ConfigResource, Map<String, String>> found = new HashMap<>();
-        Map<ConfigResource, KafkaException> failed =
-                collect(futures, (resource, config) -> found.put(resource, own(resource, config)));
-        return new Reading(found, failed);
-    }
-
-    /** Groups resources into requests: each broker alone, and as many topics as fit. */
-    private static List<List<ConfigResource>> requests(
-            Collection<ConfigResource> resources, ToIntFunction<ConfigResource> size) {
-        List<List<ConfigResource>> requests = new ArrayList<>();
-        List<ConfigResource> topics = new ArrayList<>();
-        int bytes = 0;
-        for (ConfigResource resource : resources) {
-            if (resource.type() != ConfigResource.Type.TOPIC) {
-                requests.add(List.of(resource));
-                continue;
-            }
-            if (topics.isEmpty() || topics.size() == MOST_TOPICS || bytes > MOST_BYTES) {
-                topics = new ArrayList<>();
-                requests.add(topics);
-                bytes = 0;
-            }
-            topics.add(resource);
-            bytes += size.applyAsInt(resource);
-        }
-        return requests;
+        replies.collect(Texts::name, found::put);
+        return new Reading(found, replies.failures());
     }
 
     /** A value that comes from anywhere else would not be there if the resource's own was deleted. */
@@ -96,17 +66,35 @@ final class AdminThrottleGateway implements ThrottleGateway {
     @Override
     public Map<ConfigResource, KafkaException> alter(Map<ConfigResource, Map<String, ConfigChange>> changes) {
         changes.forEach(AdminThrottleGateway::refuseLongValues);
-        Map<ConfigResource, KafkaFuture<Void>> futures = new HashMap<>();
-        ToIntFunction<ConfigResource> size = resource -> changes.getOrDefault(resource, Map.of()).values().stream()
-                .mapToInt(ConfigChange::length)
-                .sum();
-        for (List<ConfigResource> request : requests(changes.keySet(), size)) {
-            Map<ConfigResource, Collection<AlterConfigOp>> ops = new HashMap<>();
-            request.forEach(resource -> ops.put(resource, ops(changes.getOrDefault(resource, Map.of()))));
-            var options = reader.bounded(new AlterConfigsOptions());
-            futures.putAll(reader.admin().incrementalAlterConfigs(ops, options).values());
+        Map<ConfigResource, KafkaException> failed = new HashMap<>();
+        requests(changes).forEach(request -> failed.putAll(configs.alter(request, WriteMode.APPLY)));
+        if (!failed.isEmpty()
+                && failed.size() == changes.size()
+                && failed.values().stream()
+                        .allMatch(error -> AdminErrors.classify(error) == AdminErrors.Kind.UNSUPPORTED)) {
+            throw new ThrottleUnsupportedException(failed.values().iterator().next());
         }
-        return collect(futures, (resource, nothing) -> {});
+        return failed;
+    }
+
+    /** Limits the bytes of a request. Brokers come last, so that one that is down holds up no topic. */
+    private static List<Map<ConfigResource, Collection<AlterConfigOp>>> requests(
+            Map<ConfigResource, Map<String, ConfigChange>> changes) {
+        var entries = new ArrayList<>(changes.entrySet());
+        entries.sort(Comparator.comparing(entry -> entry.getKey().type() == ConfigResource.Type.BROKER));
+        List<Map<ConfigResource, Collection<AlterConfigOp>>> requests = new ArrayList<>();
+        int bytes = 0;
+        for (var entry : entries) {
+            if (requests.isEmpty() || bytes > MOST_BYTES) {
+                requests.add(new LinkedHashMap<>());
+                bytes = 0;
+            }
+            requests.get(requests.size() - 1).put(entry.getKey(), ops(entry.getValue()));
+            bytes += entry.getValue().values().stream()
+                    .mapToInt(ConfigChange::length)
+                    .sum();
+        }
+        return requests;
     }
 
     private static Collection<AlterConfigOp> ops(Map<String, ConfigChange> values) {
@@ -126,20 +114,5 @@ final class AdminThrottleGateway implements ThrottleGateway {
                         + ". List fewer replicas, or all of them as *.");
             }
         });
-    }
-
-    private <T> Map<ConfigResource, KafkaException> collect(
-            Map<ConfigResource, KafkaFuture<T>> futures, BiConsumer<ConfigResource, T> whenAnswered) {
-        Map<ConfigResource, KafkaException> failed = new HashMap<>();
-        futures.forEach((resource, future) -> {
-            try {
-                whenAnswered.accept(resource, reader.join(future, "the throttle of " + Texts.name(resource)));
-            } catch (UnsupportedVersionException e) {
-                throw new ThrottleUnsupportedException(e);
-            } catch (KafkaException e) {
-                failed.put(resource, e);
-            }
-        });
-        return failed;
     }
 }

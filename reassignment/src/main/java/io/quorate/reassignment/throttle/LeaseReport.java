@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.throttle;
 
+import io.quorate.internal.admin.AdminErrors;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -21,8 +22,7 @@ final class LeaseReport {
     }
 
     void missing(Map<ConfigResource, KafkaException> failed) {
-        failed.forEach((resource, error) ->
-                missing.put(resource, error.getClass().getSimpleName() + ": " + error.getMessage()));
+        failed.forEach((resource, error) -> missing.put(resource, AdminErrors.reason(error)));
     }
 
     void happened(ThrottleEvent event) {

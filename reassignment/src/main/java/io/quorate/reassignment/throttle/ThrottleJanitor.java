@@ -5,8 +5,8 @@ import io.quorate.cluster.Broker;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.OngoingReassignment;
-import io.quorate.internal.AdminReader;
-import io.quorate.internal.Gaps;
+import io.quorate.internal.admin.AdminCalls;
+import io.quorate.internal.admin.AdminErrors;
 import io.quorate.observe.ClusterObserver;
 import io.quorate.observe.Section;
 import io.quorate.reassignment.journal.JournalSession;
@@ -23,7 +23,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.DescribeLogDirsOptions;
 import org.apache.kafka.clients.admin.ReplicaInfo;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.ConfigResource;
@@ -98,7 +97,8 @@ public final class ThrottleJanitor {
         }
         List<OngoingReassignment> ongoing = state.reassignments().orElse(List.of());
         ThrottleGateway.Reading reading = gateway.read(resources(state));
-        reading.failed().forEach((resource, error) -> gaps.add(Gaps.of("throttle of " + Texts.name(resource), error)));
+        reading.failed()
+                .forEach((resource, error) -> gaps.add(AdminErrors.gap("throttle of " + Texts.name(resource), error)));
         return ThrottleReport.of(reading.found(), ongoing, movingLogDirs(online, reading.found(), gaps), gaps);
     }
 
@@ -107,9 +107,8 @@ public final class ThrottleJanitor {
             Set<Integer> online, Map<ConfigResource, Map<String, String>> found, List<Gap> gaps) {
         Set<Integer> moving = new HashSet<>(online);
         if (found.values().stream().anyMatch(values -> values.containsKey(ThrottleGateway.LOG_DIR_RATE))) {
-            AdminReader reader = new AdminReader(admin, callTimeout);
-            var answers = admin.describeLogDirs(online, reader.bounded(new DescribeLogDirsOptions()));
-            gaps.addAll(reader.collect(answers.descriptions(), id -> "log dirs of broker " + id, (id, dirs) -> {
+            var replies = new AdminCalls(admin, callTimeout).replicas().logDirs(online, dirs -> dirs);
+            gaps.addAll(replies.collect(id -> "log dirs of broker " + id, (id, dirs) -> {
                 var replicas = dirs.values().stream().flatMap(dir -> dir.replicaInfos().values().stream());
                 if (replicas.noneMatch(ReplicaInfo::isFuture)) {
                     moving.remove(id);
@@ -156,7 +155,7 @@ public final class ThrottleJanitor {
         removed.removeIf(left -> {
             KafkaException error = failed.get(left.resource());
             if (error != null) {
-                kept.put(left, error.getClass().getSimpleName() + ": " + error.getMessage());
+                kept.put(left, AdminErrors.reason(error));
             }
             return error != null;
         });

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.throttle;
 
+import io.quorate.internal.admin.AdminErrors;
 import io.quorate.reassignment.journal.JournalException;
 import io.quorate.reassignment.journal.JournalOwnershipException;
 import io.quorate.reassignment.journal.JournalSession;
@@ -18,7 +19,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
 /**
  * Internal, public only for another package of Quorate: a replication throttle that is set for the length of a run.
@@ -163,7 +163,7 @@ public final class ThrottleLease {
     /** A topic that is gone has no throttle any more; anything else that does not answer is tried again. */
     private void unread(Reading reading, Set<String> needed) {
         reading.failed().forEach((resource, error) -> {
-            if (error instanceof UnknownTopicOrPartitionException && !needed.contains(resource.name())) {
+            if (AdminErrors.classify(error) == AdminErrors.Kind.NOT_FOUND && !needed.contains(resource.name())) {
                 LeaseChange.restored(journal, configs.owed(resource));
             } else {
                 report.missing(Map.of(resource, error));

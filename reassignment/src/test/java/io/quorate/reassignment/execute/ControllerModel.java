@@ -306,9 +306,9 @@ final class ControllerModel implements ModelGateway {
     }
 
     @Override
-    public void electPreferredLeaders(Set<TopicPartition> elections) {
+    public Map<TopicPartition, KafkaException> electPreferredLeaders(Set<TopicPartition> elections) {
         assertThat(elections).as("a request for nothing").isNotEmpty();
-        call(Map.of(), () -> {
+        return call(Map.of(), () -> {
             for (TopicPartition name : elections) {
                 PartitionModel partition = partitions.get(name);
                 if (partition != null && partition.isr.contains(partition.replicas.get(0))) {

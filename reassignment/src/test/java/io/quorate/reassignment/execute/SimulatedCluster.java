@@ -184,9 +184,9 @@ final class SimulatedCluster implements ModelGateway {
     }
 
     @Override
-    public void electPreferredLeaders(Set<TopicPartition> partitions) {
+    public Map<TopicPartition, KafkaException> electPreferredLeaders(Set<TopicPartition> partitions) {
         assertThat(partitions).as("a request for nothing").isNotEmpty();
-        write(partitions, () -> {
+        return write(partitions, () -> {
             partitions.forEach(partition -> truth = States.edit(
                     truth, partition, found -> found.leader(found.build().preferredLeader())));
             return Map.of();

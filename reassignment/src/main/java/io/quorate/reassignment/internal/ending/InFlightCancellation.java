@@ -3,8 +3,10 @@ package io.quorate.reassignment.internal.ending;
 
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.OngoingReassignment;
+import io.quorate.internal.admin.AdminErrors;
 import io.quorate.observe.Section;
 import io.quorate.reassignment.internal.moves.Ongoing;
+import io.quorate.reassignment.internal.run.CallErrors;
 import io.quorate.reassignment.internal.run.ClusterGateway;
 import io.quorate.reassignment.internal.run.ClusterGateway.FactorChange;
 import io.quorate.reassignment.internal.run.HaltException;
@@ -20,8 +22,6 @@ import java.util.function.Predicate;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.errors.NoReassignmentInProgressException;
-import org.apache.kafka.common.errors.RetriableException;
 
 /**
  * Cancels what a run has in flight, and waits until that is so.
@@ -76,7 +76,7 @@ public record InFlightCancellation(ClusterGateway gateway, RunControl control) {
     }
 
     private static void refuseUnlessItMayPass(TopicPartition partition, KafkaException error) {
-        if (!(error instanceof RetriableException) && !(error instanceof NoReassignmentInProgressException)) {
+        if (!CallErrors.mayPass(error) && AdminErrors.classify(error) != AdminErrors.Kind.ALREADY_DONE) {
             throw new HaltException(
                     WHAT, List.of("Kafka refused to cancel the reassignment of " + partition + ": " + error));
         }

@@ -3,14 +3,15 @@ package io.quorate.reassignment.internal.ending;
 
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Topic;
+import io.quorate.internal.admin.AdminErrors;
 import io.quorate.observe.Section;
+import io.quorate.reassignment.internal.run.CallErrors;
 import io.quorate.reassignment.internal.run.ClusterGateway;
 import io.quorate.reassignment.internal.run.HaltException;
 import io.quorate.reassignment.internal.run.RunControl;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.apache.kafka.common.errors.BrokerIdNotRegisteredException;
 
 /** Takes a broker that was emptied and stopped off the books of the cluster. */
 public final class Unregistration {
@@ -33,11 +34,6 @@ public final class Unregistration {
         if (!reasons.isEmpty()) {
             throw new HaltException("unregistering broker " + broker, reasons);
         }
-        try {
-            gateway.unregister(broker);
-        } catch (BrokerIdNotRegisteredException e) {
-            // An earlier answer was lost, or somebody else did it.
-            return;
-        }
+        CallErrors.ignoring(AdminErrors.Kind.NOT_FOUND, () -> gateway.unregister(broker));
     }
 }

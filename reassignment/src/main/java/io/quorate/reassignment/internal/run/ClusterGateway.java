@@ -34,8 +34,8 @@ public interface ClusterGateway {
     Map<TopicPartition, KafkaException> reassign(
             Map<TopicPartition, Optional<List<Integer>>> targets, FactorChange factorChange);
 
-    /** Asks for the election of preferred leaders. The next look shows what came of it. */
-    void electPreferredLeaders(Set<TopicPartition> partitions);
+    /** Asks for the election of preferred leaders. Returns the error of each partition that failed. */
+    Map<TopicPartition, KafkaException> electPreferredLeaders(Set<TopicPartition> partitions);
 
     /** Asks brokers to put replicas into certain log dirs. Returns what was refused. */
     Map<LogDirMove, KafkaException> moveLogDirs(Collection<LogDirMove> moves);

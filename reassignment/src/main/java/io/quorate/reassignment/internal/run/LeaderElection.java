@@ -2,11 +2,13 @@
 package io.quorate.reassignment.internal.run;
 
 import io.quorate.cluster.ClusterState;
+import io.quorate.internal.admin.AdminErrors;
 import io.quorate.observe.ClusterObservationException;
 import io.quorate.observe.Section;
 import io.quorate.reassignment.internal.moves.Ongoing;
 import io.quorate.reassignment.internal.run.RunControl.Stop;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.KafkaException;
@@ -38,13 +40,21 @@ public record LeaderElection(ClusterGateway gateway, RunControl control) {
             List<String> missing = RunControl.unseen(state.topics());
             List<TopicPartition> due =
                     partitions.stream().filter(name -> isDue(state, name)).toList();
-            due.forEach(name -> missing.add(name + " is not yet led by its preferred leader"));
-            if (!due.isEmpty()) {
-                gateway.electPreferredLeaders(Set.copyOf(due.subList(0, Math.min(due.size(), MOST_AT_ONCE))));
+            Map<TopicPartition, KafkaException> errors = due.isEmpty()
+                    ? Map.of()
+                    : gateway.electPreferredLeaders(Set.copyOf(due.subList(0, Math.min(due.size(), MOST_AT_ONCE))));
+            errors.values().forEach(CallErrors::throwIfFatal);
+            for (TopicPartition name : due) {
+                KafkaException error = errors.get(name);
+                missing.add(name + " is not yet led by its preferred leader"
+                        + (error == null ? "" : ": " + AdminErrors.reason(error)));
             }
             return missing;
         } catch (ClusterObservationException | KafkaException e) {
-            return List.of(String.valueOf(e.getMessage()));
+            if (CallErrors.isFatal(e)) {
+                throw e;
+            }
+            return List.of(AdminErrors.reason(e));
         }
     }
 

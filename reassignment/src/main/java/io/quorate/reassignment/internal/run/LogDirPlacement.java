@@ -17,7 +17,6 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.errors.RetriableException;
 
 /** Puts replicas into the log dirs that the plan names, and waits until they are there (KIP-113). */
 public final class LogDirPlacement {
@@ -73,7 +72,8 @@ public final class LogDirPlacement {
         ask.forEach(move -> current(state, move).ifPresent(back -> inFlight.put(move, back)));
         // A broker that is at it already says yes to the same request.
         context.gateway().moveLogDirs(ask).forEach((move, error) -> {
-            if (!(error instanceof RetriableException)) {
+            CallErrors.throwIfFatal(error);
+            if (!CallErrors.mayPass(error)) {
                 refused.put(move, move + " was refused: " + error);
             }
         });

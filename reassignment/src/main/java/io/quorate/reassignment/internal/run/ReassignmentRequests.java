@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.internal.run;
 
-import io.quorate.internal.AdminReader;
 import io.quorate.reassignment.internal.admission.Admission.Candidate;
 import io.quorate.reassignment.internal.moves.MoveTable;
 import io.quorate.reassignment.internal.moves.MoveTracker;
@@ -26,8 +25,6 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.errors.AuthorizationException;
-import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.UnknownServerException;
 
 /**
@@ -74,7 +71,7 @@ final class ReassignmentRequests {
             tracker.cancelled(move.number(), before);
         }
         journal(JournalRecord.Intent.Action.CANCEL, steps);
-        context.gateway().reassign(cancel, FactorChange.ALLOWED).values().forEach(ReassignmentRequests::failIfDenied);
+        context.gateway().reassign(cancel, FactorChange.ALLOWED).values().forEach(CallErrors::throwIfFatal);
     }
 
     /** Starts steps, and makes the throttle fit these and what is in flight. */
@@ -132,33 +129,29 @@ final class ReassignmentRequests {
                     .forEach(chosen::add);
         }
         if (!chosen.isEmpty()) {
-            context.gateway().moveLogDirs(chosen);
+            context.gateway().moveLogDirs(chosen).values().forEach(CallErrors::throwIfFatal);
         }
     }
 
     private void refused(int move, KafkaException error, Started started) {
-        failIfDenied(error);
+        CallErrors.throwIfFatal(error);
         tracker.refused(move);
         // An unknown error may hide anything, even that it was done: the next look tells.
-        if (error instanceof RetriableException || error instanceof UnknownServerException) {
+        if (CallErrors.mayPass(error) || error instanceof UnknownServerException) {
             started.reasons().add("Kafka could not do it yet: " + table.partition(move) + ": " + error.getMessage());
         } else {
             started.refused().add(tracker.settle(move, MoveState.REFUSED, error.toString()));
         }
     }
 
-    private static void failIfDenied(KafkaException error) {
-        if (error instanceof AuthorizationException) {
-            throw error;
-        }
-    }
-
     private void journal(JournalRecord.Intent.Action action, List<PartitionMove> moves) {
         if (!moves.isEmpty()) {
-            var parts = AdminReader.chunks(moves, JournalRecord.MOST_MOVES).stream();
-            context.journal()
-                    .append(parts.map(part -> new JournalRecord.Intent(action, part))
-                            .toList());
+            List<JournalRecord> intents = new ArrayList<>();
+            for (int from = 0; from < moves.size(); from += JournalRecord.MOST_MOVES) {
+                int to = Math.min(from + JournalRecord.MOST_MOVES, moves.size());
+                intents.add(new JournalRecord.Intent(action, moves.subList(from, to)));
+            }
+            context.journal().append(intents);
         }
     }
 }

@@ -3,17 +3,21 @@ package io.quorate.reassignment.internal.run;
 
 import io.github.resilience4j.core.IntervalFunction;
 import io.quorate.cluster.Observed;
+import io.quorate.error.OperationInterruptedException;
+import io.quorate.internal.poll.Poller;
 import io.quorate.observe.ClusterObservationException;
 import io.quorate.time.Time;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.common.KafkaException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -118,22 +122,58 @@ public final class RunControl {
 
     /** The same, with its own condition for stopping. */
     public boolean until(String what, Consumer<List<String>> waiting, Supplier<Look> look, BooleanSupplier stopped) {
-        Object mark = null;
-        long lastMoved = time.nanos();
-        long lastExcused = lastMoved;
-        int unanswered = 0;
-        while (!stopped.getAsBoolean()) {
-            Look found;
-            try {
-                found = look.get();
-                unanswered = 0;
-            } catch (ClusterObservationException | RetriableException e) {
-                unanswered++;
-                found = new Look(List.of(
-                        e instanceof ClusterObservationException unseen
-                                ? unseen.gap().describe()
-                                : "Kafka could not do it yet: " + e.getMessage()));
-            }
+        Wait wait = new Wait(what, waiting, stopped);
+        return detachOnInterrupt(() -> Poller.pacedBy((polls, elapsed) -> wait.nextPause(), time)
+                .cancelWhen(stopped)
+                .until(what, () -> wait.poll(look), done -> done)
+                .isMet());
+    }
+
+    /** Tries something a limited number of times, with growing pauses, and returns the last result. */
+    public <T> T retry(int tries, Supplier<T> attempt, Predicate<T> isGood) {
+        long first = time.nanos();
+        AtomicReference<T> last = new AtomicReference<>();
+        Supplier<T> recorded = () -> {
+            T result = attempt.get();
+            last.set(result);
+            return result;
+        };
+        detachOnInterrupt(() -> Poller.pacedBy((polls, elapsed) -> pause(first, 3), time)
+                .maxPolls(tries)
+                .until("the next attempt", recorded, isGood)
+                .isMet());
+        return Optional.ofNullable(last.get()).orElseThrow(() -> new OperationInterruptedException("the cluster"));
+    }
+
+    /** The thread is ours, so an interrupt means the end of the process. */
+    private boolean detachOnInterrupt(BooleanSupplier wait) {
+        try {
+            return wait.getAsBoolean();
+        } catch (OperationInterruptedException e) {
+            stop(Stop.DETACH);
+            return false;
+        }
+    }
+
+    /** The state of one {@link #until}. */
+    private final class Wait {
+        private final String what;
+        private final Consumer<List<String>> waiting;
+        private final BooleanSupplier stopped;
+        private @Nullable Object mark;
+        private long lastMoved = time.nanos();
+        private long lastExcused = lastMoved;
+        private int unanswered;
+        private boolean waitedForNews;
+
+        Wait(String what, Consumer<List<String>> waiting, BooleanSupplier stopped) {
+            this.what = what;
+            this.waiting = waiting;
+            this.stopped = stopped;
+        }
+
+        boolean poll(Supplier<Look> look) {
+            Look found = attempt(look);
             if (found.missing().isEmpty()) {
                 return true;
             } else if (found.mark() == WAITING) {
@@ -148,56 +188,57 @@ public final class RunControl {
                 found.missing().stream().limit(10).forEach(reasons::add);
                 throw new HaltException(what, reasons);
             }
+            waitedForNews = found.news().isPresent();
+            found.news().ifPresent(this::awaitNews);
+            return false;
+        }
+
+        private Look attempt(Supplier<Look> look) {
+            try {
+                Look found = look.get();
+                unanswered = 0;
+                return found;
+            } catch (ClusterObservationException | KafkaException e) {
+                if (!CallErrors.mayPass(e)) {
+                    throw e;
+                }
+                unanswered++;
+                String reason = e instanceof ClusterObservationException unseen
+                        ? unseen.gap().describe()
+                        : "Kafka could not do it yet: " + e.getMessage();
+                // The message of a timeout has timestamps, which must not count as progress.
+                return new Look(List.of(reason), e.getClass(), Optional.empty());
+            }
+        }
+
+        Duration nextPause() {
             if (unanswered > 0) {
-                sleep(Duration.ofMillis(BACKOFF.apply(unanswered)).toNanos());
-            } else if (found.news().isEmpty()) {
-                sleep(pause(lastMoved, PART_OF_WAIT));
-            } else if (awaitNews(found.news().get(), stopped, lastMoved)) {
+                return Duration.ofMillis(BACKOFF.apply(unanswered));
+            }
+            return waitedForNews ? Duration.ZERO : pause(lastMoved, PART_OF_WAIT);
+        }
+
+        /** Waits for one to four poll intervals. A full poll precedes and follows, so no request is sent at either end. */
+        private void awaitNews(News news) {
+            long limit = Math.max(poll.toNanos(), Math.min(news.patienceNanos(), 4 * poll.toNanos()));
+            long end = time.nanos() + limit;
+            AtomicBoolean hasPaused = new AtomicBoolean();
+            Supplier<Boolean> check = () -> hasPaused.getAndSet(true)
+                    && end - time.nanos() > 0
+                    && news.isThere().getAsBoolean();
+            Poller poller = Poller.pacedBy(
+                            (polls, elapsed) -> SHORTEST.plus(pause(lastMoved, PART_OF_WAIT_FOR_NEWS)), time)
+                    .timeout(Duration.ofNanos(limit))
+                    .cancelWhen(stopped);
+            if (poller.until(what, check, found -> found).isMet()) {
                 lastMoved = time.nanos();
             }
         }
-        return false;
     }
 
-    /** Tries something a limited number of times, with growing pauses, and returns the last result. */
-    public <T> T retry(int tries, Supplier<T> attempt, Predicate<T> isGood) {
-        long first = time.nanos();
-        T result = attempt.get();
-        for (int tried = 1; tried < tries && !isGood.test(result); tried++) {
-            sleep(pause(first, 3));
-            result = attempt.get();
-        }
-        return result;
-    }
-
-    /** Waits for one to four poll intervals, and tells whether news ended the wait. */
-    private boolean awaitNews(News news, BooleanSupplier stopped, long lastMoved) {
-        long wait = Math.max(poll.toNanos(), Math.min(news.patienceNanos(), 4 * poll.toNanos()));
-        long end = time.nanos() + wait;
-        for (long left = wait; left > 0 && !stopped.getAsBoolean(); left = end - time.nanos()) {
-            sleep(Math.min(left, SHORTEST.toNanos() + pause(lastMoved, PART_OF_WAIT_FOR_NEWS)));
-            if (end - time.nanos() > 0
-                    && !stopped.getAsBoolean()
-                    && news.isThere().getAsBoolean()) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    private long pause(long since, int part) {
+    private Duration pause(long since, int part) {
         long pause = Math.max((time.nanos() - since) / part, (time.nanos() - began) / PART_OF_RUN);
-        return Math.min(Math.max(pause, SHORTEST.toNanos()), poll.toNanos());
-    }
-
-    private void sleep(long nanos) {
-        try {
-            time.sleep(Duration.ofNanos(nanos));
-        } catch (InterruptedException e) {
-            // Only an interrupt from outside comes here; the thread is ours, so it means the end of the process.
-            Thread.currentThread().interrupt();
-            stop(Stop.DETACH);
-        }
+        return Duration.ofNanos(Math.min(Math.max(pause, SHORTEST.toNanos()), poll.toNanos()));
     }
 
     /** Returns what is missing where a section could not be read. */

@@ -1,0 +1,49 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.reassignment.internal.run;
+
+import io.quorate.cluster.Gap;
+import io.quorate.internal.admin.AdminErrors;
+import io.quorate.observe.ClusterObservationException;
+import org.apache.kafka.common.KafkaException;
+
+/** What a run does about each kind of {@link AdminErrors}. */
+public final class CallErrors {
+    private CallErrors() {}
+
+    /** Whether the next poll may succeed. A broker that does not know a partition may be lagging. */
+    public static boolean mayPass(Throwable error) {
+        if (error instanceof ClusterObservationException unobserved) {
+            return !isFatal(unobserved.gap());
+        }
+        return AdminErrors.isTransient(error) || AdminErrors.classify(error) == AdminErrors.Kind.NOT_FOUND;
+    }
+
+    /** Whether the call is denied or unsupported, so that waiting cannot help. */
+    public static boolean isFatal(Throwable error) {
+        return isFatal(
+                error instanceof ClusterObservationException unobserved
+                        ? unobserved.gap()
+                        : AdminErrors.gap("call", error));
+    }
+
+    public static boolean isFatal(Gap gap) {
+        return gap.kind() == Gap.Kind.DENIED || gap.kind() == Gap.Kind.UNSUPPORTED;
+    }
+
+    public static void throwIfFatal(KafkaException error) {
+        if (isFatal(error)) {
+            throw error;
+        }
+    }
+
+    /** Makes a write for which one kind of error means that nothing is left to do. */
+    public static void ignoring(AdminErrors.Kind harmless, Runnable write) {
+        try {
+            write.run();
+        } catch (KafkaException e) {
+            if (AdminErrors.classify(e) != harmless) {
+                throw e;
+            }
+        }
+    }
+}
