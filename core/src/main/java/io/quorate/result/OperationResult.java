@@ -19,12 +19,14 @@ public interface OperationResult {
     /**
      * Throws unless the operation {@linkplain #isSuccess() succeeded}.
      *
+     * @return this result
      * @throws OperationFailedException with {@link #describe()} as its message
      */
-    default void throwIfFailed() {
+    default OperationResult throwIfFailed() {
         if (!isSuccess()) {
             throw new OperationFailedException(this);
         }
+        return this;
     }
 
     /**

@@ -31,6 +31,7 @@ import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.errors.TopicExistsException;
 import org.apache.kafka.common.errors.TransactionalIdAuthorizationException;
 import org.apache.kafka.common.errors.TransactionalIdNotFoundException;
+import org.apache.kafka.common.errors.UnknownServerException;
 import org.apache.kafka.common.errors.UnknownTopicIdException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.errors.UnsupportedEndpointTypeException;
@@ -107,6 +108,11 @@ public final class AdminErrors {
     /** Whether the error says that the cluster has no authorizer. */
     public static boolean isSecurityDisabled(Throwable error) {
         return error instanceof SecurityDisabledException;
+    }
+
+    /** Brokers answer so while a migration changes the controller, among other causes. */
+    public static boolean isUnknownServerError(Throwable error) {
+        return error instanceof UnknownServerException;
     }
 
     /** The broker's own reason. */

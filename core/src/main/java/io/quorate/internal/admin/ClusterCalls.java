@@ -60,6 +60,14 @@ public final class ClusterCalls {
                 .bootstrapping());
     }
 
+    /** The active controller with ZooKeeper; with KRaft, a random broker. */
+    public Reply<Optional<Integer>> controller() {
+        return calls.read(Call.single(
+                "DescribeCluster", timeoutMs -> admin.describeCluster(new DescribeClusterOptions().timeoutMs(timeoutMs))
+                        .controller()
+                        .thenApply(node -> Optional.ofNullable(node).map(Node::id))));
+    }
+
     /** Whether the client talks to controllers. Throws only if there is no response. */
     public boolean isControllerEndpoint() {
         TopicCollection none = TopicCollection.ofTopicIds(List.of(new Uuid(1, 1)));

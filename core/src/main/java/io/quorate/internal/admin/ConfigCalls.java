@@ -87,9 +87,15 @@ public final class ConfigCalls {
                                                         .timeoutMs(timeoutMs)
                                                         .validateOnly(mode == WriteMode.VALIDATE_ONLY))
                                         .values()::get)
-                        .records(resource ->
-                                requireNonNull(changes.get(resource)).size())
+                        .records(resource -> requireNonNull(changes.get(resource)).stream()
+                                .mapToInt(ConfigCalls::records)
+                                .sum())
                         .needs(resource -> acl(AclOperation.ALTER_CONFIGS, resource)));
+    }
+
+    /** A controller's batch is also limited to 8 MiB, and a list of throttled replicas can have 32 KB, so long values count as several. */
+    private static int records(AlterConfigOp operation) {
+        return 1 + String.valueOf(operation.configEntry().value()).length() / 256;
     }
 
     /** The resources of a type that have configs. Needs {@code ClientFeature.CONFIG_RESOURCES}. */

@@ -16,7 +16,7 @@ public record StepResult(TopicStep step, Outcome outcome, String detail) impleme
     public enum Outcome {
         /** Done, and the topic is usable. */
         DONE,
-        /** Somebody else created the topic in the same moment: it was looked at again, and what differs is in the report. */
+        /** Another client created the topic first. If it differs from the plan, the detail says how, and the step is no success. */
         DONE_BY_ANOTHER,
         /** Done, and the topic has no leader yet, or fewer in-sync replicas than writes need. */
         NOT_USABLE_YET,
@@ -42,6 +42,6 @@ public record StepResult(TopicStep step, Outcome outcome, String detail) impleme
 
     @Override
     public boolean isSuccess() {
-        return outcome == Outcome.DONE || outcome == Outcome.DONE_BY_ANOTHER;
+        return outcome == Outcome.DONE || (outcome == Outcome.DONE_BY_ANOTHER && detail.isEmpty());
     }
 }

@@ -131,8 +131,8 @@ final class TopicChangeRun {
                 .isPresent();
     }
 
-    /** Where no validation follows: a topic that another client created must match the plan to count as done. */
-    void refuseDifferentTopics(ClusterState state) {
+    /** Says how a topic that another client created differs from the plan. */
+    void compareTopicsOfOthers(ClusterState state) {
         for (StepResult result : results()) {
             if (result.outcome() == Outcome.DONE_BY_ANOTHER && result.step() instanceof TopicStep.Create step) {
                 Topic found = state.topic(step.topic()).orElseThrow();
@@ -141,13 +141,13 @@ final class TopicChangeRun {
                         found.partitionCount(),
                         found.replicationFactor(0),
                         values(state, step.topic(), step.configs().keySet()));
-                if (!actual.equals(expected)) {
-                    end(
-                            step,
-                            Outcome.REFUSED_STALE,
-                            "another client created the topic: expected " + expected + ", found " + actual
-                                    + "; plan again");
-                }
+                end(
+                        step,
+                        Outcome.DONE_BY_ANOTHER,
+                        actual.equals(expected)
+                                ? ""
+                                : "another client created a different topic: expected " + expected + ", found " + actual
+                                        + "; plan again");
             }
         }
     }

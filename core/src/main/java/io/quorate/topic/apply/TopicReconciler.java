@@ -175,6 +175,7 @@ public final class TopicReconciler {
 
     private ClusterState finish(TopicChangeRun run, ClusterObserver observer) {
         ClusterState after = run.awaitUsable(observer, time, usableWithin);
+        run.compareTopicsOfOthers(after);
         return run.reassign(replicas) ? run.awaitUsable(observer, time, usableWithin) : after;
     }
 
@@ -198,7 +199,7 @@ public final class TopicReconciler {
      */
     public List<StepResult> apply(TopicChanges changes) {
         TopicChangeRun run = change(changes, calls());
-        run.refuseDifferentTopics(finish(run, observer(changes)));
+        finish(run, observer(changes));
         return run.results();
     }
 
