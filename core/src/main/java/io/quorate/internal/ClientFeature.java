@@ -20,6 +20,7 @@ import org.apache.kafka.clients.admin.StreamsGroupDescription;
 import org.apache.kafka.clients.consumer.CloseOptions;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
 
 /**
  * What not every supported kafka-clients can do, and since when. A call of such a feature stands behind
@@ -105,6 +106,13 @@ public enum ClientFeature {
             return properties.getProperty("version", "another version");
         } catch (IOException e) {
             return "another version";
+        }
+    }
+
+    /** Throws unless the kafka-clients on the class path has it. */
+    public void require() {
+        if (!available) {
+            throw new UnsupportedVersionException(gap(name()).cause());
         }
     }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.internal.admin;
 
+import io.quorate.internal.ClientFeature;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -46,8 +47,9 @@ public final class ClusterCalls {
         return describe(DescribeClusterOptions::new);
     }
 
-    /** Needs {@code ClientFeature.FENCED_BROKERS}, and brokers of 4.0 or newer. */
+    /** Needs brokers of 4.0 or newer. */
     public Reply<Description> describeWithFenced() {
+        ClientFeature.FENCED_BROKERS.require();
         return describe(() -> new DescribeClusterOptions().includeFencedBrokers(true));
     }
 
@@ -103,8 +105,8 @@ public final class ClusterCalls {
                         .featureMetadata()));
     }
 
-    /** Needs {@code ClientFeature.NODE_FEATURES}. */
     public Reply<FeatureMetadata> features(int nodeId) {
+        ClientFeature.NODE_FEATURES.require();
         return calls.read(Call.single("ApiVersions", timeoutMs -> admin.describeFeatures(
                         new DescribeFeaturesOptions().timeoutMs(timeoutMs).nodeId(nodeId))
                 .featureMetadata()));

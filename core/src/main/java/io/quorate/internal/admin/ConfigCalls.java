@@ -3,6 +3,7 @@ package io.quorate.internal.admin;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.internal.ClientFeature;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -98,8 +99,9 @@ public final class ConfigCalls {
         return 1 + String.valueOf(operation.configEntry().value()).length() / 256;
     }
 
-    /** The resources of a type that have configs. Needs {@code ClientFeature.CONFIG_RESOURCES}. */
+    /** The resources of a type that have configs. */
     public Reply<List<String>> names(ConfigResource.Type type) {
+        ClientFeature.CONFIG_RESOURCES.require();
         return calls.read(Call.single("ListConfigResources", timeoutMs -> admin.listConfigResources(
                                         Set.of(type), new ListConfigResourcesOptions().timeoutMs(timeoutMs))
                                 .all())

@@ -3,6 +3,7 @@ package io.quorate.internal.admin;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.internal.ClientFeature;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
@@ -80,8 +81,8 @@ public final class GroupCalls {
     /** The groups of the coordinators that responded, and the errors of the others. */
     public record Listing<L>(Collection<L> groups, Collection<Throwable> errors) {}
 
-    /** Needs {@code ClientFeature.GROUPS_OF_EVERY_TYPE}. */
     public Listing<GroupListing> list() {
+        ClientFeature.GROUPS_OF_EVERY_TYPE.require();
         return listing(timeoutMs -> {
             ListGroupsResult result = admin.listGroups(new ListGroupsOptions().timeoutMs(timeoutMs));
             return Call.both(result.valid(), result.errors(), Listing::new);
@@ -131,9 +132,9 @@ public final class GroupCalls {
                         convert));
     }
 
-    /** Needs {@code ClientFeature.GROUPS_OF_EVERY_TYPE}. */
     public <T> Replies<String, T> describeClassicGroups(
             Collection<String> ids, Function<ClassicGroupDescription, T> convert) {
+        ClientFeature.GROUPS_OF_EVERY_TYPE.require();
         return read(
                 ids,
                 "DescribeGroups",
@@ -143,9 +144,9 @@ public final class GroupCalls {
                         convert));
     }
 
-    /** Needs {@code ClientFeature.GROUPS_OF_EVERY_TYPE}. */
     public <T> Replies<String, T> describeShareGroups(
             Collection<String> ids, Function<ShareGroupDescription, T> convert) {
+        ClientFeature.GROUPS_OF_EVERY_TYPE.require();
         return read(
                 ids,
                 "DescribeGroups",
@@ -155,9 +156,9 @@ public final class GroupCalls {
                         convert));
     }
 
-    /** Needs {@code ClientFeature.STREAMS_GROUPS}. */
     public <T> Replies<String, T> describeStreamsGroups(
             Collection<String> ids, Function<StreamsGroupDescription, T> convert) {
+        ClientFeature.STREAMS_GROUPS.require();
         return read(
                 ids,
                 "DescribeGroups",

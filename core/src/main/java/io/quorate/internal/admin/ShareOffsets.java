@@ -15,7 +15,6 @@ import org.apache.kafka.clients.admin.SharePartitionOffsetInfo;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;
-import org.apache.kafka.common.errors.UnsupportedVersionException;
 
 /**
  * Where share groups are: they commit nothing, and the brokers keep the offset before which every record is done with. Ask for {@link
@@ -30,7 +29,7 @@ public final class ShareOffsets {
     /** Asks for all partitions of each group; one in which the group has not begun has nothing. */
     public static Replies<String, Map<TopicPartition, Optional<Start>>> read(
             AdminCalls calls, Collection<String> groupIds) {
-        requireClient();
+        ClientFeature.SHARE_OFFSETS.require();
         return calls.read(
                 groupIds,
                 new Call<String, Map<TopicPartition, Optional<Start>>>(
@@ -62,7 +61,7 @@ public final class ShareOffsets {
     /** Sets the start offsets of a group without members. */
     public static Map<TopicPartition, KafkaException> write(
             AdminCalls calls, String groupId, Map<TopicPartition, Long> offsets) {
-        requireClient();
+        ClientFeature.SHARE_OFFSETS.require();
         return calls.write(
                 offsets.keySet(),
                 GroupCalls.ofPartitions(
@@ -80,7 +79,7 @@ public final class ShareOffsets {
 
     /** Deletes the offsets of a group without members in these topics. */
     public static Map<String, KafkaException> delete(AdminCalls calls, String groupId, Collection<String> topics) {
-        requireClient();
+        ClientFeature.SHARE_OFFSETS.require();
         return calls.write(
                 topics,
                 new Call<String, Void>(
@@ -92,12 +91,5 @@ public final class ShareOffsets {
                                                 new DeleteShareGroupOffsetsOptions().timeoutMs(timeoutMs))::topicResult)
                         .needs(topic -> RequiredAcl.group(AclOperation.DELETE, groupId))
                         .needs(topic -> RequiredAcl.topic(AclOperation.READ, topic)));
-    }
-
-    private static void requireClient() {
-        if (!ClientFeature.SHARE_OFFSETS.isAvailable()) {
-            throw new UnsupportedVersionException(
-                    ClientFeature.SHARE_OFFSETS.gap("offsets of share groups").cause());
-        }
     }
 }
