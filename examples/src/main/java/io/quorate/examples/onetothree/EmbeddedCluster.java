@@ -35,6 +35,9 @@ final class EmbeddedCluster {
     private static final int RECORDS_PER_SECOND = 250;
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
+    /** For all steps together: on a busy machine, copying the replicas alone takes a minute. */
+    private static final Duration JOB_TIMEOUT = Duration.ofMinutes(5);
+
     /** How long traffic continues at the end, so that the last phase shows what is normal. */
     private static final Duration CALM = Duration.ofSeconds(5);
 
@@ -82,7 +85,7 @@ final class EmbeddedCluster {
 
         say("Doing it");
         beginPhase(workload, "one becomes three");
-        DurabilityResult result = job.run(plan, PATIENCE).throwIfFailed();
+        DurabilityResult result = job.run(plan, JOB_TIMEOUT).throwIfFailed();
         out.printf(Locale.ROOT, "Done in %.1f s%n", result.took().toMillis() / 1e3);
 
         int victim = activeController(cluster);
