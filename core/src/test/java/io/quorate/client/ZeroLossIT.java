@@ -35,7 +35,6 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What the zero-loss presets promise, and that other settings break it, so that the promise means something. */
@@ -45,7 +44,6 @@ class ZeroLossIT {
             Set.of("bootstrap.servers", "group.id", "enable.auto.commit", "auto.offset.reset", "client.id");
 
     @Test
-    @Tag("smoke")
     void nothingIsLostOrDoubledWhileABrokerIsKilledAndComesBackUnderLoad(
             TestCluster cluster, Faults faults, @KafkaTopic(partitions = 3) String topic) throws Exception {
         Map<String, Object> producer = new HashMap<>(ProducerPreset.zeroLoss(cluster.bootstrapServers(), "writer")

@@ -45,12 +45,10 @@ import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** What a cluster of three combined nodes shows. Whoever kills a node brings it back. */
-@Tag("smoke")
 class LiveClusterIT {
     @RegisterExtension
     static final TestClusterExtension KAFKA =

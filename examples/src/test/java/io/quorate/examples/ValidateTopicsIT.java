@@ -14,6 +14,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -41,6 +42,7 @@ class ValidateTopicsIT {
     }
 
     @Test
+    @Tag("smoke")
     void validatesAndCreatesTheTopicsOfARunningCluster() throws Exception {
         Path policies = file("topics:\n- {name: orders, partitions: 2, replicationFactor: 1, retention: 7d}\n");
         try (TestCluster cluster = TestCluster.builder().nodes(1).start()) {

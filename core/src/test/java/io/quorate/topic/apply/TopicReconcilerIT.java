@@ -35,13 +35,11 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Three brokers. Each test has topics of names of its own. */
 @KafkaTest(nodes = 3)
 @KafkaVersions({"4.3.1", "3.9.2"})
-@Tag("smoke")
 class TopicReconcilerIT {
     private Live live;
     private TopicReconciler reconciler;
