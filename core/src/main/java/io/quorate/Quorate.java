@@ -149,16 +149,18 @@ public final class Quorate {
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
     public ClusterBackup backup() {
-        return ClusterExport.builder(admin)
-                .callTimeout(callTimeout)
-                .time(time)
+        ClusterExport.Builder export =
+                ClusterExport.builder(admin).callTimeout(callTimeout).time(time);
+        return (assumeVisible ? export.assumeAllTopicsVisible() : export)
                 .build()
                 .observe();
     }
 
     /** {@return what restores a backup: {@code plan} shows what it would do, {@code apply} does it} */
     public ClusterRestore restore() {
-        return ClusterRestore.builder(admin).callTimeout(callTimeout).time(time).build();
+        ClusterRestore.Builder restore =
+                ClusterRestore.builder(admin).callTimeout(callTimeout).time(time);
+        return (assumeVisible ? restore.assumeAllTopicsVisible() : restore).build();
     }
 
     /** {@return what compares topics with what you declare, creates missing ones and repairs others} */

@@ -26,6 +26,8 @@ import org.apache.kafka.common.resource.ResourceType;
  *
  * <p>The operations are those that brokers ask for since 2.8. Older ones also want {@code IDEMPOTENT_WRITE} on the cluster for
  * producers, which is an ACL of its own.
+ *
+ * <p>Later releases may add roles. The ACLs of an existing role never grow.
  */
 public enum AccessRole {
     /** Reads records of topics. Consumers and share consumers also need {@link #GROUPS}. */
@@ -95,7 +97,7 @@ public enum AccessRole {
             needs.on(ResourceType.TRANSACTIONAL_ID, name + "-*", WRITE);
         }
     },
-    /** Sees everything but records: the cluster, its topics, groups and their configs. Takes no name but {@code *}. */
+    /** Describes the cluster and topics with their configs, and groups; see also {@link #INSPECT}. Takes no name but {@code *}. */
     MONITOR("monitor") {
         @Override
         void add(Needs needs, String name) {
@@ -104,11 +106,34 @@ public enum AccessRole {
             needs.on(ResourceType.GROUP, "*", DESCRIBE);
         }
     },
-    /** Changes the cluster: ACLs, quotas, users, configs of brokers, placement of replicas. Takes no name but {@code *}. */
+    /** Changes the cluster: ACLs, quotas, users, broker configs; see also {@link #REASSIGN}. Takes no name but {@code *}. */
     OPERATE("operate") {
         @Override
         void add(Needs needs, String name) {
             needs.on(ResourceType.CLUSTER, Resource.CLUSTER_NAME, CREATE, ALTER, ALTER_CONFIGS);
+        }
+    },
+    /**
+     * Describes everything but records: {@link #MONITOR}, group configs and transactional ids. Enough for a complete backup. Kafka reports
+     * the producers of an open transaction only with {@link #READ_TOPICS}. Takes no name but {@code *}.
+     */
+    INSPECT("inspect") {
+        @Override
+        void add(Needs needs, String name) {
+            MONITOR.add(needs, name);
+            needs.on(ResourceType.GROUP, "*", DESCRIBE_CONFIGS);
+            needs.on(ResourceType.TRANSACTIONAL_ID, "*", DESCRIBE);
+        }
+    },
+    /**
+     * Reassigns partitions with a throttle, which is a config of both brokers and topics. Kafka has no narrower ACLs, so this also allows
+     * changing ACLs and any topic config. Takes no name but {@code *}.
+     */
+    REASSIGN("reassign") {
+        @Override
+        void add(Needs needs, String name) {
+            needs.on(ResourceType.CLUSTER, Resource.CLUSTER_NAME, ALTER, ALTER_CONFIGS);
+            needs.on(ResourceType.TOPIC, "*", DESCRIBE, ALTER_CONFIGS);
         }
     };
 
@@ -125,7 +150,7 @@ public enum AccessRole {
 
     /** {@return whether it is about the whole cluster, so that it takes no name but {@code *}} */
     public boolean isClusterWide() {
-        return this == MONITOR || this == OPERATE;
+        return this == MONITOR || this == OPERATE || this == INSPECT || this == REASSIGN;
     }
 
     /**

@@ -27,8 +27,10 @@ public record ExistingAccess(AccessPolicy policy, List<String> leftOut) {
     /** Roles that can be told from their ACLs; those that manage come first, since they need more. */
     private static final List<AccessRole> TOLD = List.of(
             AccessRole.OPERATE,
+            AccessRole.INSPECT,
             AccessRole.MONITOR,
             AccessRole.MANAGE_TOPICS,
+            AccessRole.REASSIGN,
             AccessRole.MANAGE_GROUPS,
             AccessRole.READ_TOPICS,
             AccessRole.WRITE_TOPICS,

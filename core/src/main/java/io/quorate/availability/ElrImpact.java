@@ -85,7 +85,9 @@ public record ElrImpact(List<TopicPartition> partitions, List<Gap> gaps) {
         }
         List<TopicPartition> partitions = new ArrayList<>();
         state.topics().orElse(Map.of()).values().forEach(topic -> addExposed(topic, partitions));
-        return new ElrImpact(partitions, state.topics().gaps());
+        List<Gap> gaps = new ArrayList<>(state.topics().gaps());
+        state.topics().value().flatMap(listed -> state.topicVisibility().gap()).ifPresent(gaps::add);
+        return new ElrImpact(partitions, gaps);
     }
 
     /**
@@ -156,7 +158,9 @@ public record ElrImpact(List<TopicPartition> partitions, List<Gap> gaps) {
                     + (partitions.size() > SHOWN ? ", ..." : "") + ")");
         }
         gaps.forEach(gap -> saw.add("could not see " + gap.describe()));
+        boolean waitingHelps = !partitions.isEmpty()
+                || gaps.stream().anyMatch(gap -> gap.kind() == Gap.Kind.UNREACHABLE || gap.kind() == Gap.Kind.VANISHED);
         return "the controller would forget eligible leader replicas, and " + String.join(", ", saw)
-                + "; wait until every ISR is full";
+                + (waitingHelps ? "; wait until every ISR is full" : "");
     }
 }

@@ -29,6 +29,11 @@ record PartitionLosses(
             return;
         }
         state.topics().gaps().forEach(gap -> reasons.add(new UnsafeReason.NotObserved(gap)));
+        state.topics()
+                .value()
+                .flatMap(listed -> state.topicVisibility().gap())
+                .ifPresent(gap -> reasons.add(new UnsafeReason.NotObserved(gap)));
+        state.replicaGap().ifPresent(gap -> reasons.add(new UnsafeReason.NotObserved(gap)));
         RestartSafety.unseen(state.topicConfigs(), Gap.Kind.VANISHED, reasons);
         for (Topic topic : state.topics().orElse(Map.of()).values()) {
             OptionalInt minIsr = state.minInSyncReplicas(topic.name());
@@ -46,8 +51,7 @@ record PartitionLosses(
                     check(topic, index, Math.min(minIsr.getAsInt(), topic.replicationFactor(index)), reasons);
                 } else if (!unread) {
                     unread = true;
-                    reasons.add(new UnsafeReason.NotObserved(
-                            new Gap("min.insync.replicas of topic " + topic.name(), Gap.Kind.VANISHED, "not read")));
+                    reasons.add(new UnsafeReason.NotObserved(minIsrGap(topic.name())));
                 }
             }
         }
@@ -81,5 +85,13 @@ record PartitionLosses(
             reasons.add(new UnsafeReason.TooFewInSync(
                     topic.topicPartition(index), topic.partition(index).isr(), minIsr + policy.isrMargin()));
         }
+    }
+
+    private Gap minIsrGap(String topic) {
+        String subject = "min.insync.replicas of topic " + topic;
+        return state.minIsr()
+                .unreported(topic)
+                .map(gap -> new Gap(subject, gap.kind(), gap.cause()))
+                .orElseGet(() -> new Gap(subject, Gap.Kind.VANISHED, "not read"));
     }
 }

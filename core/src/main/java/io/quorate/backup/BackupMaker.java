@@ -6,6 +6,7 @@ import io.quorate.cluster.ClusterFeatures;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.ConfigValue;
+import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.OngoingReassignment;
 import io.quorate.cluster.Topic;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 
 /** Makes the sections of a backup from what observers have seen. */
@@ -24,11 +26,15 @@ final class BackupMaker {
     private BackupMaker() {}
 
     static ClusterBackup.Builder backup(ClusterState state, Observed<Map<String, ConsumerGroup>> groups) {
+        Optional<Gap> hidden = state.topicVisibility().gap();
+
+        var savedTopics = Sections.map(state.topics(), topics -> userTopics(topics, leadingTo(state)));
+        var savedConfigs = Sections.map(state.topicConfigs(), configs -> setOnTopics(configs, state));
         return ClusterBackup.builder(state.clusterId(), state.observedAt())
                 .features(Sections.map(state.features(), seen -> new ClusterFeatures(seen.finalized())))
                 .racks(Sections.map(state.brokers(), BackupMaker::racks))
-                .topics(Sections.map(state.topics(), topics -> userTopics(topics, leadingTo(state))))
-                .configs(ConfigScope.TOPIC, Sections.map(state.topicConfigs(), configs -> setOnTopics(configs, state)))
+                .topics(withGap(withGap(savedTopics, state.replicaGap()), hidden))
+                .configs(ConfigScope.TOPIC, withGap(savedConfigs, hidden))
                 .groups(Sections.map(groups, all -> Sections.values(all, BackupMaker::group)));
     }
 
@@ -91,5 +97,18 @@ final class BackupMaker {
         partitions.forEach((partition, seen) ->
                 seen.commit().ifPresent(commit -> commits.put(partition, OffsetBackup.of(commit))));
         return commits;
+    }
+
+    /** An empty listing with a gap becomes unavailable, so that it is not taken for an empty cluster. */
+    private static <T> Observed<Map<String, T>> withGap(Observed<Map<String, T>> listing, Optional<Gap> gap) {
+        if (gap.isEmpty() || listing.value().isEmpty()) {
+            return listing;
+        }
+        Map<String, T> listed = listing.value().get();
+        return listed.isEmpty()
+                ? Observed.unavailable(gap.get())
+                : Observed.of(
+                        listed,
+                        Stream.concat(gap.stream(), listing.gaps().stream()).toList());
     }
 }

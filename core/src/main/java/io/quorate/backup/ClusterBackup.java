@@ -127,12 +127,15 @@ public record ClusterBackup(
 
     /**
      * Tells whether nothing is missing. What a cluster does not have, such as ACLs without an authorizer or the configs of groups
-     * on an old release, is not missing; what only an old kafka-clients cannot ask for is.
+     * on an old release, is not missing; what only an old kafka-clients cannot ask for is, and so is anything about topics.
      *
      * @return {@code true} if every section, and the offsets of every group, are complete
      */
     public boolean isComplete() {
-        return gaps().stream().allMatch(gap -> gap.kind() == Gap.Kind.UNSUPPORTED && !gap.needsNewerClient());
+        // An unsupported feature has nothing to save, but every cluster has topics.
+        return topics.isComplete()
+                && configs(ConfigScope.TOPIC).isComplete()
+                && gaps().stream().allMatch(gap -> gap.kind() == Gap.Kind.UNSUPPORTED && !gap.needsNewerClient());
     }
 
     /**

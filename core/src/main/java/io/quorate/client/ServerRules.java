@@ -134,7 +134,7 @@ final class ServerRules {
                     "no broker is in that rack, so it has no effect; there are " + racks,
                     "Spell it as broker.rack is spelt");
         }
-        if (cluster.brokerConfigs().value().isEmpty()) {
+        if (cluster.brokerConfigs().orElse(Map.of()).isEmpty()) {
             unchecked(context, "replica.selector.class of the brokers", "their configs were not read");
         } else if (brokerConfig(cluster, "replica.selector.class").orElse("").isEmpty()) {
             context.report(

@@ -70,7 +70,9 @@ final class Survivals {
                 .mapToInt(topic -> spare(cluster.get(), topic))
                 .min()
                 .orElse(-1);
-        return spare < 0
+        boolean mayUseHiddenTopics = context.audit().topics().isEmpty()
+                && TopicRules.visibilityGap(cluster.get()).isPresent();
+        return spare < 0 || mayUseHiddenTopics
                 ? ", if topics have 3 replicas and min.insync.replicas=2"
                 : "; its topics continue with " + spare + " fewer brokers";
     }
@@ -78,7 +80,7 @@ final class Survivals {
     private static int spare(ClusterState cluster, String name) {
         OptionalInt minIsr = cluster.minInSyncReplicas(name);
         Optional<Topic> topic = cluster.topic(name);
-        if (minIsr.isEmpty() || topic.isEmpty()) {
+        if (minIsr.isEmpty() || topic.isEmpty() || topic.get().replicaGap().isPresent()) {
             return -1;
         }
         int replicas = IntStream.range(0, topic.get().partitionCount())

@@ -3,11 +3,13 @@ package io.quorate.client;
 
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.ConfigSet;
+import io.quorate.cluster.Gap;
 import io.quorate.cluster.Topic;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeSet;
@@ -37,6 +39,12 @@ final class TopicRules {
         TOO_SMALL(
                 "refuse records as large as max.request.size, since their max.message.bytes is less",
                 "Lower max.request.size, or raise max.message.bytes"),
+        HIDDEN(
+                "could not be checked: they are not listed, and may be hidden from this principal",
+                "Give the observer DESCRIBE on them; if it has that, create them"),
+        UNREPORTED(
+                "could not be checked for durability: the cluster does not report their replicas or min.insync.replicas",
+                "Check what the service guarantees"),
         UNREAD(
                 "could not be checked: their configs were not read",
                 "Give the observer DESCRIBE_CONFIGS, or look yourself");
@@ -63,6 +71,9 @@ final class TopicRules {
         boolean named = !context.audit().topics().isEmpty();
         Set<String> topics = named ? context.audit().topics() : ServerRules.userTopics(cluster);
         Map<Flaw, Set<String>> flaws = new EnumMap<>(Flaw.class);
+        if (writes && !named) {
+            visibilityGap(cluster).ifPresent(gap -> ServerRules.unchecked(context, gap.subject(), gap.cause()));
+        }
         if (writes || named) {
             topics.forEach(topic -> look(context, cluster, topic, flaws));
         }
@@ -90,34 +101,40 @@ final class TopicRules {
     }
 
     private static Severity severity(Flaw flaw, boolean severe, boolean writes) {
-        return flaw == Flaw.UNREAD || !severe || (!writes && flaw != Flaw.MISSING) ? Severity.WARNING : Severity.ERROR;
+        if (flaw == Flaw.UNREPORTED) {
+            return Severity.INFO;
+        }
+        return flaw == Flaw.UNREAD || flaw == Flaw.HIDDEN || !severe || (!writes && flaw != Flaw.MISSING)
+                ? Severity.WARNING
+                : Severity.ERROR;
     }
 
     private static void look(AuditContext context, ClusterState cluster, String name, Map<Flaw, Set<String>> flaws) {
         Topic topic = cluster.topic(name).orElse(null);
         if (topic == null) {
             // A gap in the listing may hide it.
-            add(flaws, cluster.topics().isComplete() ? Flaw.MISSING : Flaw.UNREAD, name);
+            add(flaws, unlisted(cluster, name), name);
             return;
         }
         int replication = IntStream.range(0, topic.partitionCount())
                 .map(topic::replicationFactor)
                 .min()
                 .orElse(0);
-        if (replication < 3) {
+        if (topic.replicaGap().isPresent()) {
+            add(flaws, Flaw.UNREPORTED, name);
+        } else if (replication < 3) {
             add(flaws, Flaw.REPLICATION, name);
         }
         ConfigSet configs = ServerRules.configs(cluster, name);
         OptionalInt minIsr = configs.intValue("min.insync.replicas");
         if (minIsr.isEmpty()) {
-            add(flaws, Flaw.UNREAD, name);
-            return;
+            add(flaws, isMinIsrUnreported(cluster, name) ? Flaw.UNREPORTED : Flaw.UNREAD, name);
         }
         // __consumer_offsets and others are written with acks=all too.
-        if (minIsr.getAsInt() < 2 && !name.equals(OFFSETS)) {
+        if (minIsr.isPresent() && minIsr.getAsInt() < 2 && !name.equals(OFFSETS)) {
             add(flaws, Flaw.MIN_ISR, name);
         }
-        if (minIsr.getAsInt() > 1 && minIsr.getAsInt() >= replication) {
+        if (replication > 0 && minIsr.orElse(0) > 1 && minIsr.getAsInt() >= replication) {
             add(flaws, Flaw.ALL_NEEDED, name);
         }
         if (configs.value("unclean.leader.election.enable").orElse("").equalsIgnoreCase("true")) {
@@ -157,5 +174,22 @@ final class TopicRules {
                             + " partitions does not fit, so send() blocks while others wait",
                     "Use at least " + batch * partitions);
         }
+    }
+
+    private static Flaw unlisted(ClusterState cluster, String name) {
+        Set<String> hidden = cluster.topicVisibility().hiddenTopics();
+        if (hidden.isEmpty() ? visibilityGap(cluster).isPresent() : hidden.contains(name)) {
+            return Flaw.HIDDEN;
+        }
+        return cluster.topics().isComplete() ? Flaw.MISSING : Flaw.UNREAD;
+    }
+
+    static Optional<Gap> visibilityGap(ClusterState cluster) {
+        return cluster.topicVisibility().gap().filter(gap -> gap.kind() != Gap.Kind.NOT_ASKED);
+    }
+
+    private static boolean isMinIsrUnreported(ClusterState cluster, String name) {
+        return cluster.minIsr().unreported(name).isPresent()
+                || cluster.topicConfigs().gaps().stream().anyMatch(gap -> gap.kind() == Gap.Kind.UNSUPPORTED);
     }
 }

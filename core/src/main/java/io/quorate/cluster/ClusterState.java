@@ -114,6 +114,13 @@ public final class ClusterState {
         return topicVisibility;
     }
 
+    /** {@return a gap if the cluster does not report the replicas of some topic; see {@link Topic#replicaGap()}} */
+    public Optional<Gap> replicaGap() {
+        return topics.orElse(Map.of()).values().stream()
+                .flatMap(topic -> topic.replicaGap().stream())
+                .findFirst();
+    }
+
     /** {@return the effective configs of topics that decide about safety, by topic name} */
     public Observed<Map<String, ConfigSet>> topicConfigs() {
         return topicConfigs;

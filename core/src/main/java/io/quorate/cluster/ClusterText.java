@@ -29,6 +29,10 @@ final class ClusterText {
         text.section("controllers", state.quorum(), ClusterText::quorum);
         text.section("features", state.features(), ClusterText::features);
         text.section("topics", state.topics(), text::topics);
+        state.topicVisibility()
+                .gap()
+                .filter(gap -> gap.kind() != Gap.Kind.NOT_ASKED)
+                .ifPresent(gap -> text.lines.add("    " + gap.cause()));
         text.section("topic configs", state.topicConfigs(), configs -> "of " + configs.size() + " topics");
         text.section("broker configs", state.brokerConfigs(), configs -> "of brokers " + configs.keySet());
         text.section(
@@ -112,7 +116,9 @@ final class ClusterText {
                 }
             }
         }
-        return topics.size() + ", " + partitions + " partitions, " + replicas + " replicas"
+
+        return topics.size() + ", " + partitions + " partitions, "
+                + (state.replicaGap().isPresent() ? "replicas not reported" : replicas + " replicas")
                 + bad("without a leader", offline)
                 + bad("under min.insync.replicas", underMinIsr)
                 + bad("with a replica out of sync", underReplicated);

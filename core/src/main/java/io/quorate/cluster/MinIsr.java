@@ -2,6 +2,7 @@
 package io.quorate.cluster;
 
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.TreeMap;
 
@@ -56,6 +57,19 @@ public final class MinIsr {
                 .filter(broker -> !own.containsKey(broker.getKey()))
                 .flatMapToInt(broker -> broker.getValue().intValue(KEY).stream())
                 .min();
+    }
+
+    /**
+     * Tells whether the cluster omits {@code min.insync.replicas} from a topic's configs, as Redpanda does.
+     *
+     * @param topic the topic name
+     * @return a gap if the configs were read and lack it; empty if they contain it or were not read
+     */
+    public Optional<Gap> unreported(String topic) {
+        ConfigSet configs = topics.get(topic);
+        return configs == null || configs.values().containsKey(KEY)
+                ? Optional.empty()
+                : Optional.of(new Gap(KEY, Gap.Kind.UNSUPPORTED, "the cluster does not report it"));
     }
 
     /**

@@ -85,9 +85,9 @@ public final class Partition {
         return lastKnownElr;
     }
 
-    /** {@return the replica that leads when everything is well} */
+    /** {@return the node id of the first replica, or {@link #NO_LEADER} if the cluster reports no replicas} */
     public int preferredLeader() {
-        return replicas.get(0);
+        return replicas.isEmpty() ? NO_LEADER : replicas.get(0);
     }
 
     /**

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.RandomAccess;
 import java.util.Set;
 import java.util.function.Function;
@@ -111,6 +112,16 @@ public final class Topic {
      */
     public int replicationFactor(int index) {
         return replicas.size(index);
+    }
+
+    /** {@return a gap if the cluster does not report this topic's replicas, as on Azure Event Hubs; replica and ISR counts of 0 then mean unknown} */
+    public Optional<Gap> replicaGap() {
+        for (int index = 0; index < partitionCount(); index++) {
+            if (replicas.size(index) == 0) {
+                return Optional.of(new Gap("replica lists", Gap.Kind.UNSUPPORTED, "the cluster does not report them"));
+            }
+        }
+        return Optional.empty();
     }
 
     /**

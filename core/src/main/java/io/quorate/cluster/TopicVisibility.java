@@ -80,7 +80,7 @@ public final class TopicVisibility {
                                 reason.kind(),
                                 "cannot verify that the topic list is complete (" + reason.subject() + ": "
                                         + reason.cause()
-                                        + "). Fix that or, if this principal may describe every topic, acknowledge it with assumeAllTopicsVisible() on the builder of Quorate or ClusterObserver")));
+                                        + "). Fix that or, if this principal may describe every topic, acknowledge it with assumeAllTopicsVisible() on the builder (Quorate, or the class that you use directly)")));
     }
 
     /** {@return {@code ASSUMED_COMPLETE} if this is {@code UNKNOWN}, otherwise this: topics known to be hidden cannot be acknowledged} */

@@ -79,7 +79,7 @@ final class BrokerRules {
                 .filter(Broker::fenced)
                 .map(Broker::nodeId)
                 .filter(nodeId -> state.topics().isComplete() && !holders.contains(nodeId))
-                .filter(nodeId -> !isDeclared(nodeId))
+                .filter(nodeId -> !isDeclared(nodeId) && areAllReplicasKnown())
                 .filter(nodeId -> HealthMemory.lasting(fencedSince, nodeId, state.observedAt())
                                 .compareTo(policy.staleRegistrationAfter())
                         >= 0)
@@ -88,5 +88,10 @@ final class BrokerRules {
 
     private boolean isDeclared(int nodeId) {
         return policy.expectedBrokers().filter(all -> all.contains(nodeId)).isPresent();
+    }
+
+    /** The remedy for a stale registration is to unregister the broker, which must not host a replica that we cannot see. */
+    private boolean areAllReplicasKnown() {
+        return state.topicVisibility().gap().isEmpty() && state.replicaGap().isEmpty();
     }
 }

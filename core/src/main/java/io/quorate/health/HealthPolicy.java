@@ -29,6 +29,7 @@ public final class HealthPolicy {
     private final double usableCritical;
     private final double leaderImbalance;
     private final Set<HealthSection> notToBeSeen;
+    private final boolean visibleTopicsOnly;
 
     private HealthPolicy(Builder builder) {
         this.expectedBrokers = builder.expectedBrokers;
@@ -40,6 +41,7 @@ public final class HealthPolicy {
         this.usableCritical = builder.usableCritical;
         this.leaderImbalance = builder.leaderImbalance;
         this.notToBeSeen = builder.notToBeSeen.clone();
+        this.visibleTopicsOnly = builder.visibleTopicsOnly;
     }
 
     /** {@return a policy in which everything has its default} */
@@ -89,6 +91,10 @@ public final class HealthPolicy {
         return !notToBeSeen.contains(section);
     }
 
+    boolean visibleTopicsOnly() {
+        return visibleTopicsOnly;
+    }
+
     /** Builds a {@link HealthPolicy}. Not thread-safe. */
     public static final class Builder {
         private Optional<SortedSet<Integer>> expectedBrokers = Optional.empty();
@@ -99,6 +105,7 @@ public final class HealthPolicy {
         private double usableWarning = 0.15;
         private double usableCritical = 0.05;
         private double leaderImbalance = 0.10;
+        private boolean visibleTopicsOnly;
         private EnumSet<HealthSection> notToBeSeen = EnumSet.noneOf(HealthSection.class);
 
         private Builder() {}
@@ -233,6 +240,17 @@ public final class HealthPolicy {
                                 + excused);
             }
             this.notToBeSeen = excused;
+            return this;
+        }
+
+        /**
+         * Limits the verdict to the topics that the principal may describe. Hidden topics are then an INFO finding. If not set, they make
+         * the status {@link HealthStatus#UNKNOWN}.
+         *
+         * @return this builder
+         */
+        public Builder visibleTopicsOnly() {
+            this.visibleTopicsOnly = true;
             return this;
         }
 

@@ -16,7 +16,7 @@ public enum HealthSection {
     FEATURES,
     /** Topics, their partitions, leaders and in-sync replicas. */
     TOPICS,
-    /** {@code min.insync.replicas} and what else is set on topics. */
+    /** {@code min.insync.replicas} and the other topic configs; also replica lists, on a service that does not report them. */
     TOPIC_CONFIGS,
     /** What is set on brokers. */
     BROKER_CONFIGS,

@@ -8,8 +8,10 @@ import io.quorate.cluster.Partition;
 import io.quorate.cluster.Topic;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeSet;
@@ -33,7 +35,7 @@ final class PartitionScan {
     private final List<TopicPartition> single = new ArrayList<>();
     private final List<TopicPartition> singleInternal = new ArrayList<>();
     private final List<PlacementFinding.TopicSetting> spareless = new ArrayList<>();
-    private final List<Gap> unread = new ArrayList<>();
+    private final Set<Gap> unread = new LinkedHashSet<>();
     private int led;
     private int imbalanced;
 
@@ -57,7 +59,10 @@ final class PartitionScan {
 
     private void add(Topic topic) {
         OptionalInt minIsr = state.minInSyncReplicas(topic.name());
-        if (minIsr.isEmpty() && state.topicConfigs().isComplete()) {
+        Optional<Gap> unreported = state.minIsr().unreported(topic.name());
+        if (unreported.isPresent()) {
+            unread.add(unreported.get());
+        } else if (minIsr.isEmpty() && state.topicConfigs().isComplete()) {
             // The section says that nothing is missing, and yet it is: the topic is younger than its configs.
             unread.add(new Gap(Gap.topicConfigsSubject(topic.name()), Gap.Kind.VANISHED, "not read"));
         }
@@ -69,10 +74,13 @@ final class PartitionScan {
             addPlacement(topic, index, !moving.isEmpty() && moving.containsKey(index));
             if (topic.leader(index) == Partition.NO_LEADER) {
                 offline.add(topic, index);
-            } else {
+            } else if (replicas > 0) {
                 addLeadership(topic, index);
                 addInSync(topic, index, moving.get(index));
             }
+        }
+        if (smallest == 0) {
+            topic.replicaGap().ifPresent(unread::add);
         }
         if (minIsr.isPresent() && smallest > 1 && minIsr.getAsInt() >= smallest && topic.partitionCount() > 0) {
             spareless.add(new PlacementFinding.TopicSetting(topic.name(), minIsr.getAsInt(), smallest));
@@ -151,7 +159,7 @@ final class PartitionScan {
 
     /** Topics that should have configs and have none. */
     List<Gap> unread() {
-        return unread;
+        return List.copyOf(unread);
     }
 
     List<HealthFinding> findings(double imbalance, BehindTally.Since since) {

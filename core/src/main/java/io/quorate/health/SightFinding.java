@@ -91,7 +91,8 @@ public sealed interface SightFinding extends HealthFinding {
             return "DENIED: allow the principal DESCRIBE on the cluster and the topics, and DESCRIBE_CONFIGS;"
                     + " for transactions also READ on the topics and DESCRIBE on the transactional ids."
                     + " UNREACHABLE: look at the broker that was asked. NOT_ASKED: observe that section, or say in the"
-                    + " HealthPolicy that it is not to be seen.";
+                    + " HealthPolicy that it is not to be seen. To check only the topics that this principal may describe,"
+                    + " use visibleTopicsOnly() in the HealthPolicy.";
         }
     }
 

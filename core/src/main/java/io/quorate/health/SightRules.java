@@ -3,6 +3,7 @@ package io.quorate.health;
 
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Gap;
+import io.quorate.cluster.TopicVisibility;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashSet;
@@ -35,6 +36,9 @@ final class SightRules {
     /** The findings; {@code unread} are things that a complete section does not have. */
     static List<HealthFinding> check(ClusterState state, List<Gap> unread, HealthPolicy policy) {
         SightRules rules = new SightRules(policy);
+        if (state.topics().value().isPresent()) {
+            rules.addVisibility(state.topicVisibility());
+        }
         for (HealthSection section : HealthSection.values()) {
             section.in(state).ifPresent(part -> part.gaps().forEach(gap -> rules.add(section, gap)));
         }
@@ -107,5 +111,25 @@ final class SightRules {
             findings.add(new SightFinding.NotVisible(invisible, severity));
         }
         return findings;
+    }
+
+    /** The check relies on log dirs, so a policy that excludes them accepts an unverified topic list, but not one known to be partial. */
+    private void addVisibility(TopicVisibility visibility) {
+        Gap gap = visibility.gap().orElse(null);
+        if (gap == null || gap.kind() == Gap.Kind.NOT_ASKED) {
+            return;
+        }
+        boolean partial = visibility.status() == TopicVisibility.Status.PARTIAL;
+        boolean uncheckable = gap.kind() == Gap.Kind.UNSUPPORTED || !policy.isToBeSeen(HealthSection.LOG_DIRS);
+        if (policy.visibleTopicsOnly() || (!partial && uncheckable)) {
+            invisible.add(new Gap(
+                    partial
+                            ? "hidden topics: the topic list is partial"
+                            : "any hidden topics: the topic list is unverified",
+                    gap.kind(),
+                    gap.cause()));
+        } else {
+            add(HealthSection.TOPICS, gap);
+        }
     }
 }

@@ -119,6 +119,9 @@ public record ConfigRisk(Risk risk, String reason) {
         if (isLower(seen, declared)) {
             return new ConfigRisk(Risk.DURABILITY, "records are acknowledged by fewer replicas than today");
         }
+        if (topic.replicaGap().isPresent()) {
+            return new ConfigRisk(Risk.AVAILABILITY, "the cluster does not report replica lists, so writes may stop");
+        }
         int wanted = Integer.parseInt(declared.trim());
         for (Partition partition : topic.partitions()) {
             if (wanted >= partition.replicas().size()) {

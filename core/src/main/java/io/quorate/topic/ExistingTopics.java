@@ -82,6 +82,7 @@ public record ExistingTopics(TopicPolicies policies, List<String> leftOut) {
 
     private static ExistingTopics withoutRules(ClusterState state, Map<String, String> owners) {
         List<String> leftOut = new ArrayList<>();
+        hiddenTopics(state).ifPresent(gap -> leftOut.add("Not seen: " + gap.describe()));
         for (Gap gap : state.topics().gaps()) {
             leftOut.add("Not seen: " + gap.describe());
         }
@@ -104,7 +105,9 @@ public record ExistingTopics(TopicPolicies policies, List<String> leftOut) {
         for (int index = 1; index < topic.partitionCount(); index++) {
             even &= topic.replicationFactor(index) == replicas;
         }
-        if (even) {
+        if (topic.replicaGap().isPresent()) {
+            leftOut.add(topic.name() + ": its replication factor, because the cluster does not report replica lists");
+        } else if (even) {
             policy.replicationFactor(replicas);
         } else {
             leftOut.add(topic.name() + ": its partitions have different numbers of replicas");
@@ -141,7 +144,8 @@ public record ExistingTopics(TopicPolicies policies, List<String> leftOut) {
     }
 
     private static TopicPolicies withRules(ClusterState state, List<TopicPolicy> all) {
-        if (all.isEmpty()) {
+        // Rules apply to hidden topics too, which may violate them.
+        if (all.isEmpty() || hiddenTopics(state).isPresent()) {
             return policies(all, TopicRules.none());
         }
         TopicRules.Builder kept = TopicRules.builder();
@@ -169,5 +173,9 @@ public record ExistingTopics(TopicPolicies policies, List<String> leftOut) {
         TopicPolicies.Builder policies = TopicPolicies.builder().rules(rules);
         all.forEach(policies::topic);
         return policies.build();
+    }
+
+    private static Optional<Gap> hiddenTopics(ClusterState state) {
+        return state.topicVisibility().gap().filter(gap -> gap.kind() != Gap.Kind.NOT_ASKED);
     }
 }

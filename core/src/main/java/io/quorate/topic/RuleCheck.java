@@ -4,6 +4,8 @@ package io.quorate.topic;
 import io.quorate.cluster.Broker;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.ConfigSet;
+import io.quorate.cluster.Gap;
+import io.quorate.cluster.MinIsr;
 import io.quorate.cluster.Topic;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -18,11 +20,13 @@ final class RuleCheck {
     private static final String UNCLEAN = "unclean.leader.election.enable";
 
     private final TopicRules rules;
+    private final MinIsr minIsr;
     private final Map<Integer, String> racks = new HashMap<>();
     private final int rackCount;
 
     RuleCheck(TopicRules rules, ClusterState state) {
         this.rules = rules;
+        this.minIsr = state.minIsr();
         for (Broker broker : state.brokers().orElse(List.of())) {
             if (broker.rack() != null) {
                 racks.put(broker.nodeId(), broker.rack());
@@ -65,7 +69,14 @@ final class RuleCheck {
 
     List<TopicDrift> check(Topic topic, Optional<ConfigSet> configs) {
         List<TopicDrift> drifts = new ArrayList<>();
-        replicas(topic, drifts);
+        Optional<Gap> unreported = topic.replicaGap();
+        if (unreported.isEmpty()) {
+            replicas(topic, drifts);
+        } else if (rules.minReplicationFactor().isPresent()
+                || rules.minInSyncReplicas().isPresent()
+                || rules.wantsRacksSpanned()) {
+            drifts.add(new TopicDrift.NotReadable(topic.name(), unreported.get()));
+        }
         configs.ifPresent(values -> configs(topic, values, drifts));
         if (!topic.isInternal()) {
             names(topic, drifts);
@@ -125,10 +136,13 @@ final class RuleCheck {
     }
 
     private void configs(Topic topic, ConfigSet values, List<TopicDrift> drifts) {
+        if (rules.minInSyncReplicas().isPresent()) {
+            minIsr.unreported(topic.name()).ifPresent(gap -> drifts.add(new TopicDrift.NotReadable(topic.name(), gap)));
+        }
         rules.minInSyncReplicas()
                 .ifPresent(least -> values.intValue(MIN_INSYNC_REPLICAS).ifPresent(seen -> {
                     int fewest = fewestReplicas(topic);
-                    if (seen < least || seen >= fewest) {
+                    if (fewest > 0 && (seen < least || seen >= fewest)) {
                         drifts.add(new TopicDrift.RuleBroken(
                                 topic.name(),
                                 "the rule requires " + MIN_INSYNC_REPLICAS + " " + least

@@ -110,7 +110,8 @@ public sealed interface TopicDrift {
                 case DENIED -> "allow this principal Describe and DescribeConfigs on the topic (ACLs)";
                 case UNREACHABLE -> "check that brokers run and can be reached, and try again";
                 case VANISHED -> "it is being created or deleted: try again";
-                case UNSUPPORTED -> "correct the name if it is misspelt; else the brokers are too old to know it";
+                case UNSUPPORTED ->
+                    "correct the name if it is misspelt; otherwise this cluster does not report it, so it cannot be verified: remove it from the declaration or the rules";
                 case NOT_ASKED -> "read topics, their configs and brokers before you validate";
                 case FAILED -> "look into the brokers' logs for the cause, and try again";
             };

@@ -108,6 +108,9 @@ final class TopicValidation {
             return;
         }
         Gap gap = topicGaps.remove(Gap.topicSubject(name));
+        if (gap == null && state.topicVisibility().hiddenTopics().contains(name)) {
+            gap = new Gap(Gap.topicSubject(name), Gap.Kind.DENIED, "it exists, but this principal may not describe it");
+        }
         if (gap != null) {
             drifts.add(new TopicDrift.NotReadable(name, gap));
             return;
@@ -159,6 +162,11 @@ final class TopicValidation {
     }
 
     private void replicationFactor(int declared, Topic topic) {
+        Optional<Gap> unreported = topic.replicaGap();
+        if (unreported.isPresent()) {
+            drifts.add(new TopicDrift.NotReadable(topic.name(), unreported.get()));
+            return;
+        }
         TreeMap<Integer, Integer> counts = new TreeMap<>();
         for (int index = 0; index < topic.partitionCount(); index++) {
             counts.merge(topic.replicationFactor(index), 1, Integer::sum);

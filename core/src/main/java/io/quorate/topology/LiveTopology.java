@@ -6,6 +6,7 @@ import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.ControllerEndpoint;
 import io.quorate.cluster.Endpoint;
+import io.quorate.cluster.Gap;
 import io.quorate.cluster.MetadataQuorum;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.QuorumReplica;
@@ -19,6 +20,9 @@ import org.apache.kafka.common.security.auth.SecurityProtocol;
 
 /** Reads the topology of a cluster that was seen. */
 final class LiveTopology {
+    private static final String ALTERNATIVE =
+            " If the cluster does not offer it, declare the topology and use difference(), which reports what is unknown.";
+
     private final ClusterState state;
 
     LiveTopology(ClusterState state) {
@@ -32,7 +36,10 @@ final class LiveTopology {
         ConfigSet any = configs.values().stream()
                 .findFirst()
                 .orElseThrow(() -> new IllegalArgumentException(
-                        "No topology was read of cluster " + state.clusterId() + ": no broker told its configs"));
+                        "No topology was read of cluster " + state.clusterId() + ": no broker told its configs: "
+                                + state.brokerConfigs().gaps().stream()
+                                        .map(Gap::describe)
+                                        .toList() + "." + ALTERNATIVE));
         ClusterTopologyBuilder builder = ClusterTopology.builder(state.clusterId())
                 .quorum(need(state.features(), "features").isQuorumDynamic() ? QuorumKind.DYNAMIC : QuorumKind.STATIC)
                 .durability(durability(any));
@@ -65,7 +72,7 @@ final class LiveTopology {
         return section.value()
                 .orElseThrow(() -> new IllegalArgumentException("No topology was read of cluster " + state.clusterId()
                         + ": its " + what + " were not seen: " + section.gaps()
-                        + ". Observe with that section, while the cluster answers."));
+                        + ". Observe with that section, while the cluster answers." + ALTERNATIVE));
     }
 
     private void dirs(int nodeId, TopologyNode.Builder node) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.backup.cutover;
 
+import io.quorate.cluster.Broker;
 import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.Topic;
 import io.quorate.group.ConsumerGroup;
@@ -164,6 +165,12 @@ final class Cutover {
     /** Says of a side what it was not asked about; without topics there is nothing to compare. */
     boolean hasTopics(Findings findings) {
         findings.read("topics of the source", source.state().topics());
+        if (mayHideTopicsThatMove()) {
+            source.state()
+                    .topicVisibility()
+                    .gap()
+                    .ifPresent(gap -> findings.unread("topics of the source", gap.cause()));
+        }
         if (source.state().topics().value().isPresent() && topics().isEmpty()) {
             findings.unread(
                     "topics of the source", "none moves", "Check the filter of topics, and that they may be described");
@@ -184,5 +191,13 @@ final class Cutover {
                         findings.read("commits of group " + id + " at the " + side, group.partitions());
                     }
                 }));
+    }
+
+    /** Only online brokers name their hidden topics. */
+    private boolean mayHideTopicsThatMove() {
+        Set<String> hidden = source.state().topicVisibility().hiddenTopics();
+        return hidden.isEmpty()
+                || hidden.stream().anyMatch(settings.topics())
+                || source.state().brokers().orElse(List.of()).stream().anyMatch(Broker::fenced);
     }
 }

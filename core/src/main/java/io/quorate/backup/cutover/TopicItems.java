@@ -130,6 +130,10 @@ final class TopicItems {
     private static int minIsr(String side, ClusterState state, Findings findings) {
         Map<String, Topic> topics =
                 findings.read("topics of the " + side, state.topics()).orElse(Map.of());
+        state.topicVisibility()
+                .gap()
+                .or(state::replicaGap)
+                .ifPresent(gap -> findings.unread("topics of the " + side, gap.describe()));
         for (Topic topic : topics.values()) {
             OptionalInt minIsr = state.minInSyncReplicas(topic.name());
             if (minIsr.isEmpty()) {

@@ -51,10 +51,13 @@ import org.apache.kafka.clients.admin.Admin;
 public final class ClusterRestore {
     private final AdminCalls calls;
     private final RestoreObserver observer;
+    private final boolean assumeVisible;
 
     private ClusterRestore(Builder builder) {
         this.calls = new AdminCalls(builder.admin, builder.callTimeout);
-        this.observer = RestoreObserver.using(builder.admin, builder.callTimeout, builder.time);
+        this.assumeVisible = builder.assumeVisible;
+        RestoreObserver strict = RestoreObserver.using(builder.admin, builder.callTimeout, builder.time);
+        this.observer = assumeVisible ? strict.assumeAllTopicsVisible() : strict;
     }
 
     /**
@@ -148,9 +151,10 @@ public final class ClusterRestore {
                 .filter(step -> step.values().containsKey(ElrImpact.CONFIG))
                 .toList();
         if (!sets.isEmpty()) {
-            ClusterState now = ClusterObserver.builder(calls.admin())
+            ClusterObserver.Builder topics = ClusterObserver.builder(calls.admin())
                     .callTimeout(calls.callTimeout())
-                    .sections(EnumSet.of(Section.TOPICS, Section.FEATURES))
+                    .sections(EnumSet.of(Section.TOPICS, Section.FEATURES));
+            ClusterState now = (assumeVisible ? topics.assumeAllTopicsVisible() : topics)
                     .build()
                     .observe();
             sets.forEach(step -> ElrImpact.objection(
@@ -190,6 +194,7 @@ public final class ClusterRestore {
         private final Admin admin;
         private Duration callTimeout = Duration.ofSeconds(30);
         private Time time = Time.system();
+        private boolean assumeVisible;
 
         private Builder(Admin admin) {
             this.admin = Objects.requireNonNull(admin, "admin");
@@ -215,6 +220,17 @@ public final class ClusterRestore {
          */
         public Builder time(Time clock) {
             this.time = Objects.requireNonNull(clock, "clock");
+            return this;
+        }
+
+        /**
+         * Acknowledges that the principal may describe every topic, for clusters on which that cannot be checked. Has no effect if topics
+         * are known to be hidden. If not set, broker configs that affect all topics are refused on such a cluster.
+         *
+         * @return this builder
+         */
+        public Builder assumeAllTopicsVisible() {
+            this.assumeVisible = true;
             return this;
         }
 

@@ -6,12 +6,11 @@ import io.quorate.backup.ClusterBackup;
 import io.quorate.backup.ConfigScope;
 import io.quorate.cluster.Broker;
 import io.quorate.cluster.ClusterState;
-import io.quorate.cluster.Gap;
+import io.quorate.cluster.TopicVisibility;
 import io.quorate.group.ConsumerGroups;
 import io.quorate.internal.Durations;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.LeaderCalls;
-import io.quorate.internal.admin.Visibility;
 import io.quorate.observe.ClusterObserver;
 import io.quorate.observe.Section;
 import io.quorate.time.Time;
@@ -44,12 +43,14 @@ public final class ClusterExport {
     private final Duration callTimeout;
     private final Duration recordTimes;
     private final Time time;
+    private final boolean assumeVisible;
 
     private ClusterExport(Builder builder) {
         this.calls = new AdminCalls(builder.admin, builder.callTimeout);
         this.callTimeout = builder.callTimeout;
         this.recordTimes = builder.recordTimes;
         this.time = builder.time;
+        this.assumeVisible = builder.assumeVisible;
     }
 
     /**
@@ -80,10 +81,9 @@ public final class ClusterExport {
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
     public ClusterBackup observe() {
-        Seen seen = read(Set.of());
-        ClusterBackup backup = seen.backup();
-        LeaderCalls leaders =
-                calls.leaders(seen.state().topics().orElse(Map.of()).values());
+        ClusterState state = observer().build().observe();
+        ClusterBackup backup = backup(state);
+        LeaderCalls leaders = calls.leaders(state.topics().orElse(Map.of()).values());
         return recordTimes.isZero()
                 ? backup
                 : backup.toBuilder()
@@ -99,14 +99,30 @@ public final class ClusterExport {
      */
     record Seen(ClusterState state, ClusterBackup backup) {}
 
-    Seen read(Set<String> effectiveTopicConfigs) {
-        ClusterState state = ClusterObserver.builder(calls.admin())
+    Seen read(Set<String> effectiveTopicConfigs, Set<String> wantedTopics) {
+        ClusterObserver.Builder observer = observer().topicConfigKeys(effectiveTopicConfigs);
+        ClusterState state = observer.build().observe();
+        if (state.topicVisibility().gap().isEmpty()) {
+            return new Seen(state, backup(state));
+        }
+        // Described by name, each wanted topic is found, absent or denied, whichever others are hidden.
+        ClusterState named = observer.topicsByName(wantedTopics).build().observe();
+        return new Seen(
+                named,
+                backup(named.toBuilder()
+                        .topicVisibility(TopicVisibility.complete())
+                        .build()));
+    }
+
+    private ClusterObserver.Builder observer() {
+        ClusterObserver.Builder observer = ClusterObserver.builder(calls.admin())
                 .callTimeout(callTimeout)
                 .time(time)
-                .sections(EnumSet.of(Section.FEATURES, Section.TOPICS, Section.TOPIC_CONFIGS, Section.REASSIGNMENTS))
-                .topicConfigKeys(effectiveTopicConfigs)
-                .build()
-                .observe();
+                .sections(EnumSet.of(Section.FEATURES, Section.TOPICS, Section.TOPIC_CONFIGS, Section.REASSIGNMENTS));
+        return assumeVisible ? observer.assumeAllTopicsVisible() : observer;
+    }
+
+    private ClusterBackup backup(ClusterState state) {
         Supplier<AccessBackup> access = SeenAccess.ask(calls);
         ClusterBackup first = ClusterBackup.of(
                 state,
@@ -115,11 +131,9 @@ public final class ClusterExport {
                         .everyType()
                         .build()
                         .observe(state));
-        List<Gap> hiddenTopics = state.topicVisibility().gap().stream().toList();
+
         DynamicConfigs configs = new DynamicConfigs(calls);
-        ClusterBackup backup = first.toBuilder()
-                .topics(Visibility.with(first.topics(), hiddenTopics))
-                .configs(ConfigScope.TOPIC, Visibility.with(first.configs(ConfigScope.TOPIC), hiddenTopics))
+        return first.toBuilder()
                 .configs(ConfigScope.BROKER, configs.brokers(state.onlineBrokers(), registered(state)))
                 .configs(
                         ConfigScope.GROUP,
@@ -127,7 +141,6 @@ public final class ClusterExport {
                 .configs(ConfigScope.CLIENT_METRICS, configs.clientMetrics())
                 .access(access.get())
                 .build();
-        return new Seen(state, backup);
     }
 
     private static List<Integer> registered(ClusterState state) {
@@ -140,6 +153,7 @@ public final class ClusterExport {
         private Duration callTimeout = Duration.ofSeconds(10);
         private Duration recordTimes = Duration.ofMinutes(1);
         private Time time = Time.system();
+        private boolean assumeVisible;
 
         private Builder(Admin admin) {
             this.admin = Objects.requireNonNull(admin, "admin");
@@ -181,6 +195,17 @@ public final class ClusterExport {
          */
         public Builder time(Time clock) {
             this.time = Objects.requireNonNull(clock, "clock");
+            return this;
+        }
+
+        /**
+         * Acknowledges that the principal may describe every topic, for clusters on which that cannot be checked. Has no effect if topics
+         * are known to be hidden. If not set, the backup of such a cluster is incomplete.
+         *
+         * @return this builder
+         */
+        public Builder assumeAllTopicsVisible() {
+            this.assumeVisible = true;
             return this;
         }
 

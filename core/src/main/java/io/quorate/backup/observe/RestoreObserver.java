@@ -35,14 +35,16 @@ import org.apache.kafka.common.TopicPartition;
 public final class RestoreObserver {
     private final ClusterExport export;
     private final AdminCalls calls;
+    private final Time time;
 
-    private RestoreObserver(Admin admin, Duration callTimeout, Time time) {
-        this.export = ClusterExport.builder(admin)
-                .callTimeout(callTimeout)
+    private RestoreObserver(AdminCalls calls, Time time, boolean assumeVisible) {
+        ClusterExport.Builder builder = ClusterExport.builder(calls.admin())
+                .callTimeout(calls.callTimeout())
                 .recordTimes(Duration.ZERO)
-                .time(time)
-                .build();
-        this.calls = new AdminCalls(admin, callTimeout);
+                .time(time);
+        this.export = (assumeVisible ? builder.assumeAllTopicsVisible() : builder).build();
+        this.calls = calls;
+        this.time = time;
     }
 
     /**
@@ -54,7 +56,12 @@ public final class RestoreObserver {
      * @return the observer
      */
     public static RestoreObserver using(Admin admin, Duration callTimeout, Time time) {
-        return new RestoreObserver(admin, callTimeout, time);
+        return new RestoreObserver(new AdminCalls(admin, callTimeout), time, false);
+    }
+
+    /** {@return an observer that takes the topic list as complete where that cannot be checked} */
+    public RestoreObserver assumeAllTopicsVisible() {
+        return new RestoreObserver(calls, time, true);
     }
 
     /**
@@ -70,7 +77,8 @@ public final class RestoreObserver {
         Set<String> keys = backup.configs(ConfigScope.TOPIC).orElse(Map.of()).values().stream()
                 .flatMap(configs -> configs.values().keySet().stream())
                 .collect(Collectors.toSet());
-        ClusterExport.Seen seen = export.read(keys);
+        ClusterExport.Seen seen =
+                export.read(keys, backup.topics().orElse(Map.of()).keySet());
         Map<TopicPartition, List<OffsetBackup>> offsets = options.sections().contains(RestoreSection.OFFSETS)
                 ? offsets(backup, seen.state().topics().orElse(Map.of()))
                 : Map.of();

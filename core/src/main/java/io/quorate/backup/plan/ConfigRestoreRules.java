@@ -30,7 +30,8 @@ final class ConfigRestoreRules {
         this.target = target;
         this.sameCluster = IdentityRules.isSameCluster(backup, target);
         this.hasTopics = !target.cluster().topics().orElse(Map.of()).isEmpty()
-                || !target.cluster().topics().isComplete();
+                || !target.cluster().topics().isComplete()
+                || target.state().topicVisibility().gap().isPresent();
     }
 
     void decide(Steps steps) {
@@ -138,7 +139,15 @@ final class ConfigRestoreRules {
     private Optional<String> objection(ConfigScope scope, String name, String key, String value, Optional<String> now) {
         return switch (scope) {
             case TOPIC -> topicObjection(name, key, value);
-            case BROKER -> BrokerConfigRisk.objection(key, value, now).filter(any -> hasTopics || now.isPresent());
+            case BROKER ->
+                BrokerConfigRisk.objection(key, value, now)
+                        .filter(any -> hasTopics || now.isPresent())
+                        .map(reason -> reason
+                                + target.state()
+                                        .topicVisibility()
+                                        .gap()
+                                        .map(gap -> "; " + gap.cause())
+                                        .orElse(""));
             case GROUP, CLIENT_METRICS ->
                 now.filter(there -> BrokerConfigRisk.isLower(there, value)).map(there -> "it would be lowered");
         };

@@ -5,9 +5,12 @@ import io.quorate.backup.ClusterBackup;
 import io.quorate.backup.ConfigBackup;
 import io.quorate.backup.ConfigScope;
 import io.quorate.backup.TopicBackup;
+import io.quorate.cluster.Gap;
+import io.quorate.cluster.Observed;
 import io.quorate.cluster.Topic;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -19,11 +22,13 @@ final class TopicRestoreRules {
     private final ClusterBackup backup;
     private final RestoreTarget target;
     private final RestoreOptions options;
+    private final Optional<Gap> replicaGap;
 
     TopicRestoreRules(ClusterBackup backup, RestoreTarget target, RestoreOptions options) {
         this.backup = backup;
         this.target = target;
         this.options = options;
+        this.replicaGap = target.state().replicaGap();
     }
 
     void decide(Steps steps) {
@@ -39,8 +44,7 @@ final class TopicRestoreRules {
             Topic there = target.state().topics().orElse(Map.of()).get(name);
             if (there != null) {
                 compare(topic, there, steps);
-            } else if (steps.isAbsent(
-                    new RestoreItem.OfTopic(name), target.cluster().topics())) {
+            } else if (steps.isAbsent(new RestoreItem.OfTopic(name), Observed.of(name, gapsThatMayHide(name)))) {
                 create(name, topic, steps);
             }
         });
@@ -63,6 +67,11 @@ final class TopicRestoreRules {
                     item,
                     "its configs are not in the backup, and with others records might be deleted",
                     "create it by hand as it has to be");
+        } else if (factors.contains(0)) {
+            steps.refuse(
+                    item,
+                    "its replication factor is unknown: the source cluster did not report replica lists",
+                    "create the topic, and plan again");
         } else if (options.placement() == Placement.AS_IN_BACKUP && !missing.isEmpty()) {
             steps.refuse(
                     item,
@@ -103,9 +112,13 @@ final class TopicRestoreRules {
         } else {
             steps.same(item);
         }
+        if (there.replicaGap().isPresent() && !topic.replicas().contains(List.of())) {
+            steps.keep("the replication factor of " + item.subject() + ", which the cluster does not report");
+        }
         List<Integer> thinner = there.partitions().stream()
                 .map(partition -> partition.index())
                 .filter(index -> index < wanted
+                        && there.replicationFactor(index) > 0
                         && there.replicationFactor(index)
                                 < topic.replicas().get(index).size())
                 .toList();
@@ -118,5 +131,15 @@ final class TopicRestoreRules {
                             + topic.replicas().get(first).size() + ")",
                     "raise the replication factor by reassignment");
         }
+    }
+
+    /** Neither the denial of another topic nor unreported replica lists say anything about whether this topic exists. */
+    private List<Gap> gapsThatMayHide(String name) {
+        return target.cluster().topics().gaps().stream()
+                .filter(gap -> !replicaGap.equals(Optional.of(gap)))
+                .filter(gap -> gap.kind() != Gap.Kind.DENIED
+                        || !gap.subject().startsWith(Gap.topicSubject(""))
+                        || gap.subject().equals(Gap.topicSubject(name)))
+                .toList();
     }
 }

@@ -6,6 +6,8 @@ import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.LogDir;
 import io.quorate.cluster.OngoingReassignment;
 import io.quorate.cluster.Topic;
+import io.quorate.health.ClusterHealth;
+import io.quorate.health.SightFinding;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
@@ -69,15 +71,16 @@ final class ClusterSamples {
                         Family.LOG_DIR_USABLE, (double) space.usableBytes() / space.totalBytes(), broker, dir.path()));
     }
 
-    void partitions(int maxTopics) {
+    void partitions(int maxTopics, ClusterHealth health) {
         state.topics().value().ifPresent(topics -> {
             Tally tally = new Tally();
             topics.values().forEach(tally::add);
-            boolean all = !stale && state.topics().isComplete();
+            boolean all = !stale && state.topics().isComplete() && !lacksTopicsInScope(health);
             samples.put(Family.TOPICS, vouched(topics.size()));
             samples.put(Family.PARTITIONS, vouched(tally.partitions));
             samples.putByTopic(Family.OFFLINE, tally.offline, all, maxTopics);
-            samples.putByTopic(Family.UNDER_REPLICATED, tally.underReplicated, all, maxTopics);
+            samples.putByTopic(
+                    Family.UNDER_REPLICATED, tally.underReplicated, all && !tally.replicasUnknown, maxTopics);
             samples.putByTopic(Family.UNDER_MIN_ISR, tally.underMinIsr, all && !tally.minIsrUnknown, maxTopics);
             samples.putByTopic(Family.AT_MIN_ISR, tally.atMinIsr, all && !tally.minIsrUnknown, maxTopics);
         });
@@ -91,6 +94,13 @@ final class ClusterSamples {
         });
     }
 
+    /** The health policy decides whether hidden topics count. */
+    private boolean lacksTopicsInScope(ClusterHealth health) {
+        return health.finding(SightFinding.NotObserved.class)
+                .flatMap(finding -> state.topicVisibility().gap().filter(finding.gaps()::contains))
+                .isPresent();
+    }
+
     private final class Tally {
         private final Map<String, Integer> offline = new HashMap<>();
         private final Map<String, Integer> underReplicated = new HashMap<>();
@@ -98,11 +108,13 @@ final class ClusterSamples {
         private final Map<String, Integer> atMinIsr = new HashMap<>();
         private int partitions;
         private boolean minIsrUnknown;
+        private boolean replicasUnknown;
 
         private void add(Topic topic) {
             partitions += topic.partitionCount();
             int minIsr = state.minInSyncReplicas(topic.name()).orElse(-1);
-            minIsrUnknown |= minIsr < 0;
+            replicasUnknown |= topic.replicaGap().isPresent();
+            minIsrUnknown |= minIsr < 0 || replicasUnknown;
             for (int index = 0; index < topic.partitionCount(); index++) {
                 int replicas = topic.replicationFactor(index);
                 int isr = inSync(topic, index, replicas);

@@ -109,7 +109,7 @@ final class SnapshotSamples {
         ClusterSamples shown = new ClusterSamples(state, health.isStale(), samples);
         shown.brokers(missing);
         shown.logDirs();
-        shown.partitions(limits.topics());
+        shown.partitions(limits.topics(), health);
         QuorumSamples.put(state, behind, samples);
         if (health.isStale()) {
             samples.put(Family.QUORUM_AVAILABLE, 0);

@@ -41,6 +41,7 @@ public final class HealthMonitorBuilder {
     private int probeEvery = 1;
     private @Nullable Set<String> topics;
     private Time time = Time.system();
+    private boolean assumeVisible;
 
     HealthMonitorBuilder(Map<String, Object> adminConfigs) {
         this.adminConfigs = new HashMap<>(adminConfigs);
@@ -144,6 +145,17 @@ public final class HealthMonitorBuilder {
     }
 
     /**
+     * Acknowledges that the principal may describe every topic, for clusters on which that cannot be checked. Has no effect if topics
+     * are known to be hidden. If not set, health reports the topic list as unverified.
+     *
+     * @return this builder
+     */
+    public HealthMonitorBuilder assumeAllTopicsVisible() {
+        this.assumeVisible = true;
+        return this;
+    }
+
+    /**
      * Sets which consumer groups are looked at. If not set, all.
      *
      * @param wanted tells by group id
@@ -228,8 +240,8 @@ public final class HealthMonitorBuilder {
         // itself will
         // log the values.
         new AdminClientConfig(AdminClients.withTimeouts(configs(), callTimeout), false) {}.unused();
-        AdminSource source =
-                new AdminSource(this::configs, callTimeout, groupReader(), new MonitorScope(time, topics), probe);
+        AdminSource source = new AdminSource(
+                this::configs, callTimeout, groupReader(), new MonitorScope(time, topics, assumeVisible), probe);
         return new HealthMonitor(source, settings(), listeners, readyWhile).started();
     }
 

@@ -7,6 +7,7 @@ import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.LogDir;
 import io.quorate.cluster.Observed;
+import io.quorate.cluster.TopicVisibility;
 import io.quorate.observe.Section;
 import java.time.Duration;
 import java.time.Instant;
@@ -17,6 +18,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.Uuid;
@@ -44,6 +46,11 @@ final class KeptSections {
     /** The brokers that were online when their configs were asked for, and ever since: one that returns may have others. */
     private final Set<Integer> brokersAsked = new HashSet<>();
 
+    /** The result of the last visibility check, which runs when topics and log dirs are read together. */
+    private Optional<TopicVisibility> visibility = Optional.empty();
+
+    private Instant visibilityCheckedAt = Instant.MIN;
+
     KeptSections(Duration ofConfigs, Duration ofLogDirs) {
         this.intervals = Map.of(
                 Section.FEATURES, ofConfigs,
@@ -60,7 +67,20 @@ final class KeptSections {
                 due.add(section);
             }
         });
+        if (isVisibilityDue(now)) {
+            due.add(Section.LOG_DIRS);
+        }
         return due;
+    }
+
+    private boolean isVisibilityDue(Instant now) {
+        return !visibilityCheckedAt
+                        .plus(intervals.getOrDefault(Section.LOG_DIRS, Duration.ZERO))
+                        .isAfter(now)
+                || visibility
+                        .flatMap(TopicVisibility::gap)
+                        .filter(gap -> gap.kind() == Gap.Kind.UNREACHABLE)
+                        .isPresent();
     }
 
     private List<Kept<?>> of(Section section) {
@@ -86,6 +106,10 @@ final class KeptSections {
         }
         if (asked.contains(Section.LOG_DIRS)) {
             logDirs.put(read.logDirs(), at);
+            if (asked.contains(Section.TOPICS)) {
+                visibility = Optional.of(read.topicVisibility());
+                visibilityCheckedAt = at;
+            }
         }
         if (asked.contains(Section.TOPIC_CONFIGS)) {
             topicConfigs.put(read.topicConfigs(), at);
@@ -146,6 +170,7 @@ final class KeptSections {
     /** Completes what was read at a look by what is kept, as far as it is about topics and brokers that are there. */
     ClusterState complete(ClusterState read, Instant now) {
         ClusterState.Builder state = read.toBuilder();
+        visibility.ifPresent(state::topicVisibility);
         state.features(shown(Section.FEATURES, features, read.features(), now));
         state.clusterDefaults(shown(Section.BROKER_CONFIGS, clusterDefaults, read.clusterDefaults(), now));
         Set<Integer> online = read.onlineBrokers();

@@ -16,8 +16,9 @@ import org.jspecify.annotations.Nullable;
  * @param time the clock
  * @param topics the topics that count, for an application that only wants to know whether it can work; {@code null} if all of
  *     the cluster does
+ * @param assumeVisible whether a topic list that cannot be verified counts as complete
  */
-record MonitorScope(Time time, @Nullable Set<String> topics) {
+record MonitorScope(Time time, @Nullable Set<String> topics, boolean assumeVisible) {
     private static final Set<Section> OF_TOPICS = EnumSet.of(Section.TOPICS, Section.TOPIC_CONFIGS);
 
     /** Whether all of the cluster counts. */
@@ -29,6 +30,13 @@ record MonitorScope(Time time, @Nullable Set<String> topics) {
     ClusterObserver.Builder narrow(ClusterObserver.Builder observer, Set<Section> due, Predicate<String> wanted) {
         observer.time(time);
         if (topics == null) {
+            if (assumeVisible) {
+                observer.assumeAllTopicsVisible();
+            }
+            // With log dirs, the check needs no further request on a healthy cluster. KeptSections keeps its result.
+            if (!due.contains(Section.LOG_DIRS)) {
+                observer.withoutVisibilityCheck();
+            }
             return observer.sections(due).topics(wanted);
         }
         return observer.sections(due.stream().filter(OF_TOPICS::contains).collect(Collectors.toSet()))

@@ -131,6 +131,10 @@ public final class BrokerProbe implements AutoCloseable {
     }
 
     private BrokerAnswer leadsNothing(int nodeId, Topic seen) {
+        if (seen.replicaGap().isPresent()) {
+            return new BrokerAnswer.LeadsNothing(
+                    nodeId, "the cluster does not report replicas, so no partition can be assigned to it");
+        }
         return seen.partitions().stream()
                 .filter(partition -> partition.preferredLeader() == nodeId)
                 .findFirst()

@@ -48,6 +48,10 @@ final class ProbeTopic {
         ClusterState state = observe(admin);
         List<Integer> brokers = List.copyOf(state.onlineBrokers());
         Optional<Topic> seen = state.topic(name);
+        if (seen.flatMap(Topic::replicaGap).isPresent()) {
+            return "Topic " + name
+                    + " exists. The cluster does not report replicas, so only its current leaders are probed.";
+        }
         int replicas = seen.map(topic -> topic.replicationFactor(0)).orElse(Math.min(REPLICAS, brokers.size()));
         List<List<Integer>> missing = missing(brokers, seen, replicas);
         if (missing.isEmpty()) {

@@ -56,6 +56,7 @@ public final class CutoverObserver {
     private final Duration settle;
     private final Duration callTimeout;
     private final Time time;
+    private final boolean assumeVisible;
 
     private CutoverObserver(Builder builder) {
         this.calls = new AdminCalls(builder.admin, builder.callTimeout);
@@ -65,6 +66,7 @@ public final class CutoverObserver {
         this.settle = builder.settle;
         this.callTimeout = builder.callTimeout;
         this.time = builder.time;
+        this.assumeVisible = builder.assumeVisible;
     }
 
     /**
@@ -85,11 +87,12 @@ public final class CutoverObserver {
      * @throws OperationInterruptedException if the thread is interrupted
      */
     public SeenCluster observe() {
-        ClusterState state = ClusterObserver.builder(calls.admin())
+        ClusterObserver.Builder observer = ClusterObserver.builder(calls.admin())
                 .callTimeout(callTimeout)
                 .time(time)
                 .sections(Set.of(Section.TOPICS, Section.TOPIC_CONFIGS))
-                .topicConfigKeys(CutoverCheck.COMPARED_CONFIGS)
+                .topicConfigKeys(CutoverCheck.COMPARED_CONFIGS);
+        ClusterState state = (assumeVisible ? observer.assumeAllTopicsVisible() : observer)
                 .build()
                 .observe();
         LogReader logs = new LogReader(calls, partitions(state));
@@ -166,6 +169,7 @@ public final class CutoverObserver {
         private Duration settle = Duration.ofSeconds(5);
         private Duration callTimeout = Duration.ofSeconds(10);
         private Time time = Time.system();
+        private boolean assumeVisible;
 
         private Builder(Admin admin) {
             this.admin = Objects.requireNonNull(admin, "admin");
@@ -239,6 +243,17 @@ public final class CutoverObserver {
          */
         public Builder time(Time clock) {
             this.time = Objects.requireNonNull(clock, "clock");
+            return this;
+        }
+
+        /**
+         * Acknowledges that the principal may describe every topic, for clusters on which that cannot be checked. Has no effect if topics
+         * are known to be hidden. If not set, the rules about topics are unknown on such a cluster.
+         *
+         * @return this builder
+         */
+        public Builder assumeAllTopicsVisible() {
+            this.assumeVisible = true;
             return this;
         }
 
