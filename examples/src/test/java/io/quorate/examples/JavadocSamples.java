@@ -157,7 +157,7 @@ final class JavadocSamples {
                 .journal(FileJournal.in(Path.of("reassignments"))) // after a crash, start the same plan again
                 .build();
         try (ReassignmentExecution run = executor.start(plan)) {
-            System.out.println(run.await(Duration.ofHours(6)).describe());
+            System.out.println(run.await(Duration.ofHours(6)).throwIfFailed().describe());
         }
         // ReassignmentExecutor end
 
@@ -166,7 +166,7 @@ final class JavadocSamples {
                 .throttle(DataRate.ofMegabytesPerSecond(50))
                 .build();
         try (DurabilityExecution run = durability.start(steps)) {
-            System.out.println(run.await(Duration.ofHours(6)).describe());
+            System.out.println(run.await(Duration.ofHours(6)).throwIfFailed().describe());
         }
         // DurabilityExecutor end
     }

@@ -26,7 +26,7 @@ import java.util.Objects;
  * System.out.println(plan.describe());                           // nothing has been changed yet
  *
  * try (ReassignmentExecution run = reassignments.start(plan)) {
- *     System.out.println(run.await(Duration.ofHours(6)).describe());
+ *     System.out.println(run.await(Duration.ofHours(6)).throwIfFailed().describe());
  * }
  * }</pre>
  *

@@ -41,7 +41,7 @@ public final class AddBrokerTool {
                 cancel.setDaemon(true);
                 cancel.start();
                 System.out.println("Press Enter to cancel and undo everything");
-                System.out.println(run.await(Duration.ofDays(1)).describe());
+                System.out.println(run.await(Duration.ofDays(1)).throwIfFailed().describe());
             }
         }
     }

@@ -23,7 +23,7 @@ import org.apache.kafka.clients.admin.Admin;
  *         .throttle(DataRate.ofMegabytesPerSecond(50))
  *         .build();
  * try (DurabilityExecution run = durability.start(steps)) {
- *     System.out.println(run.await(Duration.ofHours(6)).describe());
+ *     System.out.println(run.await(Duration.ofHours(6)).throwIfFailed().describe());
  * }
  * }</pre>
  *

@@ -3,6 +3,7 @@ package io.quorate.reassignment.execute;
 
 import io.quorate.error.KafkaOperationException;
 import io.quorate.reassignment.durability.DurabilityChecklist;
+import io.quorate.result.OperationResult;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -18,7 +19,8 @@ public record DurabilityResult(
         Outcome outcome,
         Optional<DurabilityChecklist> checklist,
         Optional<KafkaOperationException> failure,
-        Duration took) {
+        Duration took)
+        implements OperationResult {
     /** How a run ended. */
     public enum Outcome {
         /** Every step was done. Whether the cluster meets the policy is in the checklist. */
@@ -36,25 +38,31 @@ public record DurabilityResult(
      *
      * @return {@code true} if it completed and every line of the checklist is met
      */
+    @Override
     public boolean isSuccess() {
         return outcome == Outcome.COMPLETED
                 && checklist.map(DurabilityChecklist::isMet).orElse(false);
     }
 
     /**
-     * Throws if the run failed.
+     * Throws unless the run {@linkplain #isSuccess() succeeded}, or stopped cleanly because the caller asked it to.
      *
      * @return this result
-     * @throws KafkaOperationException why it failed
+     * @throws KafkaOperationException the {@link #failure()}; or, if the checklist is not met, one with {@link #describe()} as its message
      */
+    @Override
     public DurabilityResult throwIfFailed() {
-        failure.ifPresent(e -> {
-            throw e;
-        });
+        if (failure.isPresent()) {
+            throw failure.get();
+        }
+        if (outcome == Outcome.COMPLETED || outcome == Outcome.FAILED) {
+            OperationResult.super.throwIfFailed();
+        }
         return this;
     }
 
     /** {@return the result as text for people} */
+    @Override
     public String describe() {
         return outcome + " after " + took.toMillis() + " ms"
                 + failure.map(e -> "\n" + e.getMessage()).orElse("")

@@ -166,8 +166,7 @@ final class DurabilityRun {
                     .ifPresent(
                             moves -> refuseUnfinished(step, move(moves, new StepMeter(together, moves, this::tell))));
         } else if (step instanceof DurabilityStep.SpreadLeaders leaders) {
-            replicas.reorder(leaders)
-                    .ifPresent(moves -> move(moves, event -> {}).throwIfFailed());
+            replicas.reorder(leaders).ifPresent(moves -> move(moves, event -> {}));
             if (control.requested() == null) {
                 List<String> left = new LeaderElection(gateway, control).run(leaders.elections());
                 int all = leaders.elections().size();
@@ -185,7 +184,16 @@ final class DurabilityRun {
     private ReassignmentResult move(ReassignmentPlan moves, ReassignmentListener meter) {
         ReassignmentRun run = executor.prepare(moves, control, meter, List.of());
         moving = Optional.of(run.context().reporter());
-        return run.run();
+        ReassignmentResult result = run.run();
+        // A run that continues restores these at its end. One that ends here must name them.
+        if (!result.owed().isEmpty()
+                && (result.outcome() != ReassignmentResult.Outcome.COMPLETED || control.requested() != null)) {
+            throw new OperationHaltedException(
+                    "moving replicas",
+                    List.of(result.describe()),
+                    result.failure().orElse(null));
+        }
+        return result.outcome() == ReassignmentResult.Outcome.FAILED ? result.throwIfFailed() : result;
     }
 
     private static void refuseUnfinished(DurabilityStep step, ReassignmentResult result) {

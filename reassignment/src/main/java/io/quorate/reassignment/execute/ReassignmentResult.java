@@ -4,6 +4,7 @@ package io.quorate.reassignment.execute;
 import io.quorate.error.KafkaOperationException;
 import io.quorate.reassignment.progress.MoveState;
 import io.quorate.reassignment.progress.ReassignmentProgress;
+import io.quorate.result.OperationResult;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -30,7 +31,8 @@ public record ReassignmentResult(
         List<String> owed,
         Optional<KafkaOperationException> failure,
         List<ReassignmentProgress> timeline,
-        Duration took) {
+        Duration took)
+        implements OperationResult {
     /** How a run ended. */
     public enum Outcome {
         /** Every partition that still exists has the replicas of the plan. */
@@ -85,26 +87,31 @@ public record ReassignmentResult(
      *
      * @return {@code true} if it completed and nothing is owed
      */
+    @Override
     public boolean isSuccess() {
         return outcome == Outcome.COMPLETED && owed.isEmpty();
     }
 
     /**
-     * Throws if the run failed.
+     * Throws unless the run {@linkplain #isSuccess() succeeded}, or stopped cleanly because the caller asked it to.
      *
      * @return this result
-     * @throws KafkaOperationException why it failed
+     * @throws KafkaOperationException the {@link #failure()} of a {@code FAILED} run; otherwise one with {@link
+     *     #describe()} as its message
      */
+    @Override
     public ReassignmentResult throwIfFailed() {
-        if (outcome == Outcome.FAILED) {
-            failure.ifPresent(e -> {
-                throw e;
-            });
+        if (outcome == Outcome.FAILED && failure.isPresent()) {
+            throw failure.get();
+        }
+        if (outcome == Outcome.FAILED || outcome == Outcome.INCOMPLETE || !owed.isEmpty()) {
+            OperationResult.super.throwIfFailed();
         }
         return this;
     }
 
     /** {@return the result as text for people} */
+    @Override
     public String describe() {
         StringBuilder text = new StringBuilder();
         text.append(outcome).append(" after ").append(took.toMillis()).append(" ms\n");

@@ -26,9 +26,6 @@ final class AdminThrottleGateway implements ThrottleGateway {
     private static final Set<String> KEYS =
             Set.of(LEADER_REPLICAS, FOLLOWER_REPLICAS, LEADER_RATE, FOLLOWER_RATE, LOG_DIR_RATE);
 
-    /** The controller writes the answer to a request as one batch of its log, which may have 8 MiB. */
-    private static final int MOST_BYTES = 1 << 20;
-
     private final ConfigCalls configs;
 
     AdminThrottleGateway(Admin admin, Duration callTimeout) {
@@ -66,8 +63,12 @@ final class AdminThrottleGateway implements ThrottleGateway {
     @Override
     public Map<ConfigResource, KafkaException> alter(Map<ConfigResource, Map<String, ConfigChange>> changes) {
         changes.forEach(AdminThrottleGateway::refuseLongValues);
-        Map<ConfigResource, KafkaException> failed = new HashMap<>();
-        requests(changes).forEach(request -> failed.putAll(configs.alter(request, WriteMode.APPLY)));
+        // Brokers come last, so that one that is down holds up no batch of topics.
+        Map<ConfigResource, Collection<AlterConfigOp>> request = new LinkedHashMap<>();
+        changes.entrySet().stream()
+                .sorted(Comparator.comparing(entry -> entry.getKey().type() == ConfigResource.Type.BROKER))
+                .forEachOrdered(entry -> request.put(entry.getKey(), ops(entry.getValue())));
+        Map<ConfigResource, KafkaException> failed = configs.alter(request, WriteMode.APPLY);
         if (!failed.isEmpty()
                 && failed.size() == changes.size()
                 && failed.values().stream()
@@ -75,26 +76,6 @@ final class AdminThrottleGateway implements ThrottleGateway {
             throw new ThrottleUnsupportedException(failed.values().iterator().next());
         }
         return failed;
-    }
-
-    /** Limits the bytes of a request. Brokers come last, so that one that is down holds up no topic. */
-    private static List<Map<ConfigResource, Collection<AlterConfigOp>>> requests(
-            Map<ConfigResource, Map<String, ConfigChange>> changes) {
-        var entries = new ArrayList<>(changes.entrySet());
-        entries.sort(Comparator.comparing(entry -> entry.getKey().type() == ConfigResource.Type.BROKER));
-        List<Map<ConfigResource, Collection<AlterConfigOp>>> requests = new ArrayList<>();
-        int bytes = 0;
-        for (var entry : entries) {
-            if (requests.isEmpty() || bytes > MOST_BYTES) {
-                requests.add(new LinkedHashMap<>());
-                bytes = 0;
-            }
-            requests.get(requests.size() - 1).put(entry.getKey(), ops(entry.getValue()));
-            bytes += entry.getValue().values().stream()
-                    .mapToInt(ConfigChange::length)
-                    .sum();
-        }
-        return requests;
     }
 
     private static Collection<AlterConfigOp> ops(Map<String, ConfigChange> values) {

@@ -1,18 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.throttle;
 
+import io.quorate.result.OperationResult;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.config.ConfigResource;
 
 /**
- * Internal, public only for another package of Quorate: the state of a throttle when it was last read.
+ * The state of a throttle after it was set or {@linkplain ThrottleJanitor#restore restored}.
  *
  * @param missing what is not as it should be, and why: throttled replicas of topics, rates of brokers
  * @param events what happened, in order
  */
-public record ThrottleStatus(Map<ConfigResource, String> missing, List<ThrottleEvent> events) {
+public record ThrottleStatus(Map<ConfigResource, String> missing, List<ThrottleEvent> events)
+        implements OperationResult {
     /**
      * Copies both.
      *
@@ -51,5 +54,20 @@ public record ThrottleStatus(Map<ConfigResource, String> missing, List<ThrottleE
                 .map(resource -> Integer.parseInt(resource.name()))
                 .noneMatch(broker -> move.adding().contains(broker)
                         || (move.sources().contains(broker) && onlineBrokers.contains(broker)));
+    }
+
+    @Override
+    public boolean isSuccess() {
+        return isComplete();
+    }
+
+    @Override
+    public String describe() {
+        return isComplete()
+                ? "All throttle configs have their expected values."
+                : missing.entrySet().stream()
+                        .map(entry -> "Throttle of " + Texts.name(entry.getKey()) + " not updated: " + entry.getValue())
+                        .sorted()
+                        .collect(Collectors.joining("\n"));
     }
 }

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.throttle;
 
+import io.quorate.result.OperationResult;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 
 /**
  * Which throttles were removed, and which were not.
@@ -10,7 +12,7 @@ import java.util.Map;
  * @param removed the throttles that are gone
  * @param kept those that are not, and why
  */
-public record ThrottleSweep(List<LeftThrottle> removed, Map<LeftThrottle, String> kept) {
+public record ThrottleSweep(List<LeftThrottle> removed, Map<LeftThrottle, String> kept) implements OperationResult {
     /**
      * Copies both.
      *
@@ -20,5 +22,20 @@ public record ThrottleSweep(List<LeftThrottle> removed, Map<LeftThrottle, String
     public ThrottleSweep {
         removed = List.copyOf(removed);
         kept = Map.copyOf(kept);
+    }
+
+    @Override
+    public boolean isSuccess() {
+        return kept.isEmpty();
+    }
+
+    @Override
+    public String describe() {
+        return "Throttle configs removed: " + removed.size()
+                + kept.entrySet().stream()
+                        .map(entry -> "\nNot removed: " + entry.getKey().key() + " of "
+                                + Texts.name(entry.getKey().resource()) + ": " + entry.getValue())
+                        .sorted()
+                        .collect(Collectors.joining());
     }
 }

@@ -54,6 +54,7 @@ class RunsThatEndTest {
         cluster.partition("orders", 0).isr.remove(1);
         ReassignmentResult both = rig.run(cluster, drain(cluster, 3, ""));
         assertThat(both.outcome()).isEqualTo(Outcome.INCOMPLETE);
+        assertThatThrownBy(both::throwIfFailed).hasMessageContaining("scratch-0 IMPOSSIBLE");
         assertThat(both.took()).isLessThan(Duration.ofSeconds(20));
         assertThat(both.unfinished()).singleElement().satisfies(move -> {
             assertThat(move.partition().topic()).isEqualTo("scratch");

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.internal.run;
 
+import io.quorate.internal.admin.AdminErrors;
 import io.quorate.reassignment.internal.admission.Admission.Candidate;
 import io.quorate.reassignment.internal.moves.MoveTable;
 import io.quorate.reassignment.internal.moves.MoveTracker;
@@ -25,7 +26,6 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.errors.UnknownServerException;
 
 /**
  * Asks the controller, in this order: the journal first, then the throttle, then the reassignment. What is not throttled is
@@ -137,7 +137,7 @@ final class ReassignmentRequests {
         CallErrors.throwIfFatal(error);
         tracker.refused(move);
         // An unknown error may hide anything, even that it was done: the next look tells.
-        if (CallErrors.mayPass(error) || error instanceof UnknownServerException) {
+        if (CallErrors.mayPass(error) || AdminErrors.isUnknownServerError(error)) {
             started.reasons().add("Kafka could not do it yet: " + table.partition(move) + ": " + error.getMessage());
         } else {
             started.refused().add(tracker.settle(move, MoveState.REFUSED, error.toString()));
