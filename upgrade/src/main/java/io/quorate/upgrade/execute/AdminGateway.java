@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.execute;
 
+import io.quorate.Quorate;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.ConfigValue;
@@ -17,11 +18,11 @@ import io.quorate.observe.ClusterObserver;
 import io.quorate.observe.KafkaVersionProbe;
 import io.quorate.observe.Section;
 import io.quorate.upgrade.lifecycle.BrokerLifecycle;
+import io.quorate.upgrade.plan.UpgradePlan;
 import io.quorate.upgrade.version.DetectedVersion;
 import io.quorate.upgrade.version.Era;
 import io.quorate.upgrade.version.ReleaseTable;
 import io.quorate.upgrade.version.VersionDetection;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -30,7 +31,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.FeatureUpdate;
@@ -48,13 +48,14 @@ final class AdminGateway implements ClusterGateway {
     private final Set<Integer> brokers;
 
     private final Era era;
+    private final boolean assumeVisible;
 
-    AdminGateway(Admin admin, BrokerLifecycle lifecycle, Era era, Set<Integer> brokers, Duration callTimeout) {
-        this.calls = new AdminCalls(admin, callTimeout);
+    AdminGateway(Quorate quorate, BrokerLifecycle lifecycle, UpgradePlan plan) {
+        this.calls = new AdminCalls(quorate.admin(), quorate.callTimeout());
+        this.assumeVisible = quorate.assumesAllTopicsVisible();
         this.lifecycle = lifecycle;
-        this.brokers = Set.copyOf(brokers);
-
-        this.era = era;
+        this.brokers = plan.brokerIds();
+        this.era = plan.era();
     }
 
     @Override
@@ -77,12 +78,26 @@ final class AdminGateway implements ClusterGateway {
         if (era != Era.KRAFT) {
             sections.removeAll(Set.of(Section.QUORUM, Section.FEATURES));
         }
-        ClusterObserver.Builder observer = ClusterObserver.builder(calls.admin())
-                .callTimeout(calls.callTimeout())
-                .sections(sections);
-        return (sections.contains(Section.TOPIC_CONFIGS) ? observer : observer.withoutVisibilityCheck())
+        return observer()
+                .sections(sections)
+                .withoutVisibilityCheck()
+                .assumeAllTopicsVisible()
                 .build()
                 .observe();
+    }
+
+    @Override
+    public ClusterState observeVisibility() {
+        // The check needs the listing, but no description of any topic.
+        ClusterObserver.Builder observer =
+                observer().sections(Set.of(Section.TOPICS)).topics(name -> false);
+        return (assumeVisible ? observer.assumeAllTopicsVisible() : observer)
+                .build()
+                .observe();
+    }
+
+    private ClusterObserver.Builder observer() {
+        return ClusterObserver.builder(calls.admin()).callTimeout(calls.callTimeout());
     }
 
     /** Every client sends a question about a broker's configs to that broker, and every release knows it. */

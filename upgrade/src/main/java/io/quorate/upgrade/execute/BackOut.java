@@ -44,6 +44,9 @@ final class BackOut {
                     + " again and is in sync. Fix the cause and start the same plan again, or roll back.");
         } catch (FencedException e) {
             return new Halt(Outcome.FENCED, String.valueOf(e.getMessage()));
+        } catch (Halt halt) {
+            reasons.addAll(halt.reasons());
+            return new Halt(halt.outcome(), reasons);
         } catch (LifecycleException | Rejoin.NodeCrashed e) {
             reasons.add("Going back to what it ran before failed, too: " + e.getMessage());
         }

@@ -35,6 +35,9 @@ interface ClusterGateway {
     /** Reads only the brokers, which costs the same on a cluster of any size. */
     ClusterState observeBrokers();
 
+    /** Reads the brokers, and checks whether topics are hidden. The other reads are too frequent for that, and assume that none is. */
+    ClusterState observeVisibility();
+
     /** Whether this very broker answers a request, whatever the others still say of it. */
     boolean answers(int brokerId);
 

@@ -1,10 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.execute;
 
+import io.quorate.error.OperationInterruptedException;
+import io.quorate.internal.poll.Poller;
 import io.quorate.time.Time;
 import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import io.quorate.upgrade.state.RunControl;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.function.BooleanSupplier;
 
 /** What somebody outside wants of a run. Any thread may ask; the thread of the run obeys where that is safe. */
 final class Control {
@@ -53,9 +57,7 @@ final class Control {
         obey();
         if (paused && !aborted) {
             board.control(RunControl.PAUSED, "until it is resumed");
-            while (paused && !aborted) {
-                sleep();
-            }
+            awaitSignal(() -> !paused || aborted);
             board.control(RunControl.RUNNING, "");
         }
         if (aborted) {
@@ -66,11 +68,9 @@ final class Control {
     /** Waits until somebody approves; every node is up here. */
     void awaitApproval(Board board, String of) {
         board.control(RunControl.AWAITING_APPROVAL, of);
-        while (!approved) {
-            if (aborted) {
-                throw new Halt(Outcome.ABORTED, "The run was aborted instead of approving " + of + ".");
-            }
-            sleep();
+        awaitSignal(() -> approved || aborted);
+        if (!approved) {
+            throw new Halt(Outcome.ABORTED, "The run was aborted instead of approving " + of + ".");
         }
         approved = false;
         board.control(RunControl.RUNNING, "");
@@ -85,18 +85,37 @@ final class Control {
         }
     }
 
-    /** Waits for one poll. */
-    void sleep() {
-        sleep(poll);
+    /** A poller whose pauses end the run if it is detached. */
+    Poller poller(Poller.Backoff backoff) {
+        return Poller.pacedBy(backoff, new Time() {
+            @Override
+            public Instant now() {
+                return time.now();
+            }
+
+            @Override
+            public long nanos() {
+                return time.nanos();
+            }
+
+            @Override
+            public void sleep(Duration duration) {
+                Control.this.sleep(duration);
+            }
+        });
+    }
+
+    private void awaitSignal(BooleanSupplier signal) {
+        poller((polls, elapsed) -> poll).until("a signal", signal::getAsBoolean, given -> given);
     }
 
     void sleep(Duration duration) {
         obey();
         try {
-            time.sleep(duration);
-        } catch (InterruptedException e) {
+            Poller.pause(time, duration, "an upgrade");
+        } catch (OperationInterruptedException e) {
             // The thread is the run's own, so this is the end of the process.
-            Thread.currentThread().interrupt();
+
             detach();
         }
         obey();

@@ -63,6 +63,7 @@ final class Controllers {
                         () -> {
                             ClusterState state = context.gateway().observe();
                             List<String> missing = new ArrayList<>();
+                            Halt.ifDenied(state.quorum().gaps());
                             state.quorum().gaps().forEach(gap -> missing.add(gap.describe()));
                             MetadataQuorum quorum = state.quorum().value().orElse(null);
                             if (quorum != null) {

@@ -10,6 +10,8 @@ import io.quorate.upgrade.plan.RestartPolicy;
 import io.quorate.upgrade.plan.SafetyLevel;
 import io.quorate.upgrade.version.Era;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -52,42 +54,78 @@ final class ExitGate {
         return new ExitGate(context, Optional.of(before), Set.copyOf(wave));
     }
 
-    /** What the stop of this node took away, seen in several looks; a sentence, or nothing. */
-    Optional<String> lost(int nodeId) {
+    /** Why a stopped node must be started as it was, and what to do then. */
+    record Loss(String cause, String remedy) {}
+
+    /** What the stop of this node took away, seen in several polls. */
+    Optional<Loss> lost(int nodeId) {
         if (before.isEmpty() || !isAskable()) {
             return Optional.empty();
         }
-        Wait wait = new Wait(context);
-        Set<String> offline = new TreeSet<>();
-        int agreed = 0;
-        while (true) {
-            Optional<String> unseen = Optional.empty();
+        Evidence evidence = new Evidence(nodeId);
+        return context.control()
+                .poller((polls, elapsed) -> POLL)
+                .until("the effect of a stop", evidence::poll, loss -> loss.isEmpty() || evidence.isFinal)
+                .last();
+    }
+
+    /** What the polls after one stop have shown so far. */
+    private final class Evidence {
+        private final int nodeId;
+        private final Stopwatch waited = new Stopwatch(context.time());
+        private final Set<String> offline = new TreeSet<>();
+        private int polls;
+        private int topicReads;
+        private boolean isFinal;
+
+        Evidence(int nodeId) {
+            this.nodeId = nodeId;
+        }
+
+        Optional<Loss> poll() {
+            List<Gap> gaps = new ArrayList<>();
+            Optional<String> quorum = Optional.empty();
             try {
                 ClusterState now = context.gateway().observeReplicas();
-                Set<String> seen = offline(now, nodeId);
-                if (agreed == 0) {
-                    offline.addAll(seen);
-                } else {
-                    offline.retainAll(seen);
+                now.topics().gaps().stream()
+                        .filter(gap -> gap.kind() != Gap.Kind.VANISHED)
+                        .forEach(gaps::add);
+                if (gaps.isEmpty()) {
+                    count(offline(now, nodeId));
                 }
-                unseen = lostQuorum(now, nodeId);
+                quorum = lostQuorum(now, nodeId);
+                if (quorum.isPresent()) {
+                    gaps.addAll(now.quorum().gaps());
+                }
             } catch (ClusterObservationException e) {
-                unseen = Optional.of(
-                        "the cluster cannot be seen any more: " + e.gap().describe());
+                gaps.add(e.gap());
             }
-            agreed++;
-            if (unseen.isEmpty() && offline.isEmpty()) {
-                return Optional.empty();
+            Optional<Gap> denied = Halt.denial(gaps);
+            if (denied.isPresent()) {
+                isFinal = true;
+                return Optional.of(new Loss("a read was denied: " + denied.get().describe(), Halt.GRANT));
             }
-            boolean isSure = agreed >= context.settings().pace().agreeing();
-            if (isSure && !offline.isEmpty()) {
-                return Optional.of(offline.size() + " partitions have no leader any more: "
-                        + offline.stream().limit(SHOWN).toList());
+            int needed = context.settings().pace().agreeing();
+            polls++;
+            isFinal = (topicReads >= needed && !offline.isEmpty()) || (polls >= needed && waited.hasLasted(ELECTION));
+            Optional<String> cause = offline.isEmpty()
+                    ? quorum.or(() -> gaps.stream()
+                            .findFirst()
+                            .map(gap -> "the cluster cannot be seen any more: " + gap.describe()))
+                    : Optional.of(offline.size() + " partitions have no leader any more: "
+                            + offline.stream().limit(SHOWN).toList());
+            return cause.map(
+                    text -> new Loss(
+                            text,
+                            "Find out which other node failed at the same time; when every node is back in sync, start the same plan again, or roll back."));
+        }
+
+        private void count(Set<String> seen) {
+            if (topicReads++ == 0) {
+                offline.addAll(seen);
+            } else {
+                offline.retainAll(seen);
             }
-            if (isSure && wait.hasLasted(ELECTION)) {
-                return unseen;
-            }
-            context.control().sleep(POLL);
         }
     }
 

@@ -3,11 +3,13 @@ package io.quorate.upgrade.execute;
 
 import io.quorate.availability.QuorumImpact;
 import io.quorate.cluster.Broker;
-import io.quorate.cluster.ClusterFeatures;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.MetadataQuorum;
 import io.quorate.cluster.Observed;
+import io.quorate.internal.admin.AdminCalls;
+import io.quorate.internal.admin.AdminErrors;
+import io.quorate.internal.admin.Recheck;
 import io.quorate.observe.ClusterConditions;
 import io.quorate.upgrade.execute.ClusterGateway.FeatureChange;
 import io.quorate.upgrade.execute.RunLog.Action;
@@ -57,6 +59,7 @@ final class Finalizer {
             // Nodes come and go between two steps, so each is proven again.
             new TargetProof(context).demand();
             awaitWhole();
+            new VisibilityGuard(context).require();
             raise(step);
         }
     }
@@ -65,6 +68,8 @@ final class Finalizer {
     private void awaitWhole() {
         await("the cluster to be whole before a feature level is raised", () -> {
             ClusterState state = context.gateway().observe();
+            Halt.ifDenied(state.topics().gaps());
+            Halt.ifDenied(state.quorum().gaps());
             List<String> missing = new ArrayList<>(
                     ClusterConditions.everyIsrFull(topic -> true).missing(state));
             Set<Integer> strangers = new TreeSet<>();
@@ -99,13 +104,17 @@ final class Finalizer {
             new MinIsrGuard(context).fix();
         }
         try {
-            context.gateway().changeFeature(step.feature(), step.toLevel(), FeatureChange.TRY);
+            change(step, FeatureChange.TRY);
         } catch (KafkaException e) {
+            Halt.ifDenied(List.of(AdminErrors.gap("update of " + step.feature(), e)));
+            if (AdminErrors.isTransient(e)) {
+                throw e;
+            }
             throw new Halt(
                     Outcome.BLOCKED,
                     List.of(
                             step.feature() + " cannot be raised from " + level + " to " + step.toLevel() + ": "
-                                    + e.getMessage(),
+                                    + AdminErrors.reason(e),
                             "Nothing was raised in this step. Fix what the controllers name, and finalize again."));
         }
         context.log()
@@ -113,7 +122,7 @@ final class Finalizer {
                         Action.FEATURE,
                         step.feature(),
                         Map.of("from", String.valueOf(level), "to", String.valueOf(step.toLevel())));
-        context.gateway().changeFeature(step.feature(), step.toLevel(), FeatureChange.RAISE);
+        change(step, FeatureChange.RAISE);
         awaitSeen(step);
         context.log().done(Action.FEATURE, step.feature(), Map.of());
         context.board().note("Raised " + step.feature() + " from " + level + " to " + step.toLevel());
@@ -123,15 +132,14 @@ final class Finalizer {
         }
     }
 
+    private void change(FinalizationStep step, FeatureChange how) {
+        AdminCalls.writeAndRecheck(
+                () -> context.gateway().changeFeature(step.feature(), step.toLevel(), how),
+                () -> Recheck.appliedIf(level(step.feature()) >= step.toLevel()));
+    }
+
     private int level(String feature) {
-        Observed<ClusterFeatures> features = context.gateway().observe().features();
-        if (features.value().isEmpty()) {
-            throw new Halt(
-                    Outcome.BLOCKED,
-                    "The finalized level of " + feature + " could not be read: "
-                            + features.gaps().get(0).describe() + ".");
-        }
-        return features.value().get().level(feature).orElse(0);
+        return new RequiredReads(context).level(feature);
     }
 
     private void awaitSeen(FinalizationStep step) {
@@ -139,6 +147,7 @@ final class Finalizer {
             List<String> missing = new ArrayList<>();
             for (int node : context.plan().brokerIds()) {
                 Observed<Map<String, Integer>> seen = context.gateway().finalizedFeatures(node);
+                Halt.ifDenied(seen.gaps());
                 // Where kafka-clients cannot ask this broker, any of them has to do.
                 boolean any = seen.gaps().stream().anyMatch(Gap::needsNewerClient);
                 int level = any ? level(step.feature()) : seen.orElse(Map.of()).getOrDefault(step.feature(), 0);

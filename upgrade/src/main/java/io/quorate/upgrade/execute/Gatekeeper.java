@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * Lets nodes be stopped when several looks in a row agree that it is safe, and never before. The looks follow each other quickly
@@ -45,14 +46,25 @@ final class Gatekeeper {
     /** Waits until the next wave may be stopped. */
     Admitted await(Roll roll, Set<Integer> done) {
         Pace pace = context.settings().pace();
-        Wait wait = new Wait(context);
-        Optional<Look> last = Optional.empty();
-        boolean isCalm = true;
-        int agreed = 0;
-        while (true) {
+        Agreement agreement = new Agreement();
+        return context.control()
+                .poller((polls, elapsed) -> agreement.isCalm ? pace.shortest() : pace.longest())
+                .until("the next wave", () -> agreement.poll(roll, done), Optional::isPresent)
+                .last()
+                .orElseThrow();
+    }
+
+    /** What the polls of one wait have agreed on so far. */
+    private final class Agreement {
+        private final Stopwatch waited = new Stopwatch(context.time());
+        private Optional<Look> last = Optional.empty();
+        private boolean isCalm = true;
+        private int agreed;
+
+        Optional<Admitted> poll(Roll roll, Set<Integer> done) {
             if (context.control().isPaused()) {
                 context.control().safePoint(context.board());
-                wait.restart();
+                waited.restart();
                 agreed = 0;
             }
             context.control().safePoint(context.board());
@@ -62,10 +74,10 @@ final class Gatekeeper {
                     look.isOpen() && other.isEmpty() && expectedEpoch.orElse(look.quorumEpoch()) == look.quorumEpoch();
             agreed = 1 + (other.isPresent() ? 0 : agreed) + (isCalm ? agreeingRecently(look, roll, done) : 0);
             recent.forget();
-            if (look.isOpen() && agreed >= pace.agreeing()) {
+            if (look.isOpen() && agreed >= context.settings().pace().agreeing()) {
                 context.board().control(RunControl.RUNNING, "");
-                return new Admitted(
-                        look.next().wave().orElseThrow(), look.state().orElseThrow());
+                return Optional.of(new Admitted(
+                        look.next().wave().orElseThrow(), look.state().orElseThrow()));
             }
             GateVerdict verdict = other.filter(earlier -> earlier.isOpen() && look.isOpen())
                     .map(look::unlike)
@@ -73,11 +85,11 @@ final class Gatekeeper {
             last = Optional.of(look);
             if (!look.isOpen() || !verdict.isSafe()) {
                 context.board().control(RunControl.AT_GATE, verdict.describe());
-                if (wait.hasLasted(context.settings().timeouts().gate())) {
+                if (waited.hasLasted(context.settings().timeouts().gate())) {
                     throw blocked(verdict);
                 }
             }
-            context.control().sleep(isCalm ? pace.shortest() : pace.longest());
+            return Optional.empty();
         }
     }
 
@@ -105,8 +117,18 @@ final class Gatekeeper {
 
     private Look look(Roll roll, Set<Integer> done) {
         try {
-            return judge(context.gateway().observe(), roll, done);
+            ClusterState state = context.gateway().observe();
+            ClusterIdCheck.haltIfOther(context.plan(), state);
+            Look look = judge(state, roll, done);
+            // Only the gaps that keep the gate closed: the policy may not need the others.
+            Set<GateReason> reasons = Set.copyOf(look.next().verdict().reasons());
+            Halt.ifDenied(Stream.of(state.topics(), state.topicConfigs(), state.quorum(), state.reassignments())
+                    .flatMap(section -> section.gaps().stream())
+                    .filter(gap -> reasons.contains(GateReason.notObserved(gap)))
+                    .toList());
+            return look;
         } catch (ClusterObservationException e) {
+            Halt.ifDenied(List.of(e.gap()));
             return new Look(new NextWave(Optional.empty(), unseen(e)), Optional.empty());
         }
     }

@@ -1,12 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.execute;
 
+import io.quorate.cluster.Gap;
 import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** Ends a run where it stands: everything that was done is written down, and nothing more is done. */
 final class Halt extends RuntimeException {
+    static final String GRANT = "Fix the principal's ACLs or credentials, then repeat the call to continue.";
+
     private static final long serialVersionUID = 1L;
 
     private final Outcome outcome;
@@ -30,5 +34,17 @@ final class Halt extends RuntimeException {
 
     List<String> reasons() {
         return List.copyOf(reasons);
+    }
+
+    /** Ends the run if a gap is an authorization error, because waiting does not help. Never call it between a stop and a start. */
+    static void ifDenied(List<Gap> gaps) {
+        Optional<Gap> denied = denial(gaps);
+        if (denied.isPresent()) {
+            throw new Halt(Outcome.BLOCKED, List.of(denied.get().describe() + ".", GRANT));
+        }
+    }
+
+    static Optional<Gap> denial(List<Gap> gaps) {
+        return gaps.stream().filter(gap -> gap.kind() == Gap.Kind.DENIED).findFirst();
     }
 }

@@ -2,14 +2,12 @@
 package io.quorate.upgrade.execute;
 
 import io.quorate.cluster.MetadataQuorum;
-import io.quorate.cluster.Observed;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.upgrade.execute.RunLog.Action;
 import io.quorate.upgrade.lifecycle.ZooKeeperNodes;
 import io.quorate.upgrade.lifecycle.ZooKeeperNodes.Place;
 import io.quorate.upgrade.migration.plan.MigrationPlan;
 import io.quorate.upgrade.migration.state.ZooKeeperTexts;
-import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -49,6 +47,7 @@ final class HandOver {
     void perform() {
         // When the controllers are down already, an earlier coordinator has come as far as this.
         if (!context.log().isIntended(Action.MIGRATION, EPOCH)) {
+            new VisibilityGuard(context).require();
             awaitZooKeeperHasAll();
             context.log()
                     .intend(
@@ -89,12 +88,23 @@ final class HandOver {
                                     return List.of(AdminErrors.reason(e));
                                 }
                             });
-            context.gateway().endProof();
+
         } catch (KafkaException e) {
             context.board()
                     .warn(
                             "It could not be seen whether every broker follows the new controller; the first stop may take a"
-                                    + " minute: " + e.getMessage());
+                                    + " minute: " + AdminErrors.reason(e));
+        } finally {
+            deleteProbeTopic();
+        }
+    }
+
+    private void deleteProbeTopic() {
+        try {
+            context.gateway().endProof();
+        } catch (KafkaException e) {
+            context.board()
+                    .warn("Topic " + RollCall.TOPIC + " may be left behind; delete it. " + AdminErrors.reason(e));
         }
     }
 
@@ -114,12 +124,7 @@ final class HandOver {
     }
 
     private MetadataQuorum quorum() {
-        Observed<MetadataQuorum> seen = context.gateway().observe().quorum();
-        return seen.value()
-                .orElseThrow(() -> new Halt(
-                        Outcome.BLOCKED,
-                        "The epoch of the quorum could not be read, and without it nobody may take over: "
-                                + seen.gaps().get(0).describe() + "."));
+        return new RequiredReads(context).quorum();
     }
 
     /** Waits until ZooKeeper has every change that the quorum had made when this began. */

@@ -79,7 +79,7 @@ final class MigrationActs {
     }
 
     private RunContext in(Era era, Roll roll) {
-        RunContext.Swap swap = new MigrationSwap(plan, () -> MigrationRun.notFinal(access, plan));
+        RunContext.Swap swap = new MigrationSwap(plan, () -> MigrationRun.notFinal(signs(), plan));
         ClusterGateway gateway =
                 era == Era.KRAFT ? new MigrationGateway(context.gateway(), access.quorum()) : context.gateway();
         return new RunContext(
@@ -91,6 +91,10 @@ final class MigrationActs {
                 context.control(),
                 context.board(),
                 context.crew());
+    }
+
+    private MigrationSigns signs() {
+        return access.confirmedSigns(plan, context.lifecycle());
     }
 
     private Controllers controllers(Era era) {
@@ -143,7 +147,7 @@ final class MigrationActs {
                         "the controllers to copy the metadata",
                         context.settings().timeouts().gate(),
                         () -> {
-                            MigrationSigns signs = access.signs().apply(plan.brokerIds());
+                            MigrationSigns signs = access.pollSigns(plan);
                             boolean isCopied = signs.phase()
                                     .filter(phase -> phase.compareTo(MigrationPhase.COPIED) >= 0)
                                     .isPresent();
@@ -158,13 +162,12 @@ final class MigrationActs {
     private void finalizeControllers() {
         handOver().awaitZooKeeperHasAll();
         Roll roll = rolls.controllers();
-        Set<Integer> done = access.signs().apply(plan.brokerIds()).controllersWithoutFlag();
+        Set<Integer> done = signs().controllersWithoutFlag();
         new RollRun(in(Era.KRAFT, roll), roll, verifier).run(done);
     }
 
     private void roll(Era era, Roll roll, BrokerMode wanted) {
-        Set<Integer> there =
-                new TreeSet<>(access.signs().apply(plan.brokerIds()).in(wanted));
+        Set<Integer> there = new TreeSet<>(signs().in(wanted));
         roll.steps().stream().filter(step -> !there.contains(step.nodeId())).forEach(step -> beginAnew(roll, step));
         new RollRun(in(era, roll), roll, verifier).run(there);
     }

@@ -39,6 +39,11 @@ final class MigrationGateway implements ClusterGateway {
     }
 
     @Override
+    public ClusterState observeVisibility() {
+        return brokers.observeVisibility();
+    }
+
+    @Override
     public boolean answers(int brokerId) {
         return brokers.answers(brokerId);
     }

@@ -69,7 +69,9 @@ final class MigrationRun {
                 .intent(Action.MIGRATION, STEP)
                 .filter(values -> !context.log().isDone(Action.MIGRATION, STEP))
                 .map(values -> MigrationStep.valueOf(values.getOrDefault("name", "")));
-        begun.filter(step -> acts.hasNodeDown(step, look().unseen())).ifPresent(this::take);
+        begun.filter(step -> acts.hasNodeDown(
+                        step, access.confirmedSigns(plan, context.lifecycle()).unseen()))
+                .ifPresent(this::take);
     }
 
     private void forward() {
@@ -155,10 +157,6 @@ final class MigrationRun {
         }
     }
 
-    private MigrationSigns look() {
-        return access.signs().apply(plan.brokerIds());
-    }
-
     /** Waits until every node says something, and nothing that contradicts the others. */
     private MigrationSigns settled() {
         List<MigrationSigns> last = new ArrayList<>();
@@ -167,7 +165,7 @@ final class MigrationRun {
                         "every node to tell its part in the migration",
                         context.settings().timeouts().node(),
                         () -> {
-                            MigrationSigns signs = look();
+                            MigrationSigns signs = access.pollSigns(plan);
                             last.clear();
                             last.add(signs);
                             return signs.doubts();
@@ -176,8 +174,7 @@ final class MigrationRun {
     }
 
     /** Why no controller may run without the flag: it would end the migration, and leave these brokers behind. */
-    static Optional<String> notFinal(MigrationAccess access, MigrationPlan plan) {
-        MigrationSigns signs = access.signs().apply(plan.brokerIds());
+    static Optional<String> notFinal(MigrationSigns signs, MigrationPlan plan) {
         return signs.in(BrokerMode.KRAFT).containsAll(plan.brokerIds())
                 ? Optional.empty()
                 : Optional.of("not every broker is seen in KRaft mode: " + signs.describe() + ".");

@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.execute;
 
-import io.quorate.cluster.Observed;
+import io.quorate.internal.admin.AdminCalls;
+import io.quorate.internal.admin.Recheck;
 import io.quorate.upgrade.execute.RunLog.Action;
 import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -23,16 +25,14 @@ final class MinIsrGuard {
     }
 
     void fix() {
-        Observed<Map<Integer, Integer>> seen = context.gateway().minIsrDefaults();
-        if (!seen.isComplete()) {
-            throw new Halt(
-                    Outcome.BLOCKED,
-                    "The brokers' min.insync.replicas could not be read, so ELR is not finalized: "
-                            + seen.gaps().get(0).describe() + ".");
-        }
-        Map<Integer, Integer> values = seen.orElse(Map.of());
+        Map<Integer, Integer> values = read();
         if (values.containsKey(CLUSTER)) {
             return;
+        }
+        if (values.isEmpty()) {
+            throw new Halt(
+                    Outcome.BLOCKED,
+                    "The brokers do not report min.insync.replicas, so ELR is not finalized. Set it for the cluster with kafka-configs --entity-type brokers --entity-default, and finalize again.");
         }
         Set<Integer> different = new TreeSet<>(values.values());
         if (different.size() != 1) {
@@ -44,10 +44,18 @@ final class MinIsrGuard {
         }
         int value = different.iterator().next();
         context.log().intend(Action.MIN_ISR, "", Map.of("value", String.valueOf(value)));
-        context.gateway().setClusterMinIsr(value);
+        AdminCalls.writeAndRecheck(() -> context.gateway().setClusterMinIsr(value), () -> {
+            Integer now = read().get(CLUSTER);
+            return Recheck.of(Objects.equals(now, value), now == null);
+        });
         context.log().done(Action.MIN_ISR, "", Map.of());
         context.board()
                 .note("Set min.insync.replicas=" + value
                         + " for the cluster, as brokers have it in their files, so that ELR does not change it");
+    }
+
+    private Map<Integer, Integer> read() {
+        return new RequiredReads(context)
+                .read("the brokers' min.insync.replicas, which ELR could change", context.gateway()::minIsrDefaults);
     }
 }

@@ -90,20 +90,23 @@ final class NodeTurn {
 
     /** What went down with the node comes back soonest with the binaries that are known to run it. */
     private void startAsItWasIfSomethingIsLost() {
-        Optional<String> lost = exit.lost(nodeId);
+        Optional<ExitGate.Loss> lost = exit.lost(nodeId);
         if (lost.isEmpty()) {
             return;
         }
-        context.log().gate(turn + "/exit", lost.get());
+        context.log().gate(turn + "/exit", lost.get().cause());
         start();
-        context.board().node(nodeId, NodeStage.FAILED, "started again as it was, because " + lost.get());
+        context.board()
+                .node(
+                        nodeId,
+                        NodeStage.FAILED,
+                        "started again as it was, because " + lost.get().cause());
         throw new Halt(
                 Outcome.BLOCKED,
                 List.of(
-                        "Node " + nodeId + " was started again as it was, right after its stop, because " + lost.get()
-                                + ".",
-                        "Nothing was replaced on it. Find out which other node failed at the same time; when every"
-                                + " node is back in sync, start the same plan again, or roll back."));
+                        "Node " + nodeId + " was started again as it was, right after its stop, because "
+                                + lost.get().cause() + ".",
+                        "Nothing was replaced on it. " + lost.get().remedy()));
     }
 
     /** An install that fails must not keep the node down: what was installed before still is. */

@@ -19,27 +19,31 @@ final class Patience {
 
     /** Looks until nothing is missing. */
     void await(String what, Duration timeout, Supplier<List<String>> look) {
-        Wait wait = new Wait(context);
-        while (true) {
-            context.control().safePoint(context.board());
-            List<String> missing;
-            try {
-                missing = look.get();
-            } catch (ClusterObservationException e) {
-                missing = List.of(e.gap().describe());
-            }
-            if (missing.isEmpty()) {
-                context.board().control(RunControl.RUNNING, "");
-                return;
-            }
-            context.board().control(RunControl.AT_GATE, what + ": " + missing.get(0));
-            if (wait.hasLasted(timeout)) {
-                List<String> reasons = new ArrayList<>();
-                reasons.add("Waited " + timeout + " for " + what + ".");
-                missing.stream().limit(10).forEach(reason -> reasons.add(reason + "."));
-                throw new Halt(Outcome.BLOCKED, reasons);
-            }
-            wait.pause();
+        List<String> missing = context.poller()
+                .timeout(timeout)
+                .until(what, () -> poll(what, look), List::isEmpty)
+                .last();
+        if (!missing.isEmpty()) {
+            List<String> reasons = new ArrayList<>();
+            reasons.add("Waited " + timeout + " for " + what + ".");
+            missing.stream().limit(10).forEach(reason -> reasons.add(reason + "."));
+            throw new Halt(Outcome.BLOCKED, reasons);
         }
+        context.board().control(RunControl.RUNNING, "");
+    }
+
+    private List<String> poll(String what, Supplier<List<String>> look) {
+        context.control().safePoint(context.board());
+        List<String> missing;
+        try {
+            missing = look.get();
+        } catch (ClusterObservationException e) {
+            Halt.ifDenied(List.of(e.gap()));
+            missing = List.of(e.gap().describe());
+        }
+        if (!missing.isEmpty()) {
+            context.board().control(RunControl.AT_GATE, what + ": " + missing.get(0));
+        }
+        return missing;
     }
 }

@@ -11,12 +11,12 @@ import java.util.List;
  */
 final class RecentLooks {
     private final RunContext context;
-    private final Wait sinceLatest;
+    private final Stopwatch sinceLatest;
     private List<ClusterState> states = List.of();
 
     RecentLooks(RunContext context) {
         this.context = context;
-        this.sinceLatest = new Wait(context);
+        this.sinceLatest = new Stopwatch(context.time());
     }
 
     ClusterState observe() {

@@ -42,15 +42,37 @@ final class Rejoin {
     /** Returns the last look. The lifecycle is asked seldom, since each question may be a login on the node's host. */
     ClusterState await(List<NodeStep> steps) {
         steps.forEach(step -> context.board().node(step.nodeId(), NodeStage.REJOINING, ""));
-        Pace pace = context.settings().pace();
-        Duration timeout = context.settings().timeouts().node();
-        Wait wait = new Wait(context);
-        Wait processCheck = new Wait(context);
-        Wait recoveryCheck = new Wait(context);
-        SignsOfLife signs = new SignsOfLife(context);
-        int agreed = 0;
-        while (true) {
-            Look look = look(steps, signs);
+        Progress progress = new Progress();
+        return context.control()
+                .poller((polls, elapsed) -> context.settings().pace().pauseAfter(progress.waited.elapsed()))
+                .until("nodes to rejoin", () -> progress.poll(steps), Optional::isPresent)
+                .last()
+                .orElseThrow();
+    }
+
+    /** What the polls of one wait have shown so far. */
+    private final class Progress {
+        private final Stopwatch waited = new Stopwatch(context.time());
+        private final Stopwatch processCheck = new Stopwatch(context.time());
+        private final Stopwatch recoveryCheck = new Stopwatch(context.time());
+        private SignsOfLife signs = new SignsOfLife(context);
+        private int agreed;
+
+        Optional<ClusterState> poll(List<NodeStep> steps) {
+            Pace pace = context.settings().pace();
+            Duration timeout = context.settings().timeouts().node();
+            Look look;
+            try {
+                look = look(steps, signs);
+            } catch (Halt denied) {
+                // A node that has crashed is still restarted, or rolled back, before the run ends.
+                if (restartCrashed(steps)) {
+                    signs = new SignsOfLife(context);
+                    agreed = 0;
+                    return Optional.empty();
+                }
+                throw denied;
+            }
             agreed = look.missing().isEmpty() ? agreed + 1 : 0;
             boolean isBack = agreed >= pace.agreeing();
             if ((isBack || processCheck.isDue(pace.longest())) && restartCrashed(steps)) {
@@ -58,15 +80,15 @@ final class Rejoin {
                 agreed = 0;
             } else if (isBack) {
                 refuseOtherRelease(steps);
-                return look.state().orElseThrow();
+                return look.state();
             } else if (agreed > 0
                     || (recoveryCheck.isDue(timeout.dividedBy(10))
-                            && steps.stream().anyMatch(this::isRecovering))) {
-                wait.restart();
-            } else if (wait.hasLasted(timeout)) {
+                            && steps.stream().anyMatch(Rejoin.this::isRecovering))) {
+                waited.restart();
+            } else if (waited.hasLasted(timeout)) {
                 throw late(steps, look.missing());
             }
-            wait.pause();
+            return Optional.empty();
         }
     }
 
@@ -83,6 +105,7 @@ final class Rejoin {
             ClusterState state = looks.observe();
             return new Look(Optional.of(state), missing(steps, step -> rejoining.missing(state, step)));
         } catch (ClusterObservationException e) {
+            Halt.ifDenied(List.of(e.gap()));
             return new Look(Optional.empty(), List.of(e.gap().describe()));
         }
     }

@@ -34,6 +34,7 @@ record Rejoining(Era era, Set<String> outOfSyncBefore) {
     }
 
     private void checkController(ClusterState state, int nodeId, List<String> missing) {
+        Halt.ifDenied(state.quorum().gaps());
         state.quorum().gaps().forEach(gap -> missing.add("could not see " + gap.describe()));
         MetadataQuorum quorum = state.quorum().value().orElse(null);
         if (quorum == null) {
@@ -54,6 +55,7 @@ record Rejoining(Era era, Set<String> outOfSyncBefore) {
                     + (state.broker(nodeId).isPresent() ? "registered but fenced" : "not registered"));
             return;
         }
+        Halt.ifDenied(state.topics().gaps());
         // A topic that was deleted since it was listed is no gap that matters.
         state.topics().gaps().stream()
                 .filter(gap -> gap.kind() != Gap.Kind.VANISHED)

@@ -3,6 +3,8 @@ package io.quorate.upgrade.execute;
 
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Observed;
+import io.quorate.internal.admin.AdminCalls;
+import io.quorate.internal.admin.Recheck;
 import io.quorate.upgrade.execute.ClusterGateway.FeatureChange;
 import io.quorate.upgrade.execute.RunLog.Action;
 import io.quorate.upgrade.lifecycle.ConfigChange;
@@ -82,7 +84,10 @@ final class Retreat {
     }
 
     void run() {
-        ClusterState state = context.gateway().observe();
+        ClusterState state = new RequiredReads(context)
+                .state(
+                        "the finalized features",
+                        seen -> context.plan().finalization().isEmpty() ? List.of() : List.of(seen.features()));
         Rollback way = wayBack(context.plan(), context.log(), state);
         context.board().phase(RunPhase.ROLLING_BACK, "");
         if (!(way instanceof Rollback.Possible possible)) {
@@ -101,18 +106,15 @@ final class Retreat {
     }
 
     private void lower(RollbackStep.LowerFeature step) {
-        int level = context.gateway()
-                .observe()
-                .features()
-                .value()
-                .orElseThrow(() -> new Halt(Outcome.BLOCKED, "The finalized features could not be read."))
-                .level(step.feature())
-                .orElse(0);
+        RequiredReads reads = new RequiredReads(context);
+        int level = reads.level(step.feature());
         if (level <= step.toLevel()) {
             return;
         }
         context.log().intend(Action.FEATURE, step.feature(), Map.of("to", String.valueOf(step.toLevel())));
-        context.gateway().changeFeature(step.feature(), step.toLevel(), FeatureChange.LOWER_SAFELY);
+        AdminCalls.writeAndRecheck(
+                () -> context.gateway().changeFeature(step.feature(), step.toLevel(), FeatureChange.LOWER_SAFELY),
+                () -> Recheck.appliedIf(reads.level(step.feature()) <= step.toLevel()));
         context.log().done(Action.FEATURE, step.feature(), Map.of());
         context.board().note("Lowered " + step.feature() + " from " + level + " to " + step.toLevel());
     }
@@ -120,13 +122,7 @@ final class Retreat {
     /** The old binaries die of the old record, not of the new level: it must be behind a snapshot on every node. */
     private void awaitSnapshots() {
         if (!context.log().isIntended(Action.ROLL, SNAPSHOT)) {
-            long end = context.gateway()
-                    .observe()
-                    .quorum()
-                    .value()
-                    .orElseThrow(() -> new Halt(Outcome.BLOCKED, "The metadata quorum could not be read."))
-                    .leadership()
-                    .highWatermark();
+            long end = new RequiredReads(context).quorum().leadership().highWatermark();
             context.log().intend(Action.ROLL, SNAPSHOT, Map.of("offset", String.valueOf(end)));
         }
         long needed = context.log()

@@ -54,6 +54,7 @@ final class RollRun {
             context.control().safePoint(context.board());
             Gatekeeper.Admitted admitted = gatekeeper.await(roll, done);
             Wave wave = admitted.wave();
+            new VisibilityGuard(context).requireToStop(wave);
             if (take(wave, new Soak(context, roll, wave, admitted.state()))) {
                 done.addAll(wave.nodeIds());
                 awaitApproval(wave);

@@ -61,15 +61,15 @@ public final class RollingUpgradeCoordinator {
      */
     public static Builder builder(Admin admin, BrokerLifecycle lifecycle, UpgradeJournal journal) {
         Objects.requireNonNull(admin, "admin");
-        return new Builder(
-                lifecycle,
-                journal,
-                settings ->
-                        plan -> new AdminGateway(admin, lifecycle, plan.era(), plan.brokerIds(), settings.callTimeout));
+        return new Builder(lifecycle, journal, settings -> plan -> {
+            Quorate.Builder client = Quorate.builder(admin).callTimeout(settings.callTimeout);
+            return new AdminGateway(
+                    (settings.assumeVisible ? client.assumeAllTopicsVisible() : client).build(), lifecycle, plan);
+        });
     }
 
     /**
-     * Returns a builder with the client, the time-out and the clock of a {@link Quorate}.
+     * Returns a builder with the client and the settings of a {@link Quorate}.
      *
      * @param quorate the cluster
      * @param lifecycle stops, updates and starts the nodes
@@ -77,9 +77,10 @@ public final class RollingUpgradeCoordinator {
      * @return the builder
      */
     public static Builder builder(Quorate quorate, BrokerLifecycle lifecycle, UpgradeJournal journal) {
-        return builder(quorate.admin(), lifecycle, journal)
+        Builder builder = builder(quorate.admin(), lifecycle, journal)
                 .callTimeout(quorate.callTimeout())
                 .time(quorate.time());
+        return quorate.assumesAllTopicsVisible() ? builder.assumeAllTopicsVisible() : builder;
     }
 
     /** For tests without a cluster. */
@@ -127,6 +128,7 @@ public final class RollingUpgradeCoordinator {
 
     private UpgradeExecution begin(UpgradePlan plan, Mode mode) {
         ClusterGateway gateway = gateway(plan);
+        ClusterIdCheck.refuseIfOther(plan, gateway);
         return launch(plan.clusterId(), parts -> {
             new RunOpening(plan, parts.log(), gateway).open(mode);
             return new UpgradeRun(
@@ -169,6 +171,7 @@ public final class RollingUpgradeCoordinator {
         private Duration gateTimeout = Duration.ofMinutes(30);
         private Duration leadersTimeout = Duration.ofMinutes(1);
         private Duration callTimeout = Duration.ofSeconds(10);
+        private boolean assumeVisible;
         private Pace pace = Pace.DEFAULT;
         private Duration coolDown = Duration.ZERO;
         private Optional<Duration> canarySoak = Optional.empty();
@@ -354,6 +357,16 @@ public final class RollingUpgradeCoordinator {
          */
         public Builder time(Time clock) {
             this.time = Objects.requireNonNull(clock, "clock");
+            return this;
+        }
+
+        /**
+         * Acknowledges that the principal may describe every topic, where that cannot be checked. Topics known to be hidden are still refused.
+         *
+         * @return this builder
+         */
+        public Builder assumeAllTopicsVisible() {
+            this.assumeVisible = true;
             return this;
         }
 

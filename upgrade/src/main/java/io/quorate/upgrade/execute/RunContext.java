@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.execute;
 
+import io.quorate.internal.poll.Poller;
 import io.quorate.time.Time;
 import io.quorate.upgrade.lifecycle.BrokerLifecycle;
 import io.quorate.upgrade.plan.Roll;
@@ -31,6 +32,18 @@ record RunContext(
 
     Time time() {
         return control.time();
+    }
+
+    /** The nodes that this run has begun to restart and that are down now. */
+    List<Integer> stoppedNodes() {
+        return log.touched().stream()
+                .filter(node -> lifecycle().status(node).isStopped())
+                .toList();
+    }
+
+    /** A poller at the pace of this run. */
+    Poller poller() {
+        return control.poller((polls, elapsed) -> settings.pace().pauseAfter(elapsed));
     }
 
     /** Replaces what a roll replaces on a node. */

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.execute;
 
+import io.quorate.cluster.ClusterState;
+import io.quorate.cluster.Observed;
 import io.quorate.upgrade.execute.RunLog.Mode;
 import io.quorate.upgrade.plan.Roll;
 import io.quorate.upgrade.plan.Rollback;
@@ -86,7 +88,11 @@ final class RunOpening {
         if (!log.isSettled()) {
             refuseOtherPlan("roll back");
         }
-        Rollback way = Retreat.wayBack(plan, log, gateway.observe());
+        ClusterState state = RequiredReads.attempt(() -> Observed.present(gateway.observe()))
+                .value()
+                .filter(seen -> plan.finalization().isEmpty() || seen.features().isComplete())
+                .orElseGet(gateway::observe);
+        Rollback way = Retreat.wayBack(plan, log, state);
         if (way instanceof Rollback.Refused refused) {
             throw new UpgradeRefusedException("roll back", refused.reasons());
         }

@@ -50,6 +50,7 @@ final class SignsOfLife {
     /** Times are only compared with each other: they come from the clock of the quorum's leader. */
     private Optional<String> ofController(int nodeId) {
         Observed<MetadataQuorum> quorum = context.gateway().observeReplicas().quorum();
+        Halt.ifDenied(quorum.gaps());
         if (quorum.value().isEmpty()) {
             return Optional.of("could not see " + quorum.gaps().get(0).describe());
         }

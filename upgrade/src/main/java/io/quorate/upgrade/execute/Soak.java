@@ -2,12 +2,15 @@
 package io.quorate.upgrade.execute;
 
 import io.quorate.cluster.ClusterState;
+import io.quorate.cluster.Partition;
 import io.quorate.cluster.Topic;
+import io.quorate.internal.admin.AdminErrors;
 import io.quorate.upgrade.plan.Roll;
 import io.quorate.upgrade.plan.Wave;
 import io.quorate.upgrade.version.KafkaVersion;
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -69,6 +72,7 @@ final class Soak {
         for (Topic topic : state.topics().orElse(Map.of()).values()) {
             for (int index = 0; index < topic.partitionCount(); index++) {
                 if (!topic.isInternal()
+                        && topic.leader(index) != Partition.NO_LEADER
                         && topic.replicationFactor(index) > 1
                         && nodes.contains(topic.replica(index, 0))) {
                     partitions.add(topic.topicPartition(index));
@@ -102,14 +106,10 @@ final class Soak {
     }
 
     private boolean awaitProof(BooleanSupplier isProven) {
-        Wait wait = new Wait(context);
-        while (!wait.hasLasted(fixed)) {
-            wait.pause();
-            if (isProven.getAsBoolean()) {
-                return true;
-            }
-        }
-        return false;
+        return context.poller()
+                .timeout(fixed)
+                .until("the soak", isProven::getAsBoolean, proven -> proven)
+                .isMet();
     }
 
     private static Set<TopicPartition> advanced(Map<TopicPartition, Long> earlier, Map<TopicPartition, Long> later) {
@@ -127,6 +127,7 @@ final class Soak {
             return Optional.of(
                     partitions.isEmpty() ? Map.of() : context.gateway().highWatermarks(partitions));
         } catch (KafkaException e) {
+            Halt.ifDenied(List.of(AdminErrors.gap("high watermarks", e)));
             return Optional.empty();
         }
     }

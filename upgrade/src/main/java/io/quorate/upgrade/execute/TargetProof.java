@@ -20,7 +20,11 @@ final class TargetProof {
 
     /** Ends the run unless it is proven; what is unknown is no proof. */
     void demand() {
-        List<String> against = doubts();
+        // A probe that timed out leaves a doubt too, so a doubt must be seen twice.
+        List<String> against = context.poller()
+                .maxPolls(2)
+                .until("the release of every node", this::doubts, List::isEmpty)
+                .last();
         if (!against.isEmpty()) {
             List<String> reasons = new ArrayList<>();
             reasons.add("It is not proven that every node runs the target, so nothing is finalized.");

@@ -2,6 +2,7 @@
 package io.quorate.upgrade.execute;
 
 import io.quorate.error.OperationInterruptedException;
+import io.quorate.internal.admin.AdminErrors;
 import io.quorate.observe.ClusterObservationException;
 import io.quorate.upgrade.execute.RunLog.Mode;
 import io.quorate.upgrade.journal.JournalException;
@@ -93,7 +94,12 @@ final class UpgradeRun {
             reasons = List.of(String.valueOf(e.getMessage()));
         } catch (JournalException | KafkaException | ClusterObservationException e) {
             outcome = Outcome.BLOCKED;
-            reasons = List.of(e + " Start the same plan again to continue.");
+            reasons = List.of(
+                    AdminErrors.reason(e),
+                    AdminErrors.classify(e) == AdminErrors.Kind.DENIED ? Halt.GRANT : "Repeat the call to continue.");
+        }
+        if (outcome == Outcome.BLOCKED || outcome == Outcome.ABORTED) {
+            context.stoppedNodes().forEach(node -> context.board().warn("Node " + node + " is down."));
         }
         end(outcome, reasons);
         return new UpgradeResult(

@@ -7,7 +7,6 @@ import io.quorate.cluster.Observed;
 import io.quorate.cluster.Topic;
 import io.quorate.group.ConsumerGroup;
 import io.quorate.group.GroupPartition;
-import io.quorate.observe.ClusterObservationException;
 import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import io.quorate.upgrade.state.RunPhase;
 import io.quorate.upgrade.version.Era;
@@ -38,6 +37,7 @@ final class Verifier {
 
     private Map<String, String> baseline = Map.of();
     private Set<String> outOfSync = Set.of();
+    private boolean isCanaryReady;
 
     Verifier(RunContext context, Canary canary) {
         this.context = context;
@@ -60,10 +60,23 @@ final class Verifier {
                 offsets.put(name, Long.parseLong(value));
             }
         });
-        new Patience(context)
-                .await("the topic of the canary", context.settings().timeouts().gate(), canary::createTopic);
-        canary.prepare();
-        blockOn(canary.check());
+        // A canary that fails must not keep down a node that an earlier coordinator stopped.
+        if (context.stoppedNodes().isEmpty()) {
+            blockOn(checkCanary());
+        }
+    }
+
+    private List<String> checkCanary() {
+        if (!isCanaryReady) {
+            new Patience(context)
+                    .await(
+                            "the topic of the canary",
+                            context.settings().timeouts().gate(),
+                            canary::createTopic);
+            canary.prepare();
+            isCanaryReady = true;
+        }
+        return canary.check();
     }
 
     Set<String> outOfSyncBefore() {
@@ -71,30 +84,17 @@ final class Verifier {
     }
 
     private Map<String, String> look() {
-        Wait wait = new Wait(context);
-        while (true) {
-            List<String> missing = new ArrayList<>();
-            try {
-                ClusterState state = context.gateway().observe();
-                state.topics().gaps().stream().map(Gap::describe).forEach(missing::add);
-                state.topicConfigs().gaps().stream().map(Gap::describe).forEach(missing::add);
-                if (context.plan().era() == Era.KRAFT) {
-                    state.features().gaps().stream().map(Gap::describe).forEach(missing::add);
-                }
-                if (missing.isEmpty()) {
-                    return describe(state);
-                }
-            } catch (ClusterObservationException e) {
-                missing.add(e.gap().describe());
-            }
-            if (wait.hasLasted(context.settings().timeouts().gate())) {
-                throw new Halt(
-                        Outcome.BLOCKED,
-                        "What the cluster is like before could not be seen: " + String.join("; ", missing)
-                                + ". Nothing was changed.");
-            }
-            wait.pause();
+        ClusterState state = new RequiredReads(context)
+                .state(
+                        "the cluster before the run",
+                        seen -> context.plan().era() == Era.KRAFT
+                                ? List.of(seen.topics(), seen.topicConfigs(), seen.features())
+                                : List.of(seen.topics(), seen.topicConfigs()));
+        // A broker that is down is started first; the check before the next stop still applies.
+        if (state.onlineBrokers().containsAll(context.plan().brokerIds())) {
+            new VisibilityGuard(context).require();
         }
+        return describe(state);
     }
 
     private Map<String, String> describe(ClusterState state) {
@@ -175,30 +175,44 @@ final class Verifier {
     /** Between waves: cheap enough to do each time, and soon enough to tell which node it was. */
     void afterWave() {
         List<String> problems = new ArrayList<>(backwards(committed()));
-        problems.addAll(canary.check());
+        problems.addAll(checkCanary());
         blockOn(problems);
     }
 
     private List<String> backwards(Committed committed) {
-        List<String> problems = new ArrayList<>();
+        Map<String, String> problems = new TreeMap<>();
         committed.offsets().forEach((name, offset) -> {
             Long before = offsets.get(name);
             if (before != null && offset < before) {
-                problems.add("The committed " + name + " went back from " + before + " to " + offset + ".");
+                problems.put(name, "The committed " + name + " went back from " + before + " to " + offset + ".");
             }
             offsets.merge(name, offset, Math::max);
         });
-        return problems;
+        if (!problems.isEmpty()) {
+            ClusterState state = new RequiredReads(context).state("the topic ids", seen -> List.of(seen.topics()));
+            problems.keySet().removeIf(name -> isRecreated(state, topicOf(name)));
+        }
+        return List.copyOf(problems.values());
+    }
+
+    /** The topic in "offset orders-0 of group g". */
+    private static String topicOf(String offsetName) {
+        return offsetName.substring(
+                OFFSET.length(), offsetName.lastIndexOf('-', offsetName.indexOf(' ', OFFSET.length())));
     }
 
     /** Everything, after a roll or a finalization. */
     void verify() {
         context.board().phase(RunPhase.VERIFYING, "");
-        ClusterState state = context.gateway().observe();
-        List<String> problems = new ArrayList<>();
-        if (!state.clusterId().equals(baseline.get(CLUSTER))) {
-            problems.add("The cluster id was " + baseline.get(CLUSTER) + " and is " + state.clusterId() + ".");
+        ClusterState state = new RequiredReads(context)
+                .state("the cluster to verify it", seen -> List.of(seen.topics(), seen.topicConfigs()));
+        // A topic that seems to be deleted may be hidden, and then nothing has shown that it is in sync.
+        if (baseline.keySet().stream()
+                .anyMatch(name -> name.startsWith(TOPIC)
+                        && state.topic(name.substring(TOPIC.length())).isEmpty())) {
+            new VisibilityGuard(context).require();
         }
+        List<String> problems = new ArrayList<>();
         baseline.forEach((name, value) -> {
             if (name.startsWith(TOPIC)) {
                 compareId(state, name.substring(TOPIC.length()), value, problems);
@@ -209,7 +223,7 @@ final class Verifier {
         Committed committed = committed();
         warnOfMissing(committed);
         problems.addAll(backwards(committed));
-        problems.addAll(canary.check());
+        problems.addAll(checkCanary());
         blockOn(problems);
     }
 
@@ -217,13 +231,27 @@ final class Verifier {
         String now = state.topic(topic).map(found -> found.id().toString()).orElse("");
         if (now.isEmpty()) {
             context.board().warn("Topic " + topic + " is not there any more; somebody may have deleted it.");
+        } else if (isRecreated(state, topic)) {
+            context.board()
+                    .warn("Topic " + topic + " was recreated (id " + before + ", now " + now
+                            + "), so its offsets and min.insync.replicas were not compared.");
         } else if (!now.equals(before) && !before.equals(Uuid.ZERO_UUID.toString())) {
-            problems.add("Topic " + topic + " had the id " + before + " and has " + now + ".");
+            problems.add("Topic " + topic + " had the id " + before + " and has none now.");
         }
     }
 
-    private static void compareMinIsr(ClusterState state, String topic, String before, List<String> problems) {
-        if (state.topic(topic).isPresent() && state.minInSyncReplicas(topic).isPresent()) {
+    /** Before Kafka 2.8 topics have no id. */
+    private boolean isRecreated(ClusterState state, String topic) {
+        String none = Uuid.ZERO_UUID.toString();
+        String before = baseline.getOrDefault(TOPIC + topic, none);
+        String now = state.topic(topic).map(found -> found.id().toString()).orElse(none);
+        return !before.equals(none) && !now.equals(none) && !now.equals(before);
+    }
+
+    private void compareMinIsr(ClusterState state, String topic, String before, List<String> problems) {
+        if (state.topic(topic).isPresent()
+                && !isRecreated(state, topic)
+                && state.minInSyncReplicas(topic).isPresent()) {
             int now = state.minInSyncReplicas(topic).getAsInt();
             if (now != Integer.parseInt(before)) {
                 problems.add("The effective min.insync.replicas of topic " + topic + " was " + before + " and is " + now

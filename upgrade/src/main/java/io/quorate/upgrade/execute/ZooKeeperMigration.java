@@ -180,6 +180,7 @@ public final class ZooKeeperMigration {
         MigrationRolls rolls = new MigrationRolls(plan);
         UpgradePlan frame = rolls.frame(Era.ZOOKEEPER, rolls.brokers(Roll.Purpose.MIGRATION_MODE));
         ClusterGateway gateway = coordinator.gateway(frame);
+        ClusterIdCheck.refuseIfOther(frame, gateway);
         return coordinator.launch(plan.clusterId(), parts -> {
             new MigrationOpening(plan, parts.log()).open(mode);
             RunContext context = parts.context(frame, gateway);

@@ -59,6 +59,7 @@ public final class UpgradeObserver {
     private final Duration callTimeout;
     private final Map<Integer, Endpoint> controllers;
     private final SocketFactory sockets;
+    private final boolean assumeVisible;
 
     private UpgradeObserver(Builder builder) {
         this.admin = builder.admin;
@@ -68,6 +69,7 @@ public final class UpgradeObserver {
         this.callTimeout = builder.callTimeout;
         this.controllers = new TreeMap<>(builder.controllers);
         this.sockets = builder.sockets;
+        this.assumeVisible = builder.assumeVisible;
     }
 
     /**
@@ -81,13 +83,14 @@ public final class UpgradeObserver {
     }
 
     /**
-     * Returns a builder with the client and the time-out of a {@link Quorate}.
+     * Returns a builder with the client and the settings of a {@link Quorate}.
      *
      * @param quorate the cluster
      * @return the builder
      */
     public static Builder builder(Quorate quorate) {
-        return new Builder(quorate.admin()).callTimeout(quorate.callTimeout());
+        Builder builder = new Builder(quorate.admin()).callTimeout(quorate.callTimeout());
+        return quorate.assumesAllTopicsVisible() ? builder.assumeAllTopicsVisible() : builder;
     }
 
     /**
@@ -99,8 +102,10 @@ public final class UpgradeObserver {
      */
     public UpgradeSurvey observe() {
         AdminCalls calls = new AdminCalls(admin, callTimeout);
-        ClusterState state =
-                ClusterObserver.builder(admin).callTimeout(callTimeout).build().observe();
+        ClusterObserver.Builder observer = ClusterObserver.builder(admin).callTimeout(callTimeout);
+        ClusterState state = (assumeVisible ? observer.assumeAllTopicsVisible() : observer)
+                .build()
+                .observe();
         Nodes nodes = nodes(state);
         Map<Integer, NodeSoftware> software = nodes.software();
         Era era = era(state, software);
@@ -289,6 +294,7 @@ public final class UpgradeObserver {
         private ReleaseTable table = ReleaseTable.builtIn();
         private Duration callTimeout = Duration.ofSeconds(10);
         private SocketFactory sockets = SocketFactory.getDefault();
+        private boolean assumeVisible;
 
         private Builder(Admin admin) {
             this.admin = Objects.requireNonNull(admin, "admin");
@@ -360,6 +366,16 @@ public final class UpgradeObserver {
          */
         public Builder sockets(SocketFactory value) {
             this.sockets = Objects.requireNonNull(value, "sockets");
+            return this;
+        }
+
+        /**
+         * Acknowledges that the principal may describe every topic, where that cannot be checked. Topics known to be hidden are still refused.
+         *
+         * @return this builder
+         */
+        public Builder assumeAllTopicsVisible() {
+            this.assumeVisible = true;
             return this;
         }
 

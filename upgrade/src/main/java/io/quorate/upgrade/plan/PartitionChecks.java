@@ -6,10 +6,13 @@ import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Partition;
 import io.quorate.cluster.Topic;
+import io.quorate.cluster.TopicVisibility;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.stream.IntStream;
 
 /** The checks of partitions: available, redundant, replicated, and not on the move. */
 final class PartitionChecks {
@@ -31,10 +34,14 @@ final class PartitionChecks {
         for (Topic topic : state.topics().orElse(Map.of()).values()) {
             look(topic);
         }
-        findings.failedIfAny(
-                PreflightCheck.AVAILABILITY,
-                unavailable,
-                "Repair them first: an upgrade makes nothing better and hides what was there before.");
+        Optional<Gap> hidden = state.topicVisibility().gap();
+        hidden.ifPresent(gap -> visibility(findings, gap));
+        if (hidden.isEmpty() || !unavailable.isEmpty()) {
+            findings.failedIfAny(
+                    PreflightCheck.AVAILABILITY,
+                    unavailable,
+                    "Repair them first: an upgrade makes nothing better and hides what was there before.");
+        }
         findings.failedIfAny(
                 PreflightCheck.REDUNDANCY,
                 tight,
@@ -49,7 +56,28 @@ final class PartitionChecks {
         reassignments(findings);
     }
 
+    /** No override applies, because the user cannot judge topics that the report does not show. */
+    private void visibility(Findings findings, Gap gap) {
+        List<String> saw = List.of(gap.cause());
+        if (state.topicVisibility().status() == TopicVisibility.Status.PARTIAL) {
+            findings.impossible(
+                    PreflightCheck.AVAILABILITY, saw, "Then plan again: a restart could take hidden topics offline.");
+        } else if (gap.kind() == Gap.Kind.UNREACHABLE) {
+            findings.warning(
+                    PreflightCheck.AVAILABILITY, saw, "The run repeats this check, and stops no node until it passes.");
+        } else {
+            findings.impossible(
+                    PreflightCheck.AVAILABILITY,
+                    saw,
+                    "If UpgradeObserver, MigrationObserver or RollingUpgradeCoordinator is built from an Admin, call assumeAllTopicsVisible() on its builder. Then plan again.");
+        }
+    }
+
     private void look(Topic topic) {
+        if (IntStream.range(0, topic.partitionCount()).anyMatch(index -> topic.replicationFactor(index) == 0)) {
+            unavailable.add("the replicas of " + topic.name() + " are unknown: the cluster does not report them");
+            return;
+        }
         OptionalInt minIsr = state.minInSyncReplicas(topic.name());
         if (minIsr.isEmpty() && state.topicConfigs().isComplete()) {
             tight.add("min.insync.replicas of " + topic.name() + " was not read");

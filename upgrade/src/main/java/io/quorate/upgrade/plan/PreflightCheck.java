@@ -15,7 +15,7 @@ public enum PreflightCheck {
     MIGRATION,
     /** The target is not a release that is known to be bad. */
     KNOWN_ISSUES,
-    /** No partition is offline or under min ISR. */
+    /** No partition is offline or under min ISR, and no topic is hidden from the principal. */
     AVAILABILITY,
     /** Every partition can lose one replica: replication factor above {@code min.insync.replicas}, and above 1. */
     REDUNDANCY,

@@ -12,6 +12,7 @@ import io.quorate.cluster.Observed;
 import io.quorate.cluster.Partition;
 import io.quorate.cluster.QuorumReplica;
 import io.quorate.cluster.Topic;
+import io.quorate.cluster.TopicVisibility;
 import io.quorate.group.ConsumerGroup;
 import io.quorate.time.Time;
 import io.quorate.upgrade.plan.NodeRole;
@@ -29,6 +30,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
@@ -71,6 +73,12 @@ final class SimulatedCluster implements ClusterGateway, Time {
     Optional<ClusterState> stale = Optional.empty();
 
     boolean isTooOldToElect;
+    Supplier<TopicVisibility> visibility = TopicVisibility::complete;
+    String clusterId = ID;
+
+    /** Each broker's own min.insync.replicas, and the cluster-wide one as -1. */
+    final Map<Integer, Integer> minIsrDefaults = new TreeMap<>();
+
     private int minIsr = 2;
     private long now;
     private int leader = -1;
@@ -201,7 +209,7 @@ final class SimulatedCluster implements ClusterGateway, Time {
             topics.put(
                     partition.topic,
                     Topic.builder(partition.topic)
-                            .id(new Uuid(7, partition.topic.hashCode()))
+                            .id(new Uuid(partition.incarnation, partition.topic.hashCode()))
                             .partition(Partition.builder(0)
                                     .leader(partition.leader)
                                     .replicas(partition.replicas)
@@ -214,7 +222,7 @@ final class SimulatedCluster implements ClusterGateway, Time {
                             "min.insync.replicas",
                             new ConfigValue(String.valueOf(minIsr), ConfigValue.Source.DYNAMIC_TOPIC))));
         }
-        return ClusterState.builder(ID, now())
+        return ClusterState.builder(clusterId, now())
                 .brokers(brokers())
                 .topics(Observed.present(topics))
                 .topicConfigs(Observed.present(configs))
@@ -236,7 +244,7 @@ final class SimulatedCluster implements ClusterGateway, Time {
     @Override
     public ClusterState observeBrokers() {
         settle();
-        return ClusterState.builder(ID, now())
+        return ClusterState.builder(clusterId, now())
                 .brokers(stale.map(ClusterState::brokers).orElseGet(this::brokers))
                 .build();
     }
@@ -253,6 +261,11 @@ final class SimulatedCluster implements ClusterGateway, Time {
             }
         }
         return Observed.present(brokers);
+    }
+
+    @Override
+    public ClusterState observeVisibility() {
+        return observeBrokers().toBuilder().topicVisibility(visibility.get()).build();
     }
 
     @Override
@@ -327,12 +340,13 @@ final class SimulatedCluster implements ClusterGateway, Time {
 
     @Override
     public Observed<Map<Integer, Integer>> minIsrDefaults() {
-        return Observed.present(Map.of());
+        return Observed.present(Map.copyOf(minIsrDefaults));
     }
 
     @Override
     public void setClusterMinIsr(int minInSyncReplicas) {
         minIsr = minInSyncReplicas;
+        minIsrDefaults.put(-1, minInSyncReplicas);
     }
 
     @Override

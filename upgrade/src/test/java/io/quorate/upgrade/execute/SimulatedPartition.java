@@ -18,6 +18,9 @@ final class SimulatedPartition {
 
     int leader;
 
+    /** Part of the topic id. */
+    int incarnation = 7;
+
     SimulatedPartition(String topic, List<Integer> replicas) {
         this.topic = topic;
         this.replicas = List.copyOf(replicas);

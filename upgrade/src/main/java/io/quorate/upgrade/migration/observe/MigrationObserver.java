@@ -80,6 +80,9 @@ public final class MigrationObserver {
                 .sockets(settings.sockets);
         settings.lifecycle.ifPresent(observer::lifecycle);
         next.ifPresent(observer::target);
+        if (settings.assumeVisible) {
+            observer.assumeAllTopicsVisible();
+        }
         UpgradeSurvey cluster = observer.build().observe();
         Set<Integer> brokers = MigrationSurvey.brokerIds(cluster.state());
         Map<Integer, NodeSettings> files = new SettingsReader(settings.admin, settings.callTimeout)
@@ -136,6 +139,7 @@ public final class MigrationObserver {
         Optional<ZooKeeperNodes> zooKeeper = Optional.empty();
         Duration callTimeout = Duration.ofSeconds(10);
         SocketFactory sockets = SocketFactory.getDefault();
+        private boolean assumeVisible;
 
         private Builder(Admin admin, MigrationRequest request, Supplier<Admin> controllers) {
             this.admin = Objects.requireNonNull(admin, "admin");
@@ -185,6 +189,16 @@ public final class MigrationObserver {
          */
         public Builder sockets(SocketFactory value) {
             this.sockets = Objects.requireNonNull(value, "sockets");
+            return this;
+        }
+
+        /**
+         * Acknowledges that the principal may describe every topic, where that cannot be checked. Topics known to be hidden are still refused.
+         *
+         * @return this builder
+         */
+        public Builder assumeAllTopicsVisible() {
+            this.assumeVisible = true;
             return this;
         }
 

@@ -51,8 +51,12 @@ final class SignReader {
         Map<Integer, Boolean> controllers = controllers(unseen);
         OptionalInt state = controllers.isEmpty() ? OptionalInt.empty() : state(controllers.keySet());
         boolean decides = modes.values().stream().allMatch(mode -> mode == BrokerMode.MIGRATION);
-        return new MigrationSigns(
-                modes, controllers, state, decides && !controllers.isEmpty() ? copied() : Optional.empty(), unseen);
+        Observed<Optional<Boolean>> copied =
+                decides && !controllers.isEmpty() ? copied() : Observed.present(Optional.empty());
+        if (state.isEmpty()) {
+            copied.gaps().forEach(gap -> unseen.add(gap.describe()));
+        }
+        return new MigrationSigns(modes, controllers, state, copied.orElse(Optional.empty()), unseen);
     }
 
     private static BrokerMode mode(NodeSettings file) {
@@ -107,16 +111,16 @@ final class SignReader {
                 .findFirst();
     }
 
-    private Optional<Boolean> copied() {
+    private Observed<Optional<Boolean>> copied() {
         try {
             Set<String> topics = new AdminCalls(settings.admin, settings.callTimeout)
                     .topics()
                     .names()
                     .get();
             Optional<String> any = topics.stream().sorted().findFirst();
-            return any.map(this::isKnown);
+            return Observed.present(any.map(this::isKnown));
         } catch (KafkaException e) {
-            return Optional.empty();
+            return Observed.unavailable(AdminErrors.gap("topics at the controllers", e));
         }
     }
 
