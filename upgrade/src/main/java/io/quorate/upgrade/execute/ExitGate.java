@@ -76,6 +76,7 @@ final class ExitGate {
         private final Set<String> offline = new TreeSet<>();
         private int polls;
         private int topicReads;
+        private boolean wasProbed;
         private boolean isFinal;
 
         Evidence(int nodeId) {
@@ -87,6 +88,13 @@ final class ExitGate {
             Optional<String> quorum = Optional.empty();
             try {
                 ClusterState now = context.gateway().observeReplicas();
+                if (!wasProbed && stillResponds(now)) {
+                    isFinal = true;
+                    return Optional.of(
+                            new Loss(
+                                    "broker " + nodeId + " of cluster " + now.clusterId() + " still responds",
+                                    "The lifecycle stopped another process: check that its hosts and node ids are those of this cluster."));
+                }
                 now.topics().gaps().stream()
                         .filter(gap -> gap.kind() != Gap.Kind.VANISHED)
                         .forEach(gaps::add);
@@ -118,6 +126,14 @@ final class ExitGate {
                     text -> new Loss(
                             text,
                             "Find out which other node failed at the same time; when every node is back in sync, start the same plan again, or roll back."));
+        }
+
+        /** A controlled shutdown fences the broker first, so the probe, which waits for a timeout, is rarely needed. */
+        private boolean stillResponds(ClusterState now) {
+            wasProbed = true;
+            return now.onlineBrokers().contains(nodeId)
+                    && context.gateway().answers(nodeId)
+                    && context.lifecycle().status(nodeId).isStopped();
         }
 
         private void count(Set<String> seen) {

@@ -28,7 +28,6 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.errors.UnknownServerException;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
@@ -59,7 +58,7 @@ final class KafkaCanary implements Canary {
         } catch (KafkaException e) {
             if (AdminErrors.isTransient(e)
                     || AdminErrors.classify(e) == AdminErrors.Kind.ALREADY_DONE
-                    || e instanceof UnknownServerException) {
+                    || AdminErrors.isUnknownServerError(e)) {
                 return List.of("Kafka could not create " + topic + " yet: " + AdminErrors.reason(e));
             }
             throw e;

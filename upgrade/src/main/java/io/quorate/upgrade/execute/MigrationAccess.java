@@ -31,9 +31,13 @@ record MigrationAccess(
         return missed ? signs.apply(plan.brokerIds()) : first;
     }
 
-    /** For a wait, which an authorization error ends. Signs carry their gaps as text only. */
+    /** For a wait, which an authorization error ends. */
     MigrationSigns pollSigns(MigrationPlan plan) {
-        MigrationSigns found = signs.apply(plan.brokerIds());
+        return unlessDenied(signs.apply(plan.brokerIds()));
+    }
+
+    /** Signs carry their gaps as text only. */
+    static MigrationSigns unlessDenied(MigrationSigns found) {
         for (String gap : found.unseen()) {
             if (gap.contains(": " + Gap.Kind.DENIED + " (")) {
                 throw new Halt(Outcome.BLOCKED, List.of(gap + ".", Halt.GRANT));

@@ -78,8 +78,39 @@ final class MigrationActs {
                 };
     }
 
+    /** A node that an earlier run restarted reports its new mode before it is in sync, so its restart must still be completed. */
+    void awaitRestarted(MigrationStep step, MigrationSigns signs) {
+        switch (step) {
+            case ENTER_MIGRATION ->
+                complete(Era.KRAFT, rolls.brokers(Roll.Purpose.MIGRATION_MODE), signs.in(BrokerMode.MIGRATION));
+            case ENTER_KRAFT -> complete(Era.KRAFT, rolls.brokers(Roll.Purpose.KRAFT_MODE), signs.in(BrokerMode.KRAFT));
+            case FINALIZE -> complete(Era.KRAFT, rolls.controllers(), signs.controllersWithoutFlag());
+            case BACK_TO_MIGRATION ->
+                complete(Era.KRAFT, rolls.brokers(Roll.Purpose.BACK_TO_MIGRATION_MODE), signs.in(BrokerMode.MIGRATION));
+            case BACK_TO_ZOOKEEPER ->
+                complete(
+                        Era.ZOOKEEPER,
+                        rolls.brokers(Roll.Purpose.BACK_TO_ZOOKEEPER_MODE),
+                        signs.in(BrokerMode.ZOOKEEPER));
+            case START_CONTROLLERS, AWAIT_COPY, HAND_OVER, REMOVE_CONTROLLERS -> {}
+        }
+    }
+
+    private void complete(Era era, Roll roll, Set<Integer> inNewMode) {
+        Set<Integer> others = new TreeSet<>();
+        for (NodeStep step : roll.steps()) {
+            if (!inNewMode.contains(step.nodeId())
+                    || !context.log()
+                            .isDone(Action.SWAP, RunLog.turn(roll.purpose().name(), step.nodeId()))) {
+                others.add(step.nodeId());
+            }
+        }
+        new RollRun(in(era, roll), roll, verifier).run(others);
+    }
+
     private RunContext in(Era era, Roll roll) {
-        RunContext.Swap swap = new MigrationSwap(plan, () -> MigrationRun.notFinal(signs(), plan));
+        RunContext.Swap swap = new MigrationSwap(
+                plan, () -> MigrationRun.notFinal(access.confirmedSigns(plan, context.lifecycle()), plan));
         ClusterGateway gateway =
                 era == Era.KRAFT ? new MigrationGateway(context.gateway(), access.quorum()) : context.gateway();
         return new RunContext(
@@ -93,8 +124,12 @@ final class MigrationActs {
                 context.crew());
     }
 
+    /** An authorization error must not end the run while one of its nodes is down. */
     private MigrationSigns signs() {
-        return access.confirmedSigns(plan, context.lifecycle());
+        MigrationSigns signs = access.confirmedSigns(plan, context.lifecycle());
+        return signs.unseen().isEmpty() || !context.stoppedNodes().isEmpty()
+                ? signs
+                : MigrationAccess.unlessDenied(signs);
     }
 
     private Controllers controllers(Era era) {

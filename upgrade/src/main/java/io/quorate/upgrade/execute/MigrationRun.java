@@ -38,7 +38,7 @@ final class MigrationRun {
 
     Outcome run(RunLog.Mode mode) {
         try {
-            finishBegun();
+            finishBegun(mode);
             switch (mode) {
                 case ROLL -> {
                     forward();
@@ -64,14 +64,22 @@ final class MigrationRun {
     }
 
     /** A node that an earlier coordinator stopped comes back first, in the mode that it was stopped for. */
-    private void finishBegun() {
+    private void finishBegun(RunLog.Mode mode) {
         Optional<MigrationStep> begun = context.log()
                 .intent(Action.MIGRATION, STEP)
                 .filter(values -> !context.log().isDone(Action.MIGRATION, STEP))
                 .map(values -> MigrationStep.valueOf(values.getOrDefault("name", "")));
-        begun.filter(step -> acts.hasNodeDown(
-                        step, access.confirmedSigns(plan, context.lifecycle()).unseen()))
-                .ifPresent(this::take);
+        if (begun.isEmpty()) {
+            return;
+        }
+        MigrationStep step = begun.get();
+        MigrationSigns signs = access.confirmedSigns(plan, context.lifecycle());
+        if (acts.hasNodeDown(step, signs.unseen())) {
+            take(step);
+        } else if (mode != RunLog.Mode.ROLL_BACK || phase(step) == RunPhase.ROLLING_BACK) {
+            // A rollback does not wait for a node to work in the mode that it is going to leave.
+            acts.awaitRestarted(step, signs);
+        }
     }
 
     private void forward() {

@@ -14,7 +14,6 @@ import io.quorate.cluster.Observed;
 import io.quorate.cluster.QuorumReplica;
 import io.quorate.cluster.Topic;
 import io.quorate.group.ConsumerGroups;
-import io.quorate.internal.AdminReader;
 import io.quorate.internal.Durations;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.observe.ClusterObserver;
@@ -38,8 +37,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import javax.net.SocketFactory;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.DescribeClusterOptions;
-import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
@@ -274,15 +271,7 @@ public final class UpgradeObserver {
 
     /** It is only kept for the end: where it is not told, it goes when its turn comes. */
     private static Optional<Integer> zookeeperController(AdminCalls calls) {
-        AdminReader reader = new AdminReader(calls.admin(), calls.callTimeout());
-        return reader.ask(
-                        "controller",
-                        reader.admin()
-                                .describeCluster(reader.bounded(new DescribeClusterOptions()))
-                                .controller(),
-                        Node::id)
-                .get()
-                .value();
+        return calls.cluster().controller().observed("controller").orElse(Optional.empty());
     }
 
     /** Builds an {@link UpgradeObserver}. Not thread-safe. */

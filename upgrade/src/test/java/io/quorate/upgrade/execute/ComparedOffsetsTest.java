@@ -5,15 +5,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
+import io.quorate.group.CommittedOffset;
 import io.quorate.group.ConsumerGroup;
+import io.quorate.group.GroupPartition;
 import io.quorate.group.GroupPhase;
+import io.quorate.group.PartitionLag;
 import io.quorate.upgrade.plan.UpgradePlan;
 import io.quorate.upgrade.progress.UpgradeResult;
 import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import org.apache.kafka.common.GroupType;
+import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
 
 class ComparedOffsetsTest {
@@ -48,6 +53,43 @@ class ComparedOffsetsTest {
         simulation.cluster().groups = Observed.present(Map.of("payments", unreadable(Gap.Kind.VANISHED)));
 
         assertThat(warningsOfARoll()).isEmpty();
+    }
+
+    @Test
+    void blocksIfACommittedOffsetGoesBack() {
+        commit(100);
+        simulation.hands().misfortune = node -> commit(3);
+
+        assertThat(simulation.run(coordinator -> coordinator.start(plan)).describe())
+                .contains("BLOCKED", "went back from 100 to 3");
+    }
+
+    @Test
+    void onlyWarnsOfATopicThatIsRecreatedDuringARoll() {
+        commit(100);
+        simulation.hands().misfortune = node -> {
+            simulation.cluster().partitions.get(0).incarnation++;
+            commit(3);
+        };
+
+        assertThat(warningsOfARoll()).singleElement().asString().contains("t0 was recreated");
+        assertThat(simulation
+                        .run(coordinator -> coordinator.finalizeUpgrade(plan))
+                        .outcome())
+                .isEqualTo(Outcome.FINISHED);
+    }
+
+    private void commit(long offset) {
+        GroupPartition partition = new GroupPartition(
+                Optional.of(new CommittedOffset(offset, Optional.empty(), "")), new PartitionLag.Lag(0));
+        simulation.cluster().groups = Observed.present(Map.of(
+                "pay-1",
+                new ConsumerGroup(
+                        "pay-1",
+                        GroupType.CLASSIC,
+                        GroupPhase.EMPTY,
+                        OptionalInt.empty(),
+                        Observed.present(Map.of(new TopicPartition("t0", 0), partition)))));
     }
 
     private static ConsumerGroup unreadable(Gap.Kind why) {

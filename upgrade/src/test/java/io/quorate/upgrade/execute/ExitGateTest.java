@@ -73,6 +73,26 @@ class ExitGateTest {
         assertThat(downTime()).isBetween(Duration.ofSeconds(30), Duration.ofSeconds(32));
     }
 
+    @Test
+    void noticesTheOfflinePartitionAlthoughTheFirstReadTimesOut() {
+        strikeWith(NodeRole.BROKER);
+        FaultyCalls faults = new FaultyCalls(simulation.cluster());
+        simulation.hands().misfortune = simulation
+                .hands()
+                .misfortune
+                .andThen(node -> faults.timeOut(faults.calls.size(), FaultyCalls.Part.TOPICS));
+
+        UpgradeResult blocked = RollingUpgradeCoordinator.builder(
+                        faults.gateway(), simulation.hands(), simulation.journal())
+                .time(simulation.cluster())
+                .build()
+                .start(simulation.plan())
+                .await(Duration.ofMinutes(1));
+
+        assertThat(blocked.describe()).contains("started again as it was", "no leader any more");
+        assertThat(simulation.cluster().violations).isEmpty();
+    }
+
     /** Four brokers, each of which is the last to leave the ISR of one partition; three controllers. */
     private static Simulation simulation() {
         SimulatedCluster cluster = new SimulatedCluster(SimulatedCluster.Weather.CALM);

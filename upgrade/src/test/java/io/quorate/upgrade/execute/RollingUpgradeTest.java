@@ -4,18 +4,25 @@ package io.quorate.upgrade.execute;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.cluster.Observed;
+import io.quorate.cluster.Partition;
+import io.quorate.cluster.Topic;
 import io.quorate.upgrade.journal.JournalOwnershipException;
 import io.quorate.upgrade.journal.JournalSession;
 import io.quorate.upgrade.plan.NodeRole;
 import io.quorate.upgrade.plan.Parallelism;
 import io.quorate.upgrade.plan.UpgradePlan;
+import io.quorate.upgrade.plan.UpgradePlanner;
 import io.quorate.upgrade.plan.UpgradeRequest;
 import io.quorate.upgrade.progress.UpgradeResult;
 import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import io.quorate.upgrade.version.KafkaVersion;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import org.apache.kafka.common.errors.PreferredLeaderNotAvailableException;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.junit.jupiter.api.Test;
 
 class RollingUpgradeTest {
@@ -155,7 +162,7 @@ class RollingUpgradeTest {
     void doesNotWaitForLeadersThatBrokersCannotBeAskedFor() {
         Simulation simulation = Simulation.small();
         UpgradePlan plan = simulation.plan();
-        simulation.cluster().isTooOldToElect = true;
+        simulation.cluster().electionError = Optional.of(new UnsupportedVersionException("too old"));
 
         UpgradeResult rolled = simulation.run(coordinator -> coordinator.start(plan));
 
@@ -163,6 +170,38 @@ class RollingUpgradeTest {
         assertThat(rolled.warnings()).singleElement().asString().contains("before 2.4");
         assertThat(rolled.timings())
                 .allSatisfy(timing -> assertThat(timing.settle()).isLessThan(Duration.ofSeconds(30)));
+    }
+
+    @Test
+    void reportsWhyTheElectionOfAPartitionFailed() {
+        Simulation simulation = Simulation.small();
+        simulation.cluster().electionError = Optional.of(new PreferredLeaderNotAvailableException("not alive"));
+
+        UpgradeResult rolled = simulation.run(coordinator -> coordinator.start(simulation.plan()));
+
+        assertThat(rolled.isSuccess()).isTrue();
+        assertThat(rolled.warnings().get(0)).contains("t1-0", "PreferredLeaderNotAvailableException: not alive");
+    }
+
+    @Test
+    void doesNotTakeMissingReplicaListsForZeroReplicas() {
+        Simulation simulation = Simulation.small();
+        Topic topic = Topic.builder("t0")
+                .partition(Partition.builder(0)
+                        .leader(1)
+                        .replicas(List.of())
+                        .isr(List.of())
+                        .build())
+                .build();
+        simulation.cluster().stale = Optional.of(simulation.cluster().observe().toBuilder()
+                .topics(Observed.present(Map.of("t0", topic)))
+                .build());
+
+        UpgradePlan plan =
+                UpgradePlanner.targeting(UpgradeRequest.restart().build()).plan(simulation.survey());
+
+        assertThat(plan.isExecutable()).isFalse();
+        assertThat(plan.describe()).contains("replicas of t0 are unknown").doesNotContain("0 replicas");
     }
 
     @Test

@@ -35,7 +35,6 @@ import java.util.stream.Collectors;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.errors.UnsupportedVersionException;
 
 /**
  * A cluster without processes. It changes only while time passes, and time passes only while somebody waits: what a run saw
@@ -72,7 +71,7 @@ final class SimulatedCluster implements ClusterGateway, Time {
     /** What Kafka goes on saying, although it is no longer true. */
     Optional<ClusterState> stale = Optional.empty();
 
-    boolean isTooOldToElect;
+    Optional<KafkaException> electionError = Optional.empty();
     Supplier<TopicVisibility> visibility = TopicVisibility::complete;
     String clusterId = ID;
 
@@ -308,9 +307,8 @@ final class SimulatedCluster implements ClusterGateway, Time {
 
     @Override
     public Map<TopicPartition, KafkaException> electPreferredLeaders(Set<TopicPartition> wanted) {
-        if (isTooOldToElect) {
-            return wanted.stream()
-                    .collect(Collectors.toMap(key -> key, key -> new UnsupportedVersionException("too old")));
+        if (electionError.isPresent()) {
+            return wanted.stream().collect(Collectors.toMap(key -> key, key -> electionError.get()));
         }
         partitions.forEach(SimulatedPartition::elect);
         return Map.of();

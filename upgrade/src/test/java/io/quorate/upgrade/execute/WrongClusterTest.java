@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.upgrade.execute;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.upgrade.plan.UpgradePlan;
+import io.quorate.upgrade.progress.UpgradeResult;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+class WrongClusterTest {
+    private final Simulation simulation = Simulation.small();
+    private final UpgradePlan plan = simulation.plan();
+
+    @Test
+    void refusesThePlanOfAnotherCluster() {
+        simulation.cluster().clusterId = "production";
+        RollingUpgradeCoordinator coordinator = simulation.coordinator().build();
+        SimulatedMigration migration = new SimulatedMigration();
+
+        for (Runnable call : List.<Runnable>of(
+                () -> coordinator.start(plan),
+                () -> coordinator.finalizeUpgrade(plan),
+                () -> coordinator.rollBack(plan),
+                () -> ZooKeeperMigration.begin(coordinator, migration.plan(), RunLog.Mode.ROLL, migration.access()))) {
+            assertThatThrownBy(call::run)
+                    .isInstanceOf(UpgradeRefusedException.class)
+                    .hasMessageContainingAll("simulated", "production");
+        }
+        assertThat(simulation.cluster().rounds).isEmpty();
+    }
+
+    @Test
+    void comparesTheClusterIdAgainIfTheFirstReadTimesOut() {
+        simulation.cluster().clusterId = "production";
+        FaultyCalls faults = new FaultyCalls(simulation.cluster());
+        faults.timeOut(0, FaultyCalls.Part.REQUEST);
+
+        UpgradeResult result = RollingUpgradeCoordinator.builder(
+                        faults.gateway(), simulation.hands(), simulation.journal())
+                .time(simulation.cluster())
+                .build()
+                .start(plan)
+                .await(Duration.ofMinutes(1));
+
+        assertThat(result.describe()).contains("BLOCKED", "production");
+        assertThat(simulation.cluster().rounds).isEmpty();
+    }
+
+    @Test
+    void endsAfterOneStopOnTheHostsOfAnotherCluster() {
+        Simulation other = Simulation.small();
+
+        UpgradeResult result = new Simulation(simulation.cluster(), other.hands(), simulation.journal())
+                .run(coordinator -> coordinator.start(plan));
+
+        assertThat(result.describe()).contains("BLOCKED", "still responds", "hosts");
+        assertThat(other.cluster().rounds).containsExactly(Set.of(2));
+        assertThat(other.cluster().nodes.values())
+                .allMatch(node -> node.running && node.installed.equals(Simulation.OLD));
+    }
+}
