@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.durability;
 
+import io.quorate.cluster.Gap;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -161,6 +162,18 @@ public sealed interface DurabilityAdvice {
                     + " is kept, because topics that are left as they are take"
                     + " it over and have no more than " + wanted + " replicas: " + topics + ". Set min.insync.replicas"
                     + " on them, or cover them, and plan again.";
+        }
+    }
+
+    /**
+     * Something could not be checked, and the plan runs without it.
+     *
+     * @param gap what, why, and what to do
+     */
+    record NotChecked(Gap gap) implements DurabilityAdvice {
+        @Override
+        public String describe() {
+            return "Check " + gap.subject() + ": " + gap.cause() + ".";
         }
     }
 }

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -68,7 +69,11 @@ public record DurabilityChecklist(List<Line> lines) {
         lines.add(minIsr(policy, state));
         lines.add(partitions(policy, state, "every ISR full", p -> !p.isOffline() && !p.isUnderReplicated()));
         lines.add(partitions(policy, state, "preferred leaders lead", p -> p.leader() == p.preferredLeader()));
-        lines.add(quorum(policy, state));
+        if (!Preconditions.usesZooKeeper(state)) {
+            lines.add(quorum(policy, state));
+        }
+        Preconditions.omittedTopics(policy, state)
+                .ifPresent(gap -> lines.add(new Line("all topics checked", false, gap.cause())));
         return new DurabilityChecklist(lines);
     }
 
@@ -88,6 +93,10 @@ public record DurabilityChecklist(List<Line> lines) {
 
     private static Line partitions(
             DurabilityPolicy policy, ClusterState state, String question, Predicate<Partition> good) {
+        Optional<Gap> noReplicas = state.replicaGap();
+        if (noReplicas.isPresent()) {
+            return line(question, Observed.unavailable(noReplicas.get()), false, "");
+        }
         List<String> bad = new ArrayList<>();
         int all = 0;
         for (Topic topic : policy.covered(state)) {

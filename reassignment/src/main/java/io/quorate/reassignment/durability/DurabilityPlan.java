@@ -65,6 +65,16 @@ public final class DurabilityPlan {
         return steps.isEmpty() && problems.isEmpty();
     }
 
+    /** {@return whether a step affects every topic of a broker or of the cluster, so that the plan is refused if topics are hidden} */
+    public boolean needsAllTopics() {
+        return needAllTopics(steps);
+    }
+
+    static boolean needAllTopics(List<DurabilityStep> steps) {
+        return steps.stream()
+                .anyMatch(step -> step instanceof ForgetNode || step instanceof DurabilityStep.RaiseDefaultMinIsr);
+    }
+
     /** {@return how much will be copied between brokers, in bytes} */
     public long bytesToCopy() {
         return steps.stream()

@@ -2,6 +2,7 @@
 package io.quorate.reassignment.durability;
 
 import io.quorate.cluster.ClusterState;
+import io.quorate.cluster.Gap;
 import io.quorate.cluster.Topic;
 import io.quorate.reassignment.plan.PartitionMove;
 import io.quorate.reassignment.plan.ReassignmentGoal;
@@ -13,6 +14,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -65,6 +67,10 @@ public final class DurabilityPlanner {
      * @return the plan; with problems where it cannot be run
      */
     public DurabilityPlan plan(ClusterState state) {
+        Optional<DurabilityProblem> noReplicas = state.replicaGap().map(DurabilityProblem.NotObserved::new);
+        if (noReplicas.isPresent()) {
+            return new DurabilityPlan(state.clusterId(), policy, List.of(), List.of(noReplicas.get()), List.of());
+        }
         ReplicaGrowth growth = ReplicaGrowth.plan(policy, state);
         QuorumGrowth quorum = QuorumGrowth.plan(policy, state);
         List<DurabilityProblem> problems = new ArrayList<>(Preconditions.check(policy, state));
@@ -93,9 +99,28 @@ public final class DurabilityPlanner {
         List<DurabilityAdvice> advice = new ArrayList<>(quorum.advice());
         advice.addAll(minIsr.advice());
         advice.addAll(ConfigAdvice.of(policy, state));
+        if (DurabilityPlan.needAllTopics(steps)) {
+            state.topicVisibility().gap().ifPresent(gap -> problems.add(new DurabilityProblem.NotObserved(gap)));
+        } else {
+            Preconditions.omittedTopics(policy, state)
+                    .ifPresent(gap -> advice.add(new DurabilityAdvice.NotChecked(gap)));
+        }
+        if (Preconditions.usesZooKeeper(state)
+                && problems.removeIf(
+                        problem -> problem instanceof DurabilityProblem.NotEnoughDisk disk && disk.usable() < 0)) {
+            advice.add(new DurabilityAdvice.NotChecked(
+                    new Gap("free disk space", Gap.Kind.UNSUPPORTED, "brokers before Kafka 3.3 do not report it")));
+        }
+        // Without log dirs the steps would show sizes of zero.
+        boolean noSizes = state.logDirs().orElse(Map.of()).isEmpty();
         // Without enough brokers none of the steps would do any good, and the later ones would do harm.
         boolean hopeless = problems.stream().anyMatch(DurabilityProblem.NotEnoughBrokers.class::isInstance);
-        return new DurabilityPlan(state.clusterId(), policy, hopeless ? List.of() : steps, problems, advice);
+        return new DurabilityPlan(
+                state.clusterId(),
+                policy,
+                hopeless || (noSizes && !problems.isEmpty()) ? List.of() : steps,
+                problems,
+                advice);
     }
 
     /** Topics whose ISR is not full yet; all of them when something that needs full ISRs follows. */

@@ -29,7 +29,9 @@ public sealed interface DurabilityProblem {
 
         @Override
         public String remedy() {
-            return "Make it readable and plan again; what cannot be read does not count as good.";
+            return gap.kind() == Gap.Kind.UNSUPPORTED
+                    ? "The policy cannot be applied without it. To change only replicas, use the goal ChangeReplicationFactor."
+                    : "Make it readable and plan again; what cannot be read does not count as good.";
         }
     }
 

@@ -9,6 +9,7 @@ import io.quorate.cluster.Topic;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
@@ -25,8 +26,8 @@ final class Preconditions {
                 state.brokerConfigs(),
                 state.clusterDefaults(),
                 state.reassignments(),
-                state.quorum(),
-                state.features(),
+                usesZooKeeper(state) ? Observed.present(List.of()) : state.quorum(),
+                usesZooKeeper(state) ? Observed.present(List.of()) : state.features(),
                 state.logDirs());
         needed.forEach(section -> section.gaps().forEach(gap -> problems.add(new DurabilityProblem.NotObserved(gap))));
         Set<Integer> online = state.onlineBrokers();
@@ -77,5 +78,25 @@ final class Preconditions {
             return partition.elr();
         }
         return partition.lastKnownElr().isEmpty() ? partition.isr() : partition.lastKnownElr();
+    }
+
+    /** Such a cluster has no quorum to grow. A service that only withholds its quorum has no {@code zookeeper.connect}. */
+    static boolean usesZooKeeper(ClusterState state) {
+        var brokers = state.brokerConfigs().orElse(Map.of()).values();
+        return state.quorum().gaps().stream().anyMatch(gap -> gap.kind() == Gap.Kind.UNSUPPORTED)
+                && !brokers.isEmpty()
+                && brokers.stream()
+                        .allMatch(configs -> !configs.value("zookeeper.connect")
+                                        .orElse("")
+                                        .isEmpty()
+                                && configs.value("process.roles").orElse("").isEmpty());
+    }
+
+    /** Why the state may lack topics that the policy covers. */
+    static Optional<Gap> omittedTopics(DurabilityPolicy policy, ClusterState state) {
+        Set<String> hidden = state.topicVisibility().hiddenTopics();
+        return state.topicVisibility()
+                .gap()
+                .filter(gap -> hidden.isEmpty() || hidden.stream().anyMatch(policy::covers));
     }
 }

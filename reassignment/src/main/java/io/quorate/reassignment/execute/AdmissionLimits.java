@@ -49,9 +49,10 @@ public final class AdmissionLimits {
         return new Builder();
     }
 
-    RunContext.Limits forRun(Optional<Pace> otherPace, Duration stalledAfter, Duration brokerGrace) {
+    RunContext.Limits forRun(Optional<Pace> otherPace, Duration stalledAfter, Duration brokerGrace, boolean reroutes) {
         Comparator<Long> bySize = order == Order.SMALL_FIRST ? Comparator.naturalOrder() : Comparator.reverseOrder();
-        return new RunContext.Limits(slots, startsPerSecond, otherPace.orElse(pace), bySize, stalledAfter, brokerGrace);
+        return new RunContext.Limits(
+                slots, startsPerSecond, otherPace.orElse(pace), bySize, stalledAfter, brokerGrace, reroutes);
     }
 
     /** Builds {@link AdmissionLimits}. Not thread-safe. */

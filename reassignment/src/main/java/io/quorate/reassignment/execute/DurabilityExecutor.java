@@ -32,7 +32,7 @@ import org.apache.kafka.clients.admin.Admin;
  * be ended by anything, at any moment: planning again and running the new plan finishes the job. Thread-safe. The caller
  * owns {@code Admin} and must not close it before the run has ended.
  *
- * <p>Needs KRaft, and Kafka 3.9 to add controllers to the quorum (KIP-853).
+ * <p>Needs Kafka 2.4, and KRaft 3.9 to add controllers to the quorum (KIP-853).
  */
 public final class DurabilityExecutor {
 
@@ -41,7 +41,8 @@ public final class DurabilityExecutor {
 
     private DurabilityExecutor(Builder builder) {
 
-        this.executor = builder.replicas.allReplicasAtOnce().build();
+        this.executor =
+                builder.replicas.allReplicasAtOnce().reroutingExplicitTargets().build();
         this.listener = builder.listener;
     }
 
@@ -86,7 +87,7 @@ public final class DurabilityExecutor {
      *
      * @param plan what to do
      * @return the handle
-     * @throws PlanRejectedException if the plan has problems
+     * @throws PlanRejectedException if the plan has problems, or {@linkplain DurabilityPlan#needsAllTopics needs} topics that are hidden
      * @throws StalePlanException if the plan is for another cluster
      * @throws io.quorate.observe.ClusterObservationException if the cluster cannot be reached
      */
@@ -95,6 +96,11 @@ public final class DurabilityExecutor {
             throw new PlanRejectedException(List.of(plan.describe()));
         }
         executor.observe(plan.clusterId(), Set.of());
+        if (plan.needsAllTopics()) {
+            executor.visibility().gap().ifPresent(gap -> {
+                throw new PlanRejectedException(List.of(gap.cause()));
+            });
+        }
         DurabilityRun run = new DurabilityRun(plan, executor, executor.control(), listener);
         return new DurabilityExecution(run, RunThread.start("quorate-durability-" + plan.clusterId(), run::run));
     }

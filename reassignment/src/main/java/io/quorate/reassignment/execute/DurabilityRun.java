@@ -2,6 +2,8 @@
 package io.quorate.reassignment.execute;
 
 import io.quorate.cluster.ClusterState;
+import io.quorate.cluster.Gap;
+import io.quorate.cluster.TopicVisibility;
 import io.quorate.error.KafkaOperationException;
 import io.quorate.observe.Section;
 import io.quorate.reassignment.durability.DurabilityChecklist;
@@ -11,7 +13,9 @@ import io.quorate.reassignment.durability.DurabilityStep;
 import io.quorate.reassignment.durability.DurabilityStep.ReplicaChange;
 import io.quorate.reassignment.execute.DurabilityResult.Outcome;
 import io.quorate.reassignment.internal.moves.MoveTable;
+import io.quorate.reassignment.internal.run.CallErrors;
 import io.quorate.reassignment.internal.run.ClusterGateway;
+import io.quorate.reassignment.internal.run.HaltException;
 import io.quorate.reassignment.internal.run.LeaderElection;
 import io.quorate.reassignment.internal.run.RunControl;
 import io.quorate.reassignment.internal.run.RunControl.Stop;
@@ -32,6 +36,7 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.apache.kafka.common.KafkaException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -53,6 +58,10 @@ final class DurabilityRun {
     private final DurabilityListener listener;
     private final ReassignmentExecutor executor;
     private final ReplicaSteps replicas;
+
+    /** Checked once, after the last step. */
+    private Optional<TopicVisibility> visibility = Optional.empty();
+
     private volatile @Nullable DurabilityEvent lastEvent;
     private volatile Optional<RunReporter> moving = Optional.empty();
 
@@ -93,7 +102,15 @@ final class DurabilityRun {
         }
         Duration took = Duration.ofNanos(control.time().nanos() - began);
         LOGGER.info("Ended making a cluster durable (clusterId: {}, outcome: {})", plan.clusterId(), outcome);
-        return new DurabilityResult(outcome, readBack(outcome), failure, took);
+        try {
+            return new DurabilityResult(outcome, readBack(outcome), failure, took);
+        } catch (KafkaOperationException | KafkaException e) {
+            return new DurabilityResult(
+                    Outcome.FAILED,
+                    Optional.empty(),
+                    failure.or(() -> Optional.of(OperationHaltedException.translate("reading the result back", e))),
+                    took);
+        }
     }
 
     private Outcome runSteps() {
@@ -147,7 +164,10 @@ final class DurabilityRun {
         try {
             done = carryOut(together, first);
         } catch (RuntimeException | AssertionError | LinkageError | VirtualMachineError e) {
-            var failure = OperationHaltedException.translate(first.step().describe(), e);
+            var failure = OperationHaltedException.translate(
+                    first.step().describe()
+                            + (together.size() > 1 ? ", with the next " + (together.size() - 1) + " steps" : ""),
+                    e);
             tell(new DurabilityEvent.StepWaiting(first, List.of(String.valueOf(failure.getMessage()))));
             throw failure;
         }
@@ -172,6 +192,10 @@ final class DurabilityRun {
                 int all = leaders.elections().size();
                 tell(new DurabilityEvent.StepAdvanced(
                         first, new StepProgress(Math.max(0, all - left.size()), all, 0, 0)));
+                if (!left.isEmpty() && control.requested() == null) {
+                    throw new HaltException(
+                            step.describe(), left.stream().limit(10).toList());
+                }
             }
         } else {
             var look = new ClusterSteps(plan.clusterId(), gateway).look(steps);
@@ -182,7 +206,7 @@ final class DurabilityRun {
 
     /** Runs a reassignment in this thread. A target that is not online is waited for, or another broker takes its place. */
     private ReassignmentResult move(ReassignmentPlan moves, ReassignmentListener meter) {
-        ReassignmentRun run = executor.prepare(moves, control, meter, List.of());
+        ReassignmentRun run = executor.prepare(moves, MoveTable.of(moves), control, meter, List.of());
         moving = Optional.of(run.context().reporter());
         ReassignmentResult result = run.run();
         // A run that continues restores these at its end. One that ends here must name them.
@@ -225,8 +249,12 @@ final class DurabilityRun {
 
     /** What the plan has left to the operator, such as a static quorum, is not waited for. */
     private boolean isFinal(ClusterState state) {
-        return DurabilityChecklist.of(plan.policy(), state).isMet()
-                || (!plan.advice().isEmpty()
+        boolean refused = Stream.of(state.topics(), state.topicConfigs(), state.brokerConfigs(), state.quorum())
+                .flatMap(section -> section.gaps().stream())
+                .anyMatch(gap -> gap.kind() == Gap.Kind.DENIED);
+        return refused
+                || DurabilityChecklist.of(plan.policy(), state).isMet()
+                || ((!plan.advice().isEmpty() || state.topicVisibility().gap().isPresent())
                         && DurabilityPlanner.targeting(plan.policy())
                                 .plan(state)
                                 .isEmpty());
@@ -234,8 +262,15 @@ final class DurabilityRun {
 
     private Optional<ClusterState> observe() {
         try {
-            return Optional.of(gateway.observe(EnumSet.allOf(Section.class), name -> true));
+            TopicVisibility checked = visibility.orElseGet(gateway::topicVisibility);
+            visibility = Optional.of(checked);
+            return Optional.of(gateway.observe(EnumSet.allOf(Section.class), name -> true).toBuilder()
+                    .topicVisibility(checked)
+                    .build());
         } catch (KafkaOperationException | KafkaException e) {
+            if (CallErrors.isFatal(e)) {
+                throw e;
+            }
             // The result says that nothing was read back; isSuccess() is false then.
             return Optional.empty();
         }

@@ -3,9 +3,9 @@ package io.quorate.reassignment.execute;
 
 import io.quorate.Quorate;
 import io.quorate.cluster.ClusterState;
+import io.quorate.cluster.TopicVisibility;
 import io.quorate.internal.Durations;
 import io.quorate.observe.Section;
-import io.quorate.reassignment.internal.admission.Preflight;
 import io.quorate.reassignment.internal.ending.Leftovers;
 import io.quorate.reassignment.internal.ending.Unregistration;
 import io.quorate.reassignment.internal.moves.MoveTable;
@@ -62,18 +62,18 @@ public final class ReassignmentExecutor {
     private final DataRate lowestThrottle;
     private final Duration pollInterval;
     private final Duration stallTimeout;
-    private final boolean refusesForeign;
+    private final StartCheck startCheck;
 
     private ReassignmentExecutor(Builder builder) {
         this.gateway = builder.gateway;
         this.listener = builder.listener;
         this.leftovers = new Leftovers(gateway, builder.throttles, builder.journal, builder.time);
-        this.limits = builder.limits.forRun(builder.pace, builder.stalledAfter, builder.brokerGrace);
+        this.limits = builder.limits.forRun(builder.pace, builder.stalledAfter, builder.brokerGrace, builder.reroutes);
         this.throttle = builder.throttle;
         this.lowestThrottle = builder.lowestThrottle;
         this.pollInterval = builder.pollInterval;
         this.stallTimeout = builder.stallTimeout;
-        this.refusesForeign = builder.foreign == ForeignReassignments.REFUSE;
+        this.startCheck = new StartCheck(leftovers, builder.foreign, throttle.isPresent());
     }
 
     /**
@@ -102,7 +102,7 @@ public final class ReassignmentExecutor {
     public static Builder builder(Quorate quorate) {
         Admin admin = quorate.admin();
         Duration timeout = quorate.callTimeout();
-        return builder(new AdminGateway(admin, timeout), ThrottleGateway.using(admin, timeout))
+        return builder(new AdminGateway(quorate), ThrottleGateway.using(admin, timeout))
                 .time(quorate.time());
     }
 
@@ -118,7 +118,7 @@ public final class ReassignmentExecutor {
      * @param plan what to do
      * @return the handle
      * @throws PlanRejectedException if the plan has problems, wants replicas on brokers that are not online, or meets
-     *     reassignments of others that are not to be waited for
+     *     reassignments of others that are not to be waited for, or if hidden topics put its goal in doubt
      * @throws StalePlanException if the plan is for another cluster
      * @throws io.quorate.reassignment.journal.JournalOwnershipException if another run owns the journal of this cluster
      * @throws io.quorate.observe.ClusterObservationException if the cluster cannot be reached
@@ -134,12 +134,15 @@ public final class ReassignmentExecutor {
      * and stopped. Does nothing if it is forgotten already. Needs KRaft.
      *
      * @param broker its node id
-     * @throws OperationHaltedException if it runs or has replicas, or Kafka refused; nothing was changed
+     * @throws OperationHaltedException if it runs or has replicas, topics may be hidden, or Kafka refused; nothing was changed
      * @throws io.quorate.observe.ClusterObservationException if the cluster cannot be reached
      */
     public void unregister(int broker) {
         try {
-            Unregistration.run(gateway, broker);
+            control().retryOnce(() -> {
+                Unregistration.run(gateway, broker);
+                return broker;
+            });
         } catch (HaltException | KafkaException e) {
             throw OperationHaltedException.translate("unregistering broker " + broker, e);
         }
@@ -150,19 +153,24 @@ public final class ReassignmentExecutor {
             throw new PlanRejectedException(
                     plan.problems().stream().map(PlanProblem::describe).toList());
         }
-        ClusterState state = observe(plan.clusterId(), Set.of(Section.REASSIGNMENTS));
         try {
-            return prepare(plan, control(), event -> {}, Preflight.problems(plan, state, refusesForeign));
+            ClusterState state = observe(plan.clusterId(), Set.of(Section.REASSIGNMENTS));
+            StartCheck.Result found = startCheck.run(plan, state, control());
+            return prepare(plan, found.table(), control(), event -> {}, found.problems());
         } catch (HaltException | KafkaException e) {
-            throw OperationHaltedException.translate("cleaning up after an earlier plan", e);
+            throw OperationHaltedException.translate("starting a reassignment", e);
         }
     }
 
     /** Takes the journal. The problems refuse a new run, but not one that is resumed. */
     ReassignmentRun prepare(
-            ReassignmentPlan plan, RunControl control, ReassignmentListener also, List<String> problems) {
+            ReassignmentPlan plan,
+            MoveTable table,
+            RunControl control,
+            ReassignmentListener also,
+            List<String> problems) {
         String planId = PlanId.of(plan);
-        MoveTable table = MoveTable.of(plan);
+
         leftovers.settle(plan.clusterId(), planId, table);
         JournalSession session = leftovers.journal().open(plan.clusterId(), planId);
         try {
@@ -185,12 +193,16 @@ public final class ReassignmentExecutor {
 
     /** Reads the cluster, and refuses it if a plan was made for another one. */
     ClusterState observe(String clusterId, Set<Section> sections) {
-        ClusterState state = gateway.observe(sections, name -> false);
+        ClusterState state = control().retryOnce(() -> gateway.observe(sections, name -> false));
         if (!state.clusterId().equals(clusterId)) {
             throw new StalePlanException(
                     List.of("it is for cluster " + clusterId + ", and this is cluster " + state.clusterId()));
         }
         return state;
+    }
+
+    TopicVisibility visibility() {
+        return control().retryOnce(gateway::topicVisibility);
     }
 
     RunControl control() {
@@ -217,10 +229,17 @@ public final class ReassignmentExecutor {
         private Duration stalledAfter = Duration.ofMinutes(1);
         private Duration brokerGrace = Duration.ofSeconds(30);
         private ForeignReassignments foreign = ForeignReassignments.WAIT;
+        private boolean reroutes;
 
         private Builder(ClusterGateway gateway, ThrottleGateway throttles) {
             this.gateway = Objects.requireNonNull(gateway, "gateway");
             this.throttles = Objects.requireNonNull(throttles, "throttles");
+        }
+
+        /** For targets that Quorate chose itself: another broker may replace one that is lost. */
+        Builder reroutingExplicitTargets() {
+            reroutes = true;
+            return this;
         }
 
         /** What a crash leaves in flight is then what a new plan of the same kind wants. */

@@ -1,27 +1,27 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.execute;
 
-import io.quorate.cluster.ClusterState;
 import io.quorate.error.KafkaOperationException;
+import io.quorate.internal.admin.AdminErrors;
 import io.quorate.observe.ClusterObservationException;
 import io.quorate.reassignment.execute.ReassignmentResult.Outcome;
 import io.quorate.reassignment.execute.ReassignmentResult.Unfinished;
 import io.quorate.reassignment.internal.admission.BrokerWatch;
 import io.quorate.reassignment.internal.admission.ReplacementBrokers;
 import io.quorate.reassignment.internal.ending.BrokerDrain;
+import io.quorate.reassignment.internal.ending.Cleanup;
+import io.quorate.reassignment.internal.ending.GoalCheck;
 import io.quorate.reassignment.internal.ending.InFlightCancellation;
 import io.quorate.reassignment.internal.ending.Leftovers;
 import io.quorate.reassignment.internal.moves.MoveTable;
 import io.quorate.reassignment.internal.moves.ProgressMeter;
-import io.quorate.reassignment.internal.moves.Route;
 import io.quorate.reassignment.internal.run.CallErrors;
 import io.quorate.reassignment.internal.run.HaltException;
-import io.quorate.reassignment.internal.run.LeaderElection;
 import io.quorate.reassignment.internal.run.LogDirPlacement;
 import io.quorate.reassignment.internal.run.MoveLoop;
+import io.quorate.reassignment.internal.run.ReassignmentRequests;
 import io.quorate.reassignment.internal.run.RunContext;
 import io.quorate.reassignment.internal.run.RunControl.Stop;
-import io.quorate.reassignment.internal.run.ThrottleKeeper;
 import io.quorate.reassignment.journal.JournalOwnershipException;
 import io.quorate.reassignment.journal.JournalRecord;
 import io.quorate.reassignment.journal.JournalSession;
@@ -35,11 +35,11 @@ import io.quorate.reassignment.progress.ReassignmentProgress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.KafkaException;
@@ -55,7 +55,7 @@ import org.slf4j.LoggerFactory;
 final class ReassignmentRun {
     private static final Logger LOGGER = LoggerFactory.getLogger(ReassignmentRun.class);
     private static final int MOST_ROUNDS = 15;
-    private static final int MOST_TRIES = 20;
+
     private static final int MOST_UNFINISHED = 1_000;
 
     private final RunContext context;
@@ -63,6 +63,12 @@ final class ReassignmentRun {
     private final BrokerDrain drain;
     private final LogDirPlacement logDirs;
     private final List<String> facts = new ArrayList<>();
+    private final GoalCheck goal;
+    private final Set<Integer> cordoned = new TreeSet<>();
+
+    /** Cordons that this plan did not set, and so does not remove. */
+    private final Set<Integer> cordonedBefore = new TreeSet<>();
+
     private MoveTable table;
 
     /** Moves of partitions that landed on a drained broker after the plan was made. */
@@ -85,6 +91,7 @@ final class ReassignmentRun {
                         .toList(),
                 context.limits().brokerGrace());
         this.table = table;
+        this.goal = new GoalCheck(context, facts);
     }
 
     RunContext context() {
@@ -136,7 +143,7 @@ final class ReassignmentRun {
                 outcome = clean && e instanceof HaltException ? Outcome.INCOMPLETE : Outcome.FAILED;
                 failure = Optional.of(OperationHaltedException.translate("a reassignment", e));
             }
-            return new Ending(outcome, cleanUpPatiently(outcome), failure);
+            return new Ending(outcome, cleanUp(outcome), failure);
         } catch (JournalOwnershipException e) {
             // Somebody else has taken over: from here on everything is theirs, the throttle too.
             return new Ending(Outcome.FAILED, List.of(), Optional.of(e));
@@ -149,15 +156,20 @@ final class ReassignmentRun {
         if (!resumed) {
             PlanRecords.write(context.journal(), context.plan(), context.now());
         }
+        ReassignmentRequests.journal(context.journal(), JournalRecord.Intent.Action.REASSIGN, table.adopted());
         context.reporter().tell(new ReassignmentEvent.Started(table.size(), resumed));
         if (resumed && before.phase().equals(Optional.of(ReassignmentPhase.GOING_BACK.name()))) {
             return goBack();
         }
         enter(ReassignmentPhase.MOVING);
+        // A new run was checked before it started.
+        if (resumed) {
+            goal.checkVisibility(table);
+        }
         cordonThoseThatGo();
         boolean moved = move(ReassignmentPhase.MOVING);
         if (!moved && context.control().requested() == Stop.DRAIN) {
-            elect();
+            goal.electMoved(table);
             return Outcome.DRAINED;
         }
         return stopped().orElseGet(this::finish);
@@ -184,7 +196,7 @@ final class ReassignmentRun {
     }
 
     private Outcome finish() {
-        elect();
+        boolean led = goal.electLeaders(table);
         context.reporter().enter(ReassignmentPhase.MOVING_LOG_DIRS);
         Optional<List<String>> refused = logDirs.run();
         if (refused.isEmpty()) {
@@ -192,8 +204,14 @@ final class ReassignmentRun {
         }
         facts.addAll(refused.get());
         context.reporter().enter(ReassignmentPhase.CHECKING);
-        boolean empty = emptyBrokers();
-        return stopped().orElse(arrived() && empty && refused.get().isEmpty() ? Outcome.COMPLETED : Outcome.INCOMPLETE);
+        Optional<BrokerDrain.Remainder> remainder = emptyBrokers();
+        goal.checkVisibility(table);
+        remainder.ifPresent(found -> facts.addAll(found.facts()));
+        boolean empty = remainder
+                .map(BrokerDrain.Remainder::isEmpty)
+                .orElse(drain.leaving().isEmpty());
+        return stopped()
+                .orElse(arrived() && led && empty && refused.get().isEmpty() ? Outcome.COMPLETED : Outcome.INCOMPLETE);
     }
 
     private boolean arrived() {
@@ -202,25 +220,30 @@ final class ReassignmentRun {
 
     private void cordonThoseThatGo() {
         if (!drain.leaving().isEmpty()) {
-            drain.cordon(online());
+            context.control()
+                    .complete("cordoning brokers", () -> drain.cordon(readOnline()))
+                    .ifPresent(cordoned::addAll);
+            cordonedBefore.addAll(cordoned);
+            JournalState.of(context.journal()).cordonsOwed().forEach(image -> cordonedBefore.remove(image.nodeId()));
         }
     }
 
     /** Reads back that brokers that go hold nothing, and moves what has landed there since the plan was made. */
-    private boolean emptyBrokers() {
+    private Optional<BrokerDrain.Remainder> emptyBrokers() {
         if (drain.leaving().isEmpty()) {
-            return true;
+            return Optional.empty();
         }
         // One that was away at the beginning may have come back since.
         cordonThoseThatGo();
+        drain.awaitOtherReassignments();
         // What a broker knows may be a moment old, so it is asked more than once.
-        var found = context.control()
+        return context.control()
                 .retry(
                         MOST_ROUNDS,
-                        () -> drain.remainder(table),
-                        left -> left.isEmpty() || !moveLatecomers(left.moves()));
-        facts.addAll(found.facts());
-        return found.isEmpty();
+                        () -> context.control()
+                                .complete("checking that brokers are empty", () -> drain.remainder(table)),
+                        found -> found.map(left -> left.isEmpty() || !moveLatecomers(left.moves()))
+                                .orElse(true));
     }
 
     private boolean moveLatecomers(MoveTable moves) {
@@ -236,7 +259,7 @@ final class ReassignmentRun {
         if (!move(ReassignmentPhase.GOING_BACK)) {
             return Outcome.DETACHED;
         }
-        elect();
+        goal.electMoved(table);
         return arrived() ? Outcome.CANCELLED : Outcome.INCOMPLETE;
     }
 
@@ -257,67 +280,43 @@ final class ReassignmentRun {
             facts.addAll(left);
             return left.isEmpty();
         } catch (RuntimeException e) {
-            LOGGER.warn("Could not cancel what is in flight; it continues in Kafka", e);
+            facts.add("Reassignments in flight could not be cancelled, and continue in Kafka: "
+                    + (e instanceof HaltException halt ? String.join("; ", halt.reasons()) : AdminErrors.reason(e)));
             return false;
         }
     }
 
-    /** Only where the plan has changed who is preferred, or who led has gone. */
-    private void elect() {
-        Set<TopicPartition> elections = new HashSet<>();
-        for (int move = 0; move < table.size(); move++) {
-            Route route = table.route(move);
-            if (table.state(move) == MoveState.DONE
-                    && !route.to().get(0).equals(route.from().get(0))) {
-                elections.add(table.partition(move));
-            }
-        }
-        if (!elections.isEmpty()) {
-            context.reporter().enter(ReassignmentPhase.ELECTING_LEADERS);
-            new LeaderElection(context.gateway(), context.control())
-                    .run(elections).stream().limit(3).forEach(facts::add);
-        }
-    }
-
-    /** A throttle that stays is the mess that this is here to prevent, so it is not given up at once. */
-    private List<String> cleanUpPatiently(Outcome outcome) {
-        return outcome == Outcome.DETACHED
-                ? List.of()
-                : context.control().retry(MOST_TRIES, () -> cleanUp(outcome), List::isEmpty);
-    }
-
     private List<String> cleanUp(Outcome outcome) {
-        context.reporter().enter(ReassignmentPhase.CLEANING_UP);
-        try {
-            List<String> owed = ThrottleKeeper.owed(context.throttle().release(this::online));
-            if (outcome == Outcome.COMPLETED) {
-                // Drained brokers stay cordoned: they are empty, and about to go.
-                context.journal().append(new JournalRecord.Ended(JournalRecord.Ended.Outcome.FINISHED, context.now()));
-            } else {
-                owed.addAll(BrokerDrain.uncordon(context.gateway(), context.journal()));
-            }
-            if (outcome == Outcome.CANCELLED || outcome == Outcome.DRAINED) {
-                context.journal().append(new JournalRecord.Ended(JournalRecord.Ended.Outcome.CANCELLED, context.now()));
-            }
-            return owed;
-        } catch (JournalOwnershipException e) {
-            throw e;
-        } catch (RuntimeException e) {
-            return List.of("cleaning up failed: " + e.getMessage());
-        }
+        Cleanup cleanup = new Cleanup(context, this::online);
+        List<String> pending =
+                switch (outcome) {
+                    case DETACHED -> List.of();
+                    case COMPLETED -> cleanup.run(Optional.of(JournalRecord.Ended.Outcome.FINISHED));
+                    case CANCELLED, DRAINED -> cleanup.run(Optional.of(JournalRecord.Ended.Outcome.CANCELLED));
+                    case INCOMPLETE, FAILED -> cleanup.run(Optional.empty());
+                };
+        (outcome == Outcome.COMPLETED || outcome == Outcome.DETACHED ? cordoned : cordonedBefore)
+                .forEach(broker -> facts.add("broker " + broker
+                        + " stays cordoned; delete its cordoned.log.dirs to let it receive replicas again"));
+        facts.addAll(context.throttle().keptRates());
+        return pending;
     }
 
-    /** The last that was seen; where the cluster does not answer, the last of before. */
+    /** For the cleanup: if the brokers cannot be listed, the last known ones. */
     private Set<Integer> online() {
         try {
-            ClusterState state = context.gateway().observe(Set.of(), name -> false);
-            brokers.look(state.onlineBrokers(), context.nanos());
+            return readOnline();
         } catch (ClusterObservationException | KafkaException e) {
             if (!CallErrors.mayPass(e)) {
                 throw e;
             }
             LOGGER.debug("It is not known which brokers are online", e);
+            return brokers.online();
         }
+    }
+
+    private Set<Integer> readOnline() {
+        brokers.look(context.gateway().observe(Set.of(), name -> false).onlineBrokers(), context.nanos());
         return brokers.online();
     }
 

@@ -55,9 +55,12 @@ final class ClusterReading {
             problems.add(
                     notSeen("the ongoing reassignments", state.reassignments().gaps()));
         }
-        boolean copies = !(request.goal() instanceof ReassignmentGoal.BalanceLeaders
-                || request.goal() instanceof ReassignmentGoal.EvacuateLeadership);
-        if (copies && state.logDirs().value().isEmpty()) {
+        state.replicaGap().ifPresent(gap -> problems.add(new PlanProblem.NotSeen(gap.subject(), gap.cause())));
+        if (request.goal().isAboutWholeBrokers()) {
+            request.omittedTopics(state.topicVisibility())
+                    .ifPresent(gap -> problems.add(new PlanProblem.NotSeen("all topics", gap.cause())));
+        }
+        if (copies(request) && lacksLogDirs(state)) {
             problems.add(notSeen(
                     "the log dirs, which say who is cordoned and what is free",
                     state.logDirs().gaps()));
@@ -77,13 +80,57 @@ final class ClusterReading {
         return problems;
     }
 
+    /** Adds to a plan what was only partly visible. */
+    static ReassignmentPlan withGaps(ReassignmentPlan plan, ClusterState state) {
+        ReassignmentRequest request = plan.request();
+        List<PlanWarning> warnings = new ArrayList<>();
+        List<PlanProblem> problems = new ArrayList<>();
+        request.omittedTopics(state.topicVisibility())
+                .ifPresent(gap -> warnings.add(new PlanWarning(
+                        PlanWarning.Kind.BALANCE,
+                        "This plan is partial, and covers visible topics only: " + gap.cause())));
+        if (plan.problems().stream().anyMatch(PlanProblem.UnknownPartition.class::isInstance)) {
+            state.topicVisibility()
+                    .gap()
+                    .ifPresent(gap -> problems.add(new PlanProblem.NotSeen("all topics", gap.cause())));
+        }
+        if (copies(request) && !state.logDirs().isComplete()) {
+            PlanProblem unread = notSeen(
+                    "the log dirs of some brokers, which therefore receive nothing",
+                    state.logDirs().gaps());
+            // Neither "nothing to do" nor "no disk is too full" can be said of such brokers.
+            if (request.goal().relieves() || (plan.isEmpty() && request.movement() != MovementPolicy.FORCED_ONLY)) {
+                problems.add(unread);
+            } else {
+                warnings.add(new PlanWarning(PlanWarning.Kind.SIZES, unread.describe()));
+            }
+        }
+        if (problems.isEmpty()) {
+            return plan.withWarnings(warnings);
+        }
+        problems.addAll(0, plan.problems());
+        Placement none = new Placement(plan.before(), PlacementSummary.nothing(), List.of(), List.copyOf(problems));
+        return PlacementSummary.plan(plan.clusterId(), plan.before(), request, none);
+    }
+
+    private static boolean copies(ReassignmentRequest request) {
+        return !(request.goal() instanceof ReassignmentGoal.BalanceLeaders
+                || request.goal() instanceof ReassignmentGoal.EvacuateLeadership);
+    }
+
+    private static boolean lacksLogDirs(ClusterState state) {
+        return !state.logDirs().isComplete() && state.logDirs().orElse(Map.of()).isEmpty();
+    }
+
     private static PlanProblem notSeen(String section, List<Gap> gaps) {
         return new PlanProblem.NotSeen(section, advice(gaps));
     }
 
     private static String advice(List<Gap> gaps) {
         return (gaps.isEmpty() ? "" : some(gaps.stream().map(Gap::describe).toList()) + ". ")
-                + "Observe the cluster again, with a client that may see it.";
+                + (gaps.stream().anyMatch(gap -> gap.kind() == Gap.Kind.UNSUPPORTED)
+                        ? "The cluster does not offer this, so the goal cannot be planned there."
+                        : "Observe the cluster again, with a client that may see it.");
     }
 
     private static String some(List<String> all) {
@@ -146,7 +193,7 @@ final class ClusterReading {
 
     private PlacementBroker broker(Broker broker) {
         List<LogDir> healthy = healthy(broker.nodeId());
-        boolean receives = state.logDirs().value().isEmpty() || healthy.stream().anyMatch(dir -> !dir.cordoned());
+        boolean receives = lacksLogDirs(state) || healthy.stream().anyMatch(dir -> !dir.cordoned());
         PlacementBroker.Status status = broker.fenced()
                 ? PlacementBroker.Status.OFFLINE
                 : receives ? PlacementBroker.Status.AVAILABLE : PlacementBroker.Status.NOT_RECEIVING;

@@ -231,6 +231,14 @@ public sealed interface ReassignmentGoal {
         return this instanceof RelieveBrokers || this instanceof RelieveDisks || this instanceof EvenLogDirs;
     }
 
+    /** {@return whether success says something about all that a broker hosts, so that the goal is refused if topics are hidden} */
+    default boolean isAboutWholeBrokers() {
+        return this instanceof Decommission
+                || this instanceof ReplaceBroker
+                || this instanceof EvacuateLeadership
+                || relieves();
+    }
+
     private static Set<Integer> some(String goal, Collection<Integer> brokers) {
         if (brokers.isEmpty()) {
             throw new IllegalArgumentException(goal + " needs at least one broker. Name the node ids.");

@@ -4,6 +4,7 @@ package io.quorate.reassignment.plan;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * What to move, why, and how close it is to the least that must move; or why there is no valid plan.
@@ -167,5 +168,18 @@ public final class ReassignmentPlan {
     @Override
     public String toString() {
         return "ReassignmentPlan of " + moves.size() + " partitions, " + bound().moves() + " replicas to copy";
+    }
+
+    ReassignmentPlan withWarnings(List<PlanWarning> first) {
+        if (first.isEmpty()) {
+            return this;
+        }
+        var all = Stream.concat(first.stream(), warnings().stream()).toList();
+        return new ReassignmentPlan(
+                clusterId,
+                request,
+                before,
+                after,
+                new Explanation(bound(), reasons(), logDirMoves(), all, problems(), whyEmpty()));
     }
 }

@@ -24,7 +24,7 @@ public final class ReassignmentPlanner {
     public static ReassignmentPlan plan(ClusterState state, ReassignmentRequest request) {
         List<PlanProblem> unseen = ClusterReading.unseen(state, request);
         if (unseen.isEmpty()) {
-            return plan(state.clusterId(), ReplicaMap.of(state), request);
+            return ClusterReading.withGaps(plan(state.clusterId(), ReplicaMap.of(state), request), state);
         }
         ReplicaMap nothing = ReplicaMap.builder(List.of()).build();
         Placement none = new Placement(nothing, PlacementSummary.nothing(), List.of(), unseen);

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.plan;
 
+import io.quorate.cluster.Gap;
+import io.quorate.cluster.TopicVisibility;
 import java.util.Collections;
 import java.util.Map;
 import java.util.Objects;
@@ -139,6 +141,25 @@ public final class ReassignmentRequest {
      */
     public Map<Integer, Double> capacities() {
         return capacities;
+    }
+
+    /**
+     * Checks whether a topic listing may lack topics that this request covers. That is never so for a goal that names its topics.
+     *
+     * @param visibility what is known about the listing
+     * @return the reason and the remedy; empty if the listing suffices
+     */
+    public Optional<Gap> omittedTopics(TopicVisibility visibility) {
+        boolean namesTopics = goal instanceof ReassignmentGoal.ExplicitTarget
+                || (goal instanceof ReassignmentGoal.ChangeReplicationFactor change && change.replicationFactor() == 0);
+        Set<String> hidden = visibility.hiddenTopics();
+        // Topics outside the scope fill disks, too.
+        return visibility
+                .gap()
+                .filter(gap -> !namesTopics
+                        && (hidden.isEmpty()
+                                || goal.relieves()
+                                || hidden.stream().anyMatch(scope)));
     }
 
     /** {@return what a plan may not exceed} */

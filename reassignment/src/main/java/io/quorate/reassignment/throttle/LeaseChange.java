@@ -1,15 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.throttle;
 
+import io.quorate.internal.admin.AdminErrors;
 import io.quorate.reassignment.journal.JournalRecord;
 import io.quorate.reassignment.journal.JournalSession;
 import io.quorate.reassignment.throttle.HeldRate.Rates;
 import io.quorate.reassignment.throttle.ThrottledReplicas.Replica;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.ConfigResource;
@@ -19,12 +22,18 @@ final class LeaseChange {
     private final ThrottleGateway gateway;
     private final JournalSession journal;
     private final List<JournalRecord> records = new ArrayList<>();
-    private final List<HeldConfig> preImages = new ArrayList<>();
+
     private final List<Runnable> whenJournalled = new ArrayList<>();
     private final Map<HeldConfig, Optional<String>> values = new LinkedHashMap<>();
     /** A request takes one change of a config, so there are as many rounds as a config needs: two at most. */
     private final List<Map<ConfigResource, Map<String, ConfigChange>>> rounds =
             List.of(new LinkedHashMap<>(), new LinkedHashMap<>());
+
+    /** Configs that the lease has not written before. */
+    private final List<HeldConfig> firstWrites = new ArrayList<>();
+
+    /** Resources to which no change of this round can have been applied. */
+    private final Set<ConfigResource> untouched = new HashSet<>();
 
     private boolean announcesRate;
 
@@ -53,7 +62,9 @@ final class LeaseChange {
         }
         if (config.needsPreImage()) {
             records.add(new JournalRecord.ThrottlePreImage(config.resource(), config.key(), config.others()));
-            preImages.add(config);
+            if (!config.isOwed()) {
+                firstWrites.add(config);
+            }
             whenJournalled.add(config::journalledPreImage);
         }
         if (config instanceof HeldList list) {
@@ -86,23 +97,38 @@ final class LeaseChange {
             Map<ConfigResource, KafkaException> failed = alter();
             values.forEach((config, value) ->
                     config.wrote(failed.containsKey(config.resource()) ? Optional.empty() : Optional.of(value)));
+            restored(
+                    journal,
+                    firstWrites.stream()
+                            .filter(config -> untouched.contains(config.resource()))
+                            .toList());
             return failed;
         } catch (ThrottleUnsupportedException e) {
             // Nothing was changed, so nothing is owed.
-            restored(journal, preImages);
+            restored(journal, firstWrites);
             throw e;
         }
     }
 
     private Map<ConfigResource, KafkaException> alter() {
         Map<ConfigResource, KafkaException> failed = new LinkedHashMap<>();
-        for (Map<ConfigResource, Map<String, ConfigChange>> round : rounds) {
-            round.keySet().removeAll(failed.keySet());
-            if (!round.isEmpty()) {
-                failed.putAll(gateway.alter(round));
+        alter(rounds.get(0), failed);
+        failed.forEach((resource, error) -> {
+            AdminErrors.Kind kind = AdminErrors.classify(error);
+            if (kind == AdminErrors.Kind.DENIED || kind == AdminErrors.Kind.UNSUPPORTED) {
+                untouched.add(resource);
             }
-        }
+        });
+        alter(rounds.get(1), failed);
         return failed;
+    }
+
+    private void alter(
+            Map<ConfigResource, Map<String, ConfigChange>> round, Map<ConfigResource, KafkaException> failed) {
+        round.keySet().removeAll(failed.keySet());
+        if (!round.isEmpty()) {
+            failed.putAll(gateway.alter(round));
+        }
     }
 
     /** Tells the journal that configs are what they were. */

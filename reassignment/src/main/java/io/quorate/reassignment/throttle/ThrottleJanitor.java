@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.throttle;
 
+import io.quorate.Quorate;
 import io.quorate.cluster.Broker;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.OngoingReassignment;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.AdminErrors;
+import io.quorate.internal.admin.Recheck;
 import io.quorate.observe.ClusterObserver;
 import io.quorate.observe.Section;
 import io.quorate.reassignment.journal.JournalSession;
@@ -22,6 +24,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ReplicaInfo;
 import org.apache.kafka.common.KafkaException;
@@ -46,7 +50,10 @@ public final class ThrottleJanitor {
     private final Duration callTimeout;
     private final ThrottleGateway gateway;
 
-    private ThrottleJanitor(Admin admin, Duration callTimeout) {
+    private final boolean assumesVisible;
+
+    private ThrottleJanitor(Admin admin, Duration callTimeout, boolean assumesVisible) {
+        this.assumesVisible = assumesVisible;
         this.admin = admin;
         this.callTimeout = callTimeout;
         this.gateway = ThrottleGateway.using(admin, callTimeout);
@@ -70,12 +77,21 @@ public final class ThrottleJanitor {
      * @return the janitor
      */
     public static ThrottleJanitor using(Admin admin, Duration callTimeout) {
-        return new ThrottleJanitor(admin, callTimeout);
+        return new ThrottleJanitor(admin, callTimeout, false);
+    }
+
+    /**
+     * {@return a janitor with the client and the settings of a {@link Quorate}}
+     *
+     * @param quorate the cluster
+     */
+    public static ThrottleJanitor of(Quorate quorate) {
+        return new ThrottleJanitor(quorate.admin(), quorate.callTimeout(), quorate.assumesAllTopicsVisible());
     }
 
     /**
      * Looks for throttles that no ongoing reassignment needs. Changes nothing. Brokers that are offline are not asked; they are
-     * gaps in the report.
+     * gaps in the report, and so are topics that the principal may not describe.
      *
      * @return what was found; if the reassignments could not be read nothing is called left behind
      * @throws io.quorate.observe.ClusterObservationException if the cluster does not answer at all
@@ -85,6 +101,7 @@ public final class ThrottleJanitor {
         List<Gap> gaps = new ArrayList<>();
         gaps.addAll(state.brokers().gaps());
         gaps.addAll(state.topics().gaps());
+        state.topicVisibility().gap().ifPresent(gaps::add);
         gaps.addAll(state.reassignments().gaps());
         Set<Integer> online = state.onlineBrokers();
         for (Broker broker : state.brokers().orElse(List.of())) {
@@ -139,7 +156,12 @@ public final class ThrottleJanitor {
      * @throws ThrottleUnsupportedException if the brokers are older than Kafka 2.3; nothing was changed
      */
     public ThrottleSweep sweep(Collection<LeftThrottle> agreed) {
-        List<LeftThrottle> now = observe().left();
+        ThrottleReport report = observe();
+        List<LeftThrottle> now = report.left();
+        String gaps = report.gaps().stream()
+                .limit(3)
+                .map(gap -> "; " + gap.describe())
+                .collect(Collectors.joining());
         Map<LeftThrottle, String> kept = new LinkedHashMap<>();
         List<LeftThrottle> removed = new ArrayList<>();
         Map<ConfigResource, Map<String, ConfigChange>> changes = new HashMap<>();
@@ -148,10 +170,17 @@ public final class ThrottleJanitor {
                 removed.add(left);
                 changes.computeIfAbsent(left.resource(), any -> new HashMap<>()).put(left.key(), change(left));
             } else {
-                kept.put(left, "it is not as it was reported any more, or could not be seen again");
+                kept.put(left, "it is not as it was reported any more, or could not be seen again" + gaps);
             }
         }
-        Map<ConfigResource, KafkaException> failed = gateway.alter(changes);
+        Map<ConfigResource, KafkaException> failed = AdminCalls.writeAndRecheck(
+                changes.keySet(),
+                some -> {
+                    var request = new HashMap<>(changes);
+                    request.keySet().retainAll(Set.copyOf(some));
+                    return gateway.alter(request);
+                },
+                some -> recheck(gateway.read(some), removed));
         removed.removeIf(left -> {
             KafkaException error = failed.get(left.resource());
             if (error != null) {
@@ -160,6 +189,20 @@ public final class ThrottleJanitor {
             return error != null;
         });
         return new ThrottleSweep(removed, kept);
+    }
+
+    private static Function<ConfigResource, Recheck> recheck(
+            ThrottleGateway.Reading reading, List<LeftThrottle> removing) {
+        var byResource = removing.stream().collect(Collectors.groupingBy(LeftThrottle::resource));
+        return resource -> {
+            Map<String, String> now = reading.found().get(resource);
+            List<LeftThrottle> own = byResource.getOrDefault(resource, List.of());
+            return now == null
+                    ? Recheck.UNKNOWN
+                    : Recheck.of(
+                            own.stream().allMatch(left -> left.keep().equals(Optional.ofNullable(now.get(left.key())))),
+                            own.stream().allMatch(left -> left.value().equals(now.get(left.key()))));
+        };
     }
 
     /** Of a list that somebody needs in part, only what nobody needs is taken away: they may add to it in this moment. */
@@ -186,7 +229,11 @@ public final class ThrottleJanitor {
         Map<String, ThrottleStatus> restored = new LinkedHashMap<>();
         for (String plan : journal.unfinished(state.clusterId())) {
             try (JournalSession session = journal.open(state.clusterId(), plan)) {
-                restored.put(plan, ThrottleLease.restore(gateway, session, state.onlineBrokers()));
+                ThrottleStatus status = ThrottleLease.restore(gateway, session, state.onlineBrokers());
+                // A second attempt reads again, so one lost request or response does not fail the restore.
+                restored.put(
+                        plan,
+                        status.isComplete() ? status : ThrottleLease.restore(gateway, session, state.onlineBrokers()));
             }
         }
         return restored;
@@ -194,6 +241,9 @@ public final class ThrottleJanitor {
 
     private ClusterState look(Set<Section> sections) {
         var observer = ClusterObserver.builder(admin).callTimeout(callTimeout);
-        return observer.sections(sections).build().observe();
+        return (assumesVisible ? observer.assumeAllTopicsVisible() : observer)
+                .sections(sections)
+                .build()
+                .observe();
     }
 }

@@ -29,6 +29,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -60,6 +61,7 @@ final class ControllerModel implements ModelGateway {
     final Map<Integer, Optional<String>> cordoned = new HashMap<>();
     final LogDirModel logDirs = new LogDirModel();
     final ThrottleModel throttles;
+    final Restrictions restrictions = new Restrictions();
     private final Set<TopicPartition> meddled = new HashSet<>();
     private final PartitionModel.Rules rules;
     private final Map<Integer, CallFault> faults = new HashMap<>();
@@ -71,7 +73,6 @@ final class ControllerModel implements ModelGateway {
     private int slots = Integer.MAX_VALUE;
     private int submitted;
     private int mostAway;
-    private boolean cordons = true;
 
     ControllerModel(PartitionModel.Rules rules, int... nodes) {
         this.rules = rules;
@@ -113,7 +114,8 @@ final class ControllerModel implements ModelGateway {
 
     /** Binaries that know the key, and a metadata.version that does not. */
     ControllerModel withoutCordons() {
-        cordons = false;
+        restrictions.cordons =
+                Optional.of(new InvalidConfigurationException("it requires metadata.version >= 4.3-IV0"));
         return this;
     }
 
@@ -236,7 +238,7 @@ final class ControllerModel implements ModelGateway {
             }
             known = topics();
             copy();
-            return seen.build();
+            return restrictions.apply(seen.build(), sections);
         });
     }
 
@@ -309,6 +311,10 @@ final class ControllerModel implements ModelGateway {
     public Map<TopicPartition, KafkaException> electPreferredLeaders(Set<TopicPartition> elections) {
         assertThat(elections).as("a request for nothing").isNotEmpty();
         return call(Map.of(), () -> {
+            if (restrictions.elections.isPresent()) {
+                return elections.stream()
+                        .collect(Collectors.toMap(name -> name, name -> restrictions.elections.orElseThrow()));
+            }
             for (TopicPartition name : elections) {
                 PartitionModel partition = partitions.get(name);
                 if (partition != null && partition.isr.contains(partition.replicas.get(0))) {
@@ -337,8 +343,8 @@ final class ControllerModel implements ModelGateway {
     @Override
     public void cordon(int broker, Optional<String> logDirs) {
         call(Map.of(), () -> {
-            if (!cordons) {
-                throw new InvalidConfigurationException("it requires metadata.version >= 4.3-IV0");
+            if (restrictions.cordons.isPresent()) {
+                throw restrictions.cordons.get();
             }
             if (logDirs.isPresent()) {
                 cordoned.put(broker, logDirs);
@@ -366,7 +372,7 @@ final class ControllerModel implements ModelGateway {
 
     @Override
     public void unregister(int broker) {
-        if (!brokers.remove(broker)) {
+        if (!call(Map.of(), () -> brokers.remove(broker))) {
             throw new BrokerIdNotRegisteredException("broker " + broker);
         }
     }

@@ -17,6 +17,7 @@ import io.quorate.cluster.OngoingReassignment;
 import io.quorate.cluster.Partition;
 import io.quorate.cluster.QuorumReplica;
 import io.quorate.cluster.Topic;
+import io.quorate.cluster.TopicVisibility;
 import io.quorate.reassignment.durability.DurabilityPlan;
 import io.quorate.reassignment.durability.DurabilityPlanner;
 import io.quorate.reassignment.durability.DurabilityPolicy;
@@ -31,6 +32,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
@@ -279,6 +281,21 @@ class DurabilityRefusalTest {
         assertThatThrownBy(() -> builder.stallTimeout(Duration.ZERO)).hasMessageContaining("PT0S");
         assertThatThrownBy(() -> builder.stallTimeout(Duration.ofSeconds(-1))).hasMessageContaining("PT-1S");
         assertThatThrownBy(() -> builder.partitionsInFlight(0)).hasMessageContaining("not 0");
+    }
+
+    @Test
+    void doesNotRaiseTheDefaultMinIsrOnceTopicsAreHidden() {
+        DurabilityPlan earlier = plan(cluster.truth());
+
+        DurabilityResult result = run(DurabilityStep.RaiseMinIsr.class::isInstance, state -> state.toBuilder()
+                .topicVisibility(TopicVisibility.partial(Set.of("ledger")))
+                .build());
+
+        assertThatThrownBy(result::throwIfFailed).hasMessageContaining("hidden topics (ledger)");
+        assertThat(cluster.minIsrWrites()).isZero();
+        assertThatThrownBy(() -> executor(event -> {}).start(earlier))
+                .isInstanceOf(PlanRejectedException.class)
+                .hasMessageContaining("hidden topics (ledger)");
     }
 
     private void assertStale(Predicate<DurabilityStep> at, UnaryOperator<ClusterState> change, String message) {

@@ -163,6 +163,13 @@ class DurabilityRunTest {
                             .as("%s at call %s passes: %s", name, call, result.describe())
                             .isTrue();
                 }
+                if (name.equals("denied")) {
+                    assertThat(result.failure()).as("denied at call %s", call).isPresent();
+                    assertThat(result.describe()).contains("not allowed");
+                    assertThat(cluster.calls() - call)
+                            .as("calls after a denial at call %s", call)
+                            .isLessThan(10);
+                }
                 assertThat(result.failure().isPresent()).isEqualTo(result.outcome() == Outcome.FAILED);
                 finishes(cluster, name + " at call " + call);
             }

@@ -35,7 +35,8 @@ class FailureTableTest {
 
     @Test
     void sendsWhatADeadBrokerWasToGetElsewhereAndGoesOnForOthers() {
-        atFirstFlight(() -> cluster.kill(4));
+        rig.with(ReassignmentExecutor.Builder::reroutingExplicitTargets);
+        rig.atFirstFlight(() -> cluster.kill(4));
 
         ReassignmentResult result =
                 rig.run(cluster, plan(Map.of(ORDERS_0, List.of(1, 2, 4), ORDERS_1, List.of(2, 5, 1))));
@@ -51,7 +52,7 @@ class FailureTableTest {
 
     @Test
     void takesCopiesToADeadBrokerBackAndSaysSoWhereNobodyCanTakeItsPlace() {
-        atFirstFlight(() -> {
+        rig.atFirstFlight(() -> {
             cluster.kill(4);
             cluster.kill(5);
         });
@@ -143,7 +144,7 @@ class FailureTableTest {
     @Test
     void cancelsAReassignmentThatCanNeverEndAndBeginsItAgain() {
         cluster.copying(10);
-        atFirstFlight(() -> cluster.meddle("orders", 0, List.of(1, 2, 3)));
+        rig.atFirstFlight(() -> cluster.meddle("orders", 0, List.of(1, 2, 3)));
 
         ReassignmentResult result = rig.run(cluster, plan(Map.of(ORDERS_0, List.of(1, 2, 4))));
 
@@ -216,7 +217,7 @@ class FailureTableTest {
 
     @Test
     void doesNotCancelWhatWouldLeaveAPartitionWithoutALeader() {
-        atFirstFlight(() -> {
+        rig.atFirstFlight(() -> {
             PartitionModel partition = cluster.partition("orders", 0);
             partition.isr.clear();
             partition.isr.add(4);
@@ -253,7 +254,7 @@ class FailureTableTest {
     void refusesASecondRunWhileOneOwnsTheJournal() {
         ReassignmentPlan plan = plan(Map.of(ORDERS_0, List.of(1, 2, 4)));
         List<Throwable> refused = new ArrayList<>();
-        atFirstFlight(() -> {
+        rig.atFirstFlight(() -> {
             try {
                 new Rig(rig.journal).run(cluster, plan(Map.of(ORDERS_1, List.of(2, 3, 5))));
             } catch (JournalOwnershipException e) {
@@ -269,7 +270,7 @@ class FailureTableTest {
     void settlesWhatAnotherPlanHasLeftBeforeItBegins() {
         Map<ConfigResource, Map<String, String>> throttles = cluster.throttles.set();
         cluster.copying(1);
-        atFirstFlight(() -> {
+        rig.atFirstFlight(() -> {
             throw new CallFault.Killed();
         });
         // Killed at the event, which comes before the request; the next look of the same plan would start it.
@@ -305,7 +306,7 @@ class FailureTableTest {
     @Test
     void tellsOfACopyThatDoesNotGrowAndGivesUpWithoutAMess() {
         Map<ConfigResource, Map<String, String>> throttles = cluster.throttles.set();
-        atFirstFlight(() -> cluster.copying(0));
+        rig.atFirstFlight(() -> cluster.copying(0));
 
         ReassignmentResult result = rig.run(cluster, plan(Map.of(ORDERS_0, List.of(1, 2, 4))));
 
@@ -356,7 +357,7 @@ class FailureTableTest {
     void finishesWhatIsInFlightAndNoMoreWhenItIsAskedToDrain() {
         rig.with(builder ->
                 builder.limits(AdmissionLimits.builder().partitionsInFlight(1).build()));
-        atFirstFlight(rig::drain);
+        rig.atFirstFlight(rig::drain);
 
         ReassignmentResult result =
                 rig.run(cluster, plan(Map.of(ORDERS_0, List.of(1, 2, 4), ORDERS_1, List.of(2, 3, 4))));
@@ -371,7 +372,7 @@ class FailureTableTest {
         Map<ConfigResource, Map<String, String>> throttles = cluster.throttles.set();
         ReassignmentPlan plan = plan(Map.of(ORDERS_0, List.of(1, 2, 4)));
         rig.with(builder -> builder.pollInterval(Duration.ofSeconds(1)));
-        atFirstFlight(rig::detach);
+        rig.atFirstFlight(rig::detach);
 
         assertThat(rig.run(cluster, plan).outcome()).isEqualTo(Outcome.DETACHED);
         assertThat(cluster.throttles.set()).isNotEqualTo(throttles);
@@ -382,17 +383,5 @@ class FailureTableTest {
 
     private ReassignmentPlan plan(Map<TopicPartition, List<Integer>> targets) {
         return Plans.of(cluster, targets);
-    }
-
-    private void atFirstFlight(Runnable action) {
-        boolean[] done = {false};
-        rig.on(event -> {
-            if (!done[0]
-                    && event instanceof ReassignmentEvent.Advanced advanced
-                    && advanced.progress().count(MoveState.IN_FLIGHT) > 0) {
-                done[0] = true;
-                action.run();
-            }
-        });
     }
 }

@@ -50,6 +50,7 @@ abstract class LiveReassignments {
         return builder(Quorate.builder(admin())
                         .callTimeout(Duration.ofSeconds(4))
                         .build())
+                .reroutingExplicitTargets()
                 .brokerGrace(Duration.ofSeconds(2));
     }
 

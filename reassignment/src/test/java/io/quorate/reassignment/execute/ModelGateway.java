@@ -2,6 +2,7 @@
 package io.quorate.reassignment.execute;
 
 import io.quorate.cluster.OngoingReassignment;
+import io.quorate.cluster.TopicVisibility;
 import io.quorate.observe.Section;
 import io.quorate.reassignment.internal.run.ClusterGateway;
 import java.util.List;
@@ -21,5 +22,10 @@ interface ModelGateway extends ClusterGateway {
     @Override
     default long futureReplicaBytes(Set<Integer> brokers) {
         return 0;
+    }
+
+    @Override
+    default TopicVisibility topicVisibility() {
+        return observe(Set.of(), name -> false).topicVisibility();
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.execute;
 
+import io.quorate.observe.Section;
 import io.quorate.reassignment.plan.PlacementBroker;
 import io.quorate.reassignment.plan.ReassignmentGoal;
 import io.quorate.reassignment.plan.ReassignmentPlan;
@@ -9,8 +10,10 @@ import io.quorate.reassignment.plan.ReassignmentRequest;
 import io.quorate.reassignment.plan.ReplicaMap;
 import io.quorate.reassignment.plan.ReplicaMapBuilder;
 import io.quorate.reassignment.plan.TargetReplicas;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 
 /** Plans for the cluster in memory. */
@@ -50,5 +53,12 @@ final class Plans {
             });
         });
         return map.build();
+    }
+
+    /** Plans from what a client sees. */
+    static ReassignmentPlan observed(ControllerModel cluster, ReassignmentGoal goal) {
+        cluster.observe(Set.of(), name -> false); // brokers answer one poll late
+        return ReassignmentPlanner.plan(
+                cluster.observe(EnumSet.allOf(Section.class), name -> true), ReassignmentRequest.of(goal));
     }
 }

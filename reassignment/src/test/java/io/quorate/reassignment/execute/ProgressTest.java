@@ -128,10 +128,11 @@ class ProgressTest {
     }
 
     private ReassignmentResult run(ControllerModel cluster, int partitions) {
-        return rig.with(builder -> builder.limits(AdmissionLimits.builder()
-                        .replicasIntoBroker(5)
-                        .replicasOutOfBroker(5)
-                        .build()))
+        return rig.with(builder -> builder.reroutingExplicitTargets()
+                        .limits(AdmissionLimits.builder()
+                                .replicasIntoBroker(5)
+                                .replicasOutOfBroker(5)
+                                .build()))
                 .run(cluster, Plans.of(cluster, targets(partitions)));
     }
 

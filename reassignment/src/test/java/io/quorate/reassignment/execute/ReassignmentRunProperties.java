@@ -25,6 +25,7 @@ import java.util.stream.Collectors;
 import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
 import net.jqwik.api.Combinators;
+import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
@@ -49,7 +50,7 @@ class ReassignmentRunProperties {
         cluster.throttles.set(BROKER_1, ThrottleGateway.LEADER_RATE, "123456789");
         ReassignmentPlan plan = Plans.of(cluster, targets(cluster, new Random(shape)));
         Map<TopicPartition, List<Integer>> originals = cluster.replicas();
-        Rig rig = new Rig();
+        Rig rig = new Rig().with(builder -> shape % 2 == 0 ? builder.reroutingExplicitTargets() : builder);
         Weather weather = new Weather(cluster, rig, events);
         cluster.under(weather::next);
 
@@ -121,6 +122,18 @@ class ReassignmentRunProperties {
         assertNoThrottleOfOurs(cluster);
     }
 
+    @Example
+    void uncordonsAfterAKillDuringCleanUp() {
+        emptiesABrokerOrGivesItBack(
+                Rules.UP_TO_4_2,
+                List.of(
+                        new Weather.Event(14, Weather.Kind.BROKER_DIES, 0),
+                        new Weather.Event(2, Weather.Kind.BROKER_DIES, 0),
+                        new Weather.Event(14, Weather.Kind.BROKER_DIES, 0),
+                        new Weather.Event(0, Weather.Kind.OTHERS_REASSIGN, 7),
+                        new Weather.Event(1, Weather.Kind.PROCESS_DIES, 0)));
+    }
+
     private static void check(
             ReassignmentResult result,
             ControllerModel cluster,
@@ -156,7 +169,10 @@ class ReassignmentRunProperties {
     private static Optional<ReassignmentResult> run(Rig rig, ControllerModel cluster, ReassignmentPlan plan) {
         try {
             return Optional.of(rig.run(cluster, plan));
-        } catch (CallFault.Killed | PlanRejectedException | ClusterObservationException | KafkaException e) {
+        } catch (CallFault.Killed | PlanRejectedException | ClusterObservationException e) {
+            return Optional.empty();
+        } catch (OperationHaltedException e) {
+            assertThat(e).hasMessageContaining("starting a reassignment").hasCauseInstanceOf(KafkaException.class);
             return Optional.empty();
         }
     }

@@ -140,7 +140,7 @@ class ReassignmentRunTest {
         faults.put("unreachable", CallFault.before(CallFault.unreachable()));
         int calls = callsOfARun(Rules.FROM_4_3);
         faults.forEach((name, fault) -> {
-            for (int call = 2; call <= calls; call++) {
+            for (int call = 1; call <= calls; call++) {
                 Rig hit = new Rig();
                 ControllerModel cluster = cluster(Rules.FROM_4_3);
                 ReassignmentPlan plan = plan(cluster);
@@ -148,9 +148,6 @@ class ReassignmentRunTest {
 
                 ReassignmentResult result = hit.run(cluster, plan);
 
-                if (!result.isSuccess()) {
-                    result = hit.run(cluster, plan);
-                }
                 assertThat(result.isSuccess())
                         .as("%s at call %s: %s", name, call, result.describe())
                         .isTrue();

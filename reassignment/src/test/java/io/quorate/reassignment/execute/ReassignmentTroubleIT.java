@@ -3,6 +3,7 @@ package io.quorate.reassignment.execute;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.Quorate;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.LogDir;
 import io.quorate.reassignment.Brokers;
@@ -217,7 +218,8 @@ class ReassignmentTroubleIT extends LiveReassignments {
                 ReassignmentRequest.builder(new ReassignmentGoal.EvenLogDirs(Set.of(2)))
                         .topics("direct"::equals)
                         .build());
-        ClusterGateway gateway = new AdminGateway(admin(), LONGEST);
+        ClusterGateway gateway =
+                new AdminGateway(Quorate.builder(admin()).callTimeout(LONGEST).build());
         try (ReassignmentExecution run = builder().throttle(CRAWL).build().start(even)) {
             Everywhere.awaitOnce(
                     admin(),

@@ -6,6 +6,7 @@ import io.quorate.reassignment.internal.run.RunControl;
 import io.quorate.reassignment.journal.MemoryJournal;
 import io.quorate.reassignment.plan.ReassignmentPlan;
 import io.quorate.reassignment.plan.States;
+import io.quorate.reassignment.progress.MoveState;
 import io.quorate.reassignment.progress.ReassignmentEvent;
 import io.quorate.reassignment.throttle.DataRate;
 import io.quorate.time.ManualTime;
@@ -13,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -91,5 +93,17 @@ final class Rig {
 
     void killAtWrite(int write, boolean after) {
         killing.killAtWrite(write, after);
+    }
+
+    /** Runs an action once, when the first copy is in flight. */
+    void atFirstFlight(Runnable action) {
+        AtomicBoolean done = new AtomicBoolean();
+        on(event -> {
+            if (event instanceof ReassignmentEvent.Advanced advanced
+                    && advanced.progress().count(MoveState.IN_FLIGHT) > 0
+                    && !done.getAndSet(true)) {
+                action.run();
+            }
+        });
     }
 }

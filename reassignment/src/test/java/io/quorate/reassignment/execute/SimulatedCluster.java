@@ -6,12 +6,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.cluster.Broker;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.ConfigValue;
+import io.quorate.cluster.Gap;
 import io.quorate.cluster.MetadataQuorum;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.OngoingReassignment;
 import io.quorate.cluster.Partition;
 import io.quorate.cluster.QuorumReplica;
 import io.quorate.cluster.Topic;
+import io.quorate.cluster.TopicVisibility;
 import io.quorate.observe.Section;
 import io.quorate.reassignment.durability.DurabilityStep;
 import io.quorate.reassignment.plan.LogDirMove;
@@ -73,6 +75,7 @@ final class SimulatedCluster implements ModelGateway {
     /** What moves the replicas of a durability run here, two at a time. */
     ReassignmentExecutor executor(Time time) {
         return ReassignmentExecutor.builder(this, NO_THROTTLES)
+                .reroutingExplicitTargets()
                 .time(time)
                 .limits(AdmissionLimits.builder()
                         .partitionsInFlight(2)
@@ -123,8 +126,10 @@ final class SimulatedCluster implements ModelGateway {
     @Override
     public ClusterState observe(Set<Section> sections, Predicate<String> topics) {
         return call(Map.of(), () -> {
-            ClusterState.Builder seen =
-                    ClusterState.builder(truth.clusterId(), truth.observedAt()).brokers(truth.brokers());
+            ClusterState.Builder seen = ClusterState.builder(truth.clusterId(), truth.observedAt())
+                    .brokers(truth.brokers())
+                    .topicVisibility(
+                            TopicVisibility.unknown(new Gap("the check", Gap.Kind.NOT_ASKED, "it was not requested")));
             for (Section section : sections) {
                 switch (section) {
                     case QUORUM -> seen.quorum(truth.quorum());
@@ -382,5 +387,10 @@ final class SimulatedCluster implements ModelGateway {
             topic.partitions().forEach(found -> all.put(topic.topicPartition(found.index()), found));
         }
         return all;
+    }
+
+    @Override
+    public TopicVisibility topicVisibility() {
+        return call(Map.of(), () -> truth.topicVisibility());
     }
 }

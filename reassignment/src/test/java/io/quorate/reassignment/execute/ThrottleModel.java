@@ -68,7 +68,10 @@ final class ThrottleModel implements ThrottleGateway {
         return cluster.call(Map.of(), () -> {
             Map<ConfigResource, KafkaException> failed = new HashMap<>();
             changes.forEach((resource, values) -> {
-                if (answers(resource)) {
+                KafkaException error = cluster.restrictions.configWrites.get(resource.type());
+                if (error != null) {
+                    failed.put(resource, error);
+                } else if (answers(resource)) {
                     values.forEach((key, change) -> change(
                             resource,
                             key,

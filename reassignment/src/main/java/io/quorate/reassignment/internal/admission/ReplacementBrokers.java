@@ -30,6 +30,10 @@ public final class ReplacementBrokers {
 
     private ReplacementBrokers() {}
 
+    public static ReplacementBrokers none() {
+        return new ReplacementBrokers();
+    }
+
     /** Those that a plan's request allows to receive. */
     public static ReplacementBrokers of(ReassignmentPlan plan) {
         ReplacementBrokers brokers = new ReplacementBrokers();

@@ -4,23 +4,29 @@ package io.quorate.reassignment.internal.ending;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Partition;
 import io.quorate.cluster.Topic;
+import io.quorate.internal.admin.AdminErrors;
 import io.quorate.observe.Section;
 import io.quorate.reassignment.internal.admission.ReplacementBrokers;
 import io.quorate.reassignment.internal.moves.MoveTable;
 import io.quorate.reassignment.internal.moves.Route;
+import io.quorate.reassignment.internal.run.CallErrors;
 import io.quorate.reassignment.internal.run.ClusterGateway;
 import io.quorate.reassignment.internal.run.RunContext;
+import io.quorate.reassignment.internal.run.RunControl;
 import io.quorate.reassignment.journal.JournalRecord;
 import io.quorate.reassignment.journal.JournalSession;
 import io.quorate.reassignment.journal.JournalState;
 import io.quorate.reassignment.plan.PartitionMove;
+import io.quorate.reassignment.progress.ReassignmentEvent;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -37,43 +43,85 @@ public record BrokerDrain(RunContext context, Set<Integer> leaving) {
     /** What the brokers still hold, and the moves for partitions that were created or grown since the plan was made. */
     public record Remainder(boolean isEmpty, List<String> facts, MoveTable moves) {}
 
-    /** Cordons those that are alive. What was set before is journalled first. */
-    public void cordon(Set<Integer> online) {
+    /** Cordons those that are alive, and returns those that are cordoned now. The previous value is journalled first. */
+    public Set<Integer> cordon(Set<Integer> online) {
         Set<Integer> alive = new HashSet<>(leaving);
         alive.retainAll(online);
-        if (alive.isEmpty()) {
-            return;
+        Map<Integer, Optional<String>> found = new HashMap<>();
+        if (!alive.isEmpty()) {
+            CallErrors.ignoring(
+                    AdminErrors.Kind.UNSUPPORTED,
+                    () -> found.putAll(context.gateway().cordons(alive)));
         }
-        for (Map.Entry<Integer, Optional<String>> found :
-                context.gateway().cordons(alive).entrySet()) {
-            if (!found.getValue().equals(Optional.of(ALL))) {
-                context.journal().append(new JournalRecord.CordonPreImage(found.getKey(), found.getValue()));
-                try {
-                    context.gateway().cordon(found.getKey(), Optional.of(ALL));
-                } catch (InvalidConfigurationException e) {
-                    // Binaries that know the key, and a metadata.version that does not (ConfigurationControlManager
-                    // 4.3.1).
-                    context.journal().append(new JournalRecord.CordonRestored(found.getKey()));
-                }
+        Set<Integer> cordoned = new HashSet<>();
+        found.forEach((broker, before) -> {
+            if (before.equals(Optional.of(ALL)) || cordon(broker, before)) {
+                cordoned.add(broker);
             }
+        });
+        return cordoned;
+    }
+
+    private boolean cordon(int broker, Optional<String> before) {
+        context.journal().append(new JournalRecord.CordonPreImage(broker, before));
+        try {
+            context.gateway().cordon(broker, Optional.of(ALL));
+            return true;
+        } catch (KafkaException e) {
+            if (hasNoCordons(e) || CallErrors.isFatal(e)) {
+                context.journal().append(new JournalRecord.CordonRestored(broker));
+            }
+            if (hasNoCordons(e)) {
+                return false;
+            }
+            throw e;
         }
     }
 
-    /** Puts back what was set before. Returns what could not be, a sentence each. */
-    public static List<String> uncordon(ClusterGateway gateway, JournalSession journal) {
-        List<String> owed = new ArrayList<>();
+    /** Binaries that know the key reject it while the metadata.version does not. Denials are subtypes of the same error. */
+    private static boolean hasNoCordons(KafkaException error) {
+        AdminErrors.Kind kind = AdminErrors.classify(error);
+        return kind == AdminErrors.Kind.UNSUPPORTED
+                || (kind == AdminErrors.Kind.REJECTED && error instanceof InvalidConfigurationException);
+    }
+
+    /** Restores the previous values. Returns a sentence for each broker that stays cordoned, with its error. */
+    public static Map<String, KafkaException> uncordon(ClusterGateway gateway, JournalSession journal) {
+        Map<String, KafkaException> pending = new LinkedHashMap<>();
         for (JournalRecord.CordonPreImage image : JournalState.of(journal).cordonsOwed()) {
             try {
                 gateway.cordon(image.nodeId(), image.before());
-            } catch (InvalidConfigurationException e) {
-                // Setting it was refused, too: there is no cordon.
             } catch (KafkaException e) {
-                owed.add("broker " + image.nodeId() + " is still cordoned: " + e.getMessage());
-                continue;
+                if (!hasNoCordons(e)) {
+                    pending.put("broker " + image.nodeId() + " is still cordoned: " + AdminErrors.reason(e), e);
+                    continue;
+                }
             }
             journal.append(new JournalRecord.CordonRestored(image.nodeId()));
         }
-        return owed;
+        return pending;
+    }
+
+    /** Waits for other reassignments that involve these brokers: until they end, replica lists hold old and new replicas. */
+    public void awaitOtherReassignments() {
+        Supplier<RunControl.Look> poll = () -> {
+            var ongoing = context.gateway()
+                    .observe(Set.of(Section.REASSIGNMENTS), name -> false)
+                    .reassignments();
+            List<String> missing = RunControl.unseen(ongoing);
+            ongoing.orElse(List.of()).stream()
+                    .filter(found ->
+                            context.plan().request().inScope(found.partition().topic()))
+                    .filter(found -> found.replicas().stream().anyMatch(leaving::contains))
+                    .forEach(found -> missing.add(
+                            found.partition() + " is being reassigned to " + found.target() + " by another client"));
+            return new RunControl.Look(missing);
+        };
+        context.control()
+                .until(
+                        "emptying brokers " + leaving,
+                        why -> context.reporter().tell(new ReassignmentEvent.Holding(why)),
+                        poll);
     }
 
     /** Reads the whole cluster. Moves of the plan that failed are not tried again. */
@@ -83,7 +131,8 @@ public record BrokerDrain(RunContext context, Set<Integer> leaving) {
         Map<Integer, Integer> held = new HashMap<>();
         List<PartitionMove> moves = new ArrayList<>();
         Map<String, Uuid> topicIds = new HashMap<>();
-        boolean isEmpty = state.topics().isComplete();
+        List<String> unseen = RunControl.unseen(state.topics());
+        boolean isEmpty = unseen.isEmpty();
         for (Topic topic : state.topics().orElse(Map.of()).values()) {
             topicIds.put(topic.name(), topic.id());
             boolean inScope = context.plan().request().inScope(topic.name());
@@ -105,6 +154,6 @@ public record BrokerDrain(RunContext context, Set<Integer> leaving) {
                 .sorted()
                 .map(node -> "broker " + node + " hosts " + held.getOrDefault(node, 0) + " replicas")
                 .toList();
-        return new Remainder(isEmpty, facts, MoveTable.of(moves, topicIds));
+        return new Remainder(isEmpty, unseen.isEmpty() ? facts : unseen, MoveTable.of(moves, topicIds));
     }
 }

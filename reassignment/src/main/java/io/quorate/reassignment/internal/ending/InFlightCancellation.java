@@ -54,7 +54,12 @@ public record InFlightCancellation(ClusterGateway gateway, RunControl control) {
                     cancel.put(ongoing.partition(), Optional.empty());
                     missing.add(what);
                 } else {
-                    left.put(ongoing.partition(), what + ": too few of the replicas that it had are in sync");
+                    left.put(
+                            ongoing.partition(),
+                            what
+                                    + (state.topic(ongoing.partition().topic()).isPresent()
+                                            ? ": too few of the replicas that it had are in sync"
+                                            : ": its topic cannot be described"));
                 }
             }
         }

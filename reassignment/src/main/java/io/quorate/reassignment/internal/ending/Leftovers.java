@@ -2,6 +2,7 @@
 package io.quorate.reassignment.internal.ending;
 
 import io.quorate.cluster.ClusterState;
+import io.quorate.cluster.OngoingReassignment;
 import io.quorate.observe.Section;
 import io.quorate.reassignment.internal.moves.MoveTable;
 import io.quorate.reassignment.internal.moves.Ongoing;
@@ -21,6 +22,7 @@ import io.quorate.time.Time;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -44,7 +46,9 @@ public record Leftovers(ClusterGateway gateway, ThrottleGateway throttles, Reass
         for (String planId : journal.unfinished(clusterId)) {
             if (!planId.equals(nextPlanId)) {
                 try (JournalSession session = journal.open(clusterId, planId)) {
-                    List<String> left = settle(session, wanted);
+                    RunControl control = new RunControl(time, LONGEST, POLL);
+                    List<String> left =
+                            control.retry(2, () -> control.retryOnce(() -> settle(session, wanted)), List::isEmpty);
                     LOGGER.warn(
                             "Cleaned up after a plan that was not finished (planId: {}, still owed: {})", planId, left);
                     owed.addAll(left);
@@ -60,12 +64,33 @@ public record Leftovers(ClusterGateway gateway, ThrottleGateway throttles, Reass
             cancel(session, wanted, state);
         }
         List<String> owed = ThrottleKeeper.owed(ThrottleLease.restore(throttles, session, state.onlineBrokers()));
-        owed.addAll(BrokerDrain.uncordon(gateway, session));
+        owed.addAll(BrokerDrain.uncordon(gateway, session).keySet());
         if (owed.isEmpty()) {
             session.append(new JournalRecord.Ended(JournalRecord.Ended.Outcome.CANCELLED, time.now()));
             forgetIfSettled(session);
         }
         return owed;
+    }
+
+    /** Returns the reassignments in flight that an unfinished run has started. */
+    public List<OngoingReassignment> inFlight(ClusterState state) {
+        Ongoing ongoing = Ongoing.in(state);
+        if (ongoing.all().isEmpty()) {
+            return List.of();
+        }
+        Set<OngoingReassignment> own = new LinkedHashSet<>();
+        for (String planId : journal.unfinished(state.clusterId())) {
+            try (JournalSession session = journal.open(state.clusterId(), planId)) {
+                session.replay(record -> {
+                    if (record instanceof JournalRecord.Intent intent) {
+                        intent.moves().forEach(move -> ongoing.of(move.partition())
+                                .filter(found -> Route.same(found.target(), move.to()))
+                                .ifPresent(own::add));
+                    }
+                });
+            }
+        }
+        return List.copyOf(own);
     }
 
     /** A journal is of no more use once its run has ended and owes nothing. */
@@ -102,7 +127,8 @@ public record Leftovers(ClusterGateway gateway, ThrottleGateway throttles, Reass
             int move = wanted.find(found.partition());
             return old != null
                     && old.owns(found)
-                    && !(move >= 0 && wanted.route(move).endsAt(found.target()));
+                    && !(move >= 0
+                            && (wanted.isAdopted(move) || wanted.route(move).endsAt(found.target())));
         });
     }
 }

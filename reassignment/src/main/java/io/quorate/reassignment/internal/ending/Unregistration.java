@@ -20,6 +20,8 @@ public final class Unregistration {
     public static void run(ClusterGateway gateway, int broker) {
         ClusterState state = gateway.observe(Set.of(Section.TOPICS), name -> true);
         List<String> reasons = RunControl.unseen(state.topics());
+        gateway.topicVisibility().gap().ifPresent(gap -> reasons.add(gap.cause()));
+        state.replicaGap().ifPresent(gap -> reasons.add(gap.describe()));
         if (state.onlineBrokers().contains(broker)) {
             reasons.add("It runs; stop it first");
         }

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 
@@ -47,6 +49,7 @@ public final class MoveTable {
     private final int[] indexes;
     private final long[] sizes;
     private final BitSet repairs;
+    private final Map<Integer, PartitionMove> adopted = new TreeMap<>();
     private final Map<Integer, Route> redirected = new HashMap<>();
     private final Map<Integer, String> details = new HashMap<>();
     private final Map<MoveState, Integer> counts = new EnumMap<>(MoveState.class);
@@ -65,9 +68,44 @@ public final class MoveTable {
 
     /** The moves of a plan, which are ordered by topic and partition. */
     public static MoveTable of(ReassignmentPlan plan) {
+        return of(plan, plan.moves());
+    }
+
+    /** The moves of a plan, and reassignments in flight that the plan counts as finished. */
+    public static MoveTable adopting(ReassignmentPlan plan, List<PartitionMove> inFlight) {
+        if (inFlight.isEmpty()) {
+            return of(plan);
+        }
+        Map<TopicPartition, PartitionMove> all =
+                new TreeMap<>(Comparator.comparing(TopicPartition::topic).thenComparing(TopicPartition::partition));
+        inFlight.forEach(move -> all.put(move.partition(), move));
+        plan.moves()
+                .forEach(move -> all.merge(
+                        move.partition(),
+                        move,
+                        (first, next) -> new PartitionMove(move.partition(), first.from(), next.to())));
+        MoveTable table = of(plan, List.copyOf(all.values()));
+        for (PartitionMove step : inFlight) {
+            int move = table.find(step.partition());
+            Route route = table.route(move);
+            table.redirected.put(move, route.redirected(step.to()).redirected(route.to()));
+            table.adopted.put(move, step);
+        }
+        return table;
+    }
+
+    public List<PartitionMove> adopted() {
+        return List.copyOf(adopted.values());
+    }
+
+    public boolean isAdopted(int move) {
+        return adopted.containsKey(move);
+    }
+
+    private static MoveTable of(ReassignmentPlan plan, List<PartitionMove> moves) {
         Map<String, ReplicaMap.Topic> known = new HashMap<>();
         plan.before().topics().forEach(topic -> known.put(topic.name(), topic));
-        List<PartitionMove> moves = plan.moves();
+
         long[] sizes = new long[moves.size()];
         Map<String, TopicMoves> topics = new LinkedHashMap<>();
         BitSet repairs = new BitSet();

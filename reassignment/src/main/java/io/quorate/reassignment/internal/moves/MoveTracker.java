@@ -8,6 +8,7 @@ import io.quorate.reassignment.internal.moves.Route.Standing;
 import io.quorate.reassignment.progress.MoveState;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -36,6 +37,9 @@ public final class MoveTracker {
     /** In flight, waiting for others, or in doubt: these are looked at whatever else happens. */
     private final TreeSet<Integer> active = new TreeSet<>();
 
+    /** Moves for which this run has seen or sent a request. */
+    private final BitSet begun = new BitSet();
+
     private long now;
 
     /** A move about which nothing more is done. */
@@ -60,12 +64,14 @@ public final class MoveTracker {
 
     /** Kafka is going to be asked to give these replicas to a partition. */
     public void asked(int move, List<Integer> target) {
+        begun.set(move);
         asked.put(move, target);
         set(move, MoveState.IN_FLIGHT);
     }
 
     /** Kafka is going to be asked to cancel, which gives a partition back what it had. */
     public void cancelled(int move, List<Integer> before) {
+        begun.set(move);
         asked.put(move, before);
     }
 
@@ -152,7 +158,12 @@ public final class MoveTracker {
                 }
             }
             case ON_THE_WAY -> {
-                if (!mayBeOld(observed)) {
+                if (!begun.get(move) && hasExtraReplicas(observed)) {
+                    // No step of a route ends with these: the replication factor was raised after the plan was made.
+                    if (lasts(move, observed.partition().replicas(), BUSY_LAG)) {
+                        observation.settled().add(settle(move, MoveState.DRIFTED, drift(observed)));
+                    }
+                } else if (!mayBeOld(observed)) {
                     set(move, MoveState.PENDING);
                     observation.standing().add(observed);
                 }
@@ -168,6 +179,12 @@ public final class MoveTracker {
                 (standing == Standing.WEDGED ? observation.wedged() : observation.foreign()).add(observed);
             }
         }
+    }
+
+    private static boolean hasExtraReplicas(ObservedMove observed) {
+        Route route = observed.route();
+        return observed.partition().replicas().size()
+                > Math.max(route.from().size(), route.to().size());
     }
 
     private static String drift(ObservedMove observed) {
@@ -198,7 +215,7 @@ public final class MoveTracker {
         int move = observed.number();
         Route route = observed.route();
         List<Integer> seen = observed.partition().replicas();
-        boolean tooMany = seen.size() > Math.max(route.from().size(), route.to().size());
+        boolean tooMany = hasExtraReplicas(observed);
         List<Integer> target = asked.getOrDefault(move, tooMany ? route.to() : seen);
         if (Route.same(target, seen)
                 || lasts(move, seen, tooMany && table.state(move) == MoveState.IN_FLIGHT ? BUSY_LAG : USUAL_LAG)) {

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.internal.run;
 
+import io.quorate.Quorate;
 import io.quorate.availability.ElrImpact;
 import io.quorate.cluster.ClusterState;
+import io.quorate.cluster.TopicVisibility;
 import io.quorate.internal.ClientFeature;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.AdminErrors;
@@ -12,7 +14,6 @@ import io.quorate.observe.ClusterObserver;
 import io.quorate.observe.Section;
 import io.quorate.reassignment.durability.DurabilityStep;
 import io.quorate.reassignment.plan.LogDirMove;
-import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -23,7 +24,6 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
 import org.apache.kafka.clients.admin.AlterPartitionReassignmentsOptions;
@@ -44,18 +44,34 @@ public final class AdminGateway implements ClusterGateway {
     private static final String CORDONED = "cordoned.log.dirs";
 
     private final AdminCalls calls;
+    private final boolean assumesVisible;
 
     /** Whether the controller can refuse a change of the replication factor; until it turns out that it cannot. */
     private volatile boolean guards = true;
 
-    public AdminGateway(Admin admin, Duration callTimeout) {
-        this.calls = new AdminCalls(admin, callTimeout);
+    public AdminGateway(Quorate quorate) {
+        this.calls = new AdminCalls(quorate.admin(), quorate.callTimeout());
+        this.assumesVisible = quorate.assumesAllTopicsVisible();
+    }
+
+    private ClusterObserver.Builder observer() {
+        return ClusterObserver.builder(calls.admin()).callTimeout(calls.callTimeout());
+    }
+
+    @Override
+    public TopicVisibility topicVisibility() {
+        TopicVisibility found = observer()
+                .sections(Set.of(Section.TOPICS))
+                .topics(name -> false)
+                .build()
+                .observe()
+                .topicVisibility();
+        return assumesVisible ? found.acknowledged() : found;
     }
 
     @Override
     public ClusterState observe(Set<Section> sections, Predicate<String> topics) {
-        return ClusterObserver.builder(calls.admin())
-                .callTimeout(calls.callTimeout())
+        return observer()
                 .withoutVisibilityCheck()
                 .sections(sections)
                 .topics(topics)

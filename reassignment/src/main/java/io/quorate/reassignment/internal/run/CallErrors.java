@@ -36,10 +36,10 @@ public final class CallErrors {
         }
     }
 
-    /** Makes a write for which one kind of error means that nothing is left to do. */
-    public static void ignoring(AdminErrors.Kind harmless, Runnable write) {
+    /** Makes a call for which one kind of error means that nothing is left to do. */
+    public static void ignoring(AdminErrors.Kind harmless, Runnable call) {
         try {
-            write.run();
+            call.run();
         } catch (KafkaException e) {
             if (AdminErrors.classify(e) != harmless) {
                 throw e;

@@ -2,6 +2,7 @@
 package io.quorate.reassignment.internal.run;
 
 import io.quorate.cluster.ClusterState;
+import io.quorate.cluster.TopicVisibility;
 import io.quorate.observe.Section;
 import io.quorate.reassignment.durability.DurabilityStep;
 import io.quorate.reassignment.plan.LogDirMove;
@@ -26,6 +27,9 @@ public interface ClusterGateway {
     }
 
     ClusterState observe(Set<Section> sections, Predicate<String> topics);
+
+    /** Checks whether the principal sees every topic. {@link #observe} does not, because polls use it. */
+    TopicVisibility topicVisibility();
 
     /** Lists the partitions that are being reassigned, with a single request. */
     Set<TopicPartition> reassigning();

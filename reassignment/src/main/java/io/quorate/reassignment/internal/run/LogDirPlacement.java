@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 
@@ -44,15 +45,30 @@ public final class LogDirPlacement {
     public List<String> cancel() {
         List<String> left = new ArrayList<>();
         if (!inFlight.isEmpty()) {
-            context.gateway()
-                    .moveLogDirs(inFlight.values())
+            context.control()
+                    .retry(2, () -> context.control().retryOnce(this::moveBack), errors -> errors.values().stream()
+                            .noneMatch(CallErrors::mayPass))
                     .forEach((move, e) -> left.add(move + " was refused: " + e));
         }
         return left;
     }
 
+    /** Reads first, because a request to a broker that is offline would only time out. */
+    private Map<LogDirMove, KafkaException> moveBack() {
+        Set<Integer> online = context.gateway().observe(Set.of(), name -> false).onlineBrokers();
+        Map<LogDirMove, KafkaException> errors = new HashMap<>(context.gateway()
+                .moveLogDirs(inFlight.values().stream()
+                        .filter(move -> online.contains(move.broker()))
+                        .toList()));
+        inFlight.values().stream()
+                .filter(move -> !online.contains(move.broker()))
+                .forEach(move -> errors.put(move, new KafkaException("the broker is offline")));
+        return errors;
+    }
+
     private Look look() {
         ClusterState state = context.gateway().observe(Set.of(Section.LOG_DIRS), name -> false);
+        RunControl.requireLogDirs(state);
         List<LogDirMove> ask = new ArrayList<>(context.plan().logDirMoves());
         ask.removeIf(move -> refused.containsKey(move) || current(state, move).equals(Optional.of(move)));
         inFlight.keySet().retainAll(Set.copyOf(ask));

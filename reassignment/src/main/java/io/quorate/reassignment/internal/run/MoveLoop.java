@@ -26,6 +26,7 @@ import io.quorate.reassignment.internal.run.ReassignmentRequests.Started;
 import io.quorate.reassignment.internal.run.RunControl.Look;
 import io.quorate.reassignment.internal.run.RunControl.Stop;
 import io.quorate.reassignment.plan.PartitionMove;
+import io.quorate.reassignment.plan.ReassignmentGoal;
 import io.quorate.reassignment.progress.MoveState;
 import io.quorate.reassignment.progress.PartitionProgress;
 import io.quorate.reassignment.progress.ReassignmentEvent;
@@ -37,6 +38,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 
@@ -60,6 +62,7 @@ public final class MoveLoop {
     private final StartRate rate;
     private final Set<TopicPartition> wedged = new HashSet<>();
     private final Set<TopicPartition> stalled = new HashSet<>();
+    private final boolean copies;
     private HealthGate gate = HealthGate.open();
     private boolean first = true;
 
@@ -69,6 +72,8 @@ public final class MoveLoop {
         this.table = table;
         this.phase = phase;
         this.brokers = brokers;
+        this.copies = IntStream.range(0, table.size()).mapToObj(table::route).anyMatch(route -> !route.from()
+                .containsAll(route.to()));
         this.tracker = new MoveTracker(table);
         this.order = new MoveOrder(table, context.limits().bySize());
         this.meter = new ProgressMeter(table);
@@ -77,10 +82,16 @@ public final class MoveLoop {
                 table,
                 order,
                 brokers,
-                isGoingBack() ? Optional.empty() : Optional.of(ReplacementBrokers.of(context.plan())),
+                isGoingBack() ? Optional.empty() : Optional.of(replacements(context)),
                 context.limits().pace());
         this.requests = new ReassignmentRequests(context, table, tracker);
         this.rate = new StartRate(context.limits().startsPerSecond(), context.nanos());
+    }
+
+    private static ReplacementBrokers replacements(RunContext context) {
+        boolean exact = context.plan().request().goal() instanceof ReassignmentGoal.ExplicitTarget
+                && !context.limits().reroutesExplicitTargets();
+        return exact ? ReplacementBrokers.none() : ReplacementBrokers.of(context.plan());
     }
 
     private boolean isGoingBack() {
@@ -110,6 +121,9 @@ public final class MoveLoop {
         View cluster = view.look(topics::contains, now);
         long lookNanos = context.nanos() - now;
         ClusterState state = cluster.state();
+        if (copies) {
+            RunControl.requireLogDirs(state);
+        }
         List<String> unseen = RunControl.unseen(state.reassignments());
         if (state.topics().value().isEmpty()) {
             unseen.addAll(RunControl.unseen(state.topics()));
@@ -285,6 +299,9 @@ public final class MoveLoop {
             Set<TopicPartition> all = context.gateway().reassigning();
             return all.stream().filter(this::hasAHandIn).count() <= moves;
         } catch (ClusterObservationException | KafkaException e) {
+            if (CallErrors.isFatal(e)) {
+                throw e;
+            }
             // The next look will meet the same, and knows what to do about it.
             return false;
         }

@@ -10,6 +10,7 @@ import io.quorate.reassignment.internal.moves.ObservedMove;
 import io.quorate.reassignment.internal.moves.Route;
 import io.quorate.reassignment.internal.run.ClusterGateway.FactorChange;
 import io.quorate.reassignment.journal.JournalRecord;
+import io.quorate.reassignment.journal.JournalSession;
 import io.quorate.reassignment.plan.LogDirMove;
 import io.quorate.reassignment.plan.PartitionMove;
 import io.quorate.reassignment.progress.MoveState;
@@ -31,7 +32,7 @@ import org.apache.kafka.common.TopicPartition;
  * Asks the controller, in this order: the journal first, then the throttle, then the reassignment. What is not throttled is
  * not started.
  */
-final class ReassignmentRequests {
+public final class ReassignmentRequests {
     private final RunContext context;
     private final MoveTable table;
     private final MoveTracker tracker;
@@ -70,7 +71,7 @@ final class ReassignmentRequests {
             // Before the request: its answer may be lost.
             tracker.cancelled(move.number(), before);
         }
-        journal(JournalRecord.Intent.Action.CANCEL, steps);
+        journal(context.journal(), JournalRecord.Intent.Action.CANCEL, steps);
         context.gateway().reassign(cancel, FactorChange.ALLOWED).values().forEach(CallErrors::throwIfFatal);
     }
 
@@ -79,7 +80,7 @@ final class ReassignmentRequests {
         List<PartitionMove> steps = chosen.stream()
                 .map(step -> new PartitionMove(table.partition(step.move()), step.before(), step.target()))
                 .toList();
-        journal(JournalRecord.Intent.Action.REASSIGN, steps);
+        journal(context.journal(), JournalRecord.Intent.Action.REASSIGN, steps);
         ThrottleStatus throttle = context.throttle().renew(lease -> {
             List<InFlightMove> throttled = new ArrayList<>();
             inFlight.forEach(move -> throttled.add(InFlightMove.of(move.reassignment())));
@@ -144,14 +145,14 @@ final class ReassignmentRequests {
         }
     }
 
-    private void journal(JournalRecord.Intent.Action action, List<PartitionMove> moves) {
+    public static void journal(JournalSession journal, JournalRecord.Intent.Action action, List<PartitionMove> moves) {
         if (!moves.isEmpty()) {
             List<JournalRecord> intents = new ArrayList<>();
             for (int from = 0; from < moves.size(); from += JournalRecord.MOST_MOVES) {
                 int to = Math.min(from + JournalRecord.MOST_MOVES, moves.size());
                 intents.add(new JournalRecord.Intent(action, moves.subList(from, to)));
             }
-            context.journal().append(intents);
+            journal.append(intents);
         }
     }
 }

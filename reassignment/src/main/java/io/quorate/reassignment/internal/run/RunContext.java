@@ -36,7 +36,8 @@ public record RunContext(
             Pace pace,
             Comparator<Long> bySize,
             Duration stalledAfter,
-            Duration brokerGrace) {}
+            Duration brokerGrace,
+            boolean reroutesExplicitTargets) {}
 
     /** Returns the time by which durations are measured. */
     public long nanos() {

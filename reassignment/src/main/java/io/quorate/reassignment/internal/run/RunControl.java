@@ -2,6 +2,7 @@
 package io.quorate.reassignment.internal.run;
 
 import io.github.resilience4j.core.IntervalFunction;
+import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Observed;
 import io.quorate.error.OperationInterruptedException;
 import io.quorate.internal.poll.Poller;
@@ -10,6 +11,7 @@ import io.quorate.time.Time;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
@@ -145,6 +147,35 @@ public final class RunControl {
         return Optional.ofNullable(last.get()).orElseThrow(() -> new OperationInterruptedException("the cluster"));
     }
 
+    /** Repeats a step, which must begin with a read, until no transient error ends it. Empty if the run was told to end first. */
+    public <T> Optional<T> complete(String what, Supplier<T> step) {
+        AtomicReference<T> result = new AtomicReference<>();
+        Supplier<Look> attempt = () -> {
+            result.set(step.get());
+            return new Look(List.of());
+        };
+        until(what, missing -> {}, attempt, this::isAborted);
+        return Optional.ofNullable(result.get());
+    }
+
+    /** Whether the run was told to end without finishing what it has begun. */
+    public boolean isAborted() {
+        return requested != null && requested != Stop.DRAIN;
+    }
+
+    /** Repeats a step, which must begin with a read, once after a transient error. For steps that block the caller. */
+    public <T> T retryOnce(Supplier<T> step) {
+        try {
+            return step.get();
+        } catch (ClusterObservationException | KafkaException e) {
+            if (!CallErrors.mayPass(e)) {
+                throw e;
+            }
+            Poller.pause(time, Duration.ofMillis(BACKOFF.apply(1)), "the next attempt");
+            return step.get();
+        }
+    }
+
     /** The thread is ours, so an interrupt means the end of the process. */
     private boolean detachOnInterrupt(BooleanSupplier wait) {
         try {
@@ -241,12 +272,22 @@ public final class RunControl {
         return Duration.ofNanos(Math.min(Math.max(pause, SHORTEST.toNanos()), poll.toNanos()));
     }
 
-    /** Returns what is missing where a section could not be read. */
+    /** Returns what is missing where a section could not be read. Ends the run if it is denied or unsupported. */
     public static List<String> unseen(Observed<?>... sections) {
         List<String> missing = new ArrayList<>();
         for (Observed<?> section : sections) {
+            section.gaps().stream().filter(CallErrors::isFatal).findFirst().ifPresent(gap -> {
+                throw new HaltException("reading the cluster", List.of(gap.describe()));
+            });
             section.gaps().forEach(gap -> missing.add("could not see " + gap.describe()));
         }
         return missing;
+    }
+
+    /** Ends the run if no broker will ever report its log dirs. A single broker that does not is waited for. */
+    static void requireLogDirs(ClusterState state) {
+        if (state.logDirs().orElse(Map.of()).isEmpty()) {
+            unseen(state.logDirs());
+        }
     }
 }

@@ -4,18 +4,24 @@ package io.quorate.reassignment.internal.run;
 import io.quorate.reassignment.journal.JournalSession;
 import io.quorate.reassignment.journal.JournalState;
 import io.quorate.reassignment.progress.ReassignmentEvent;
+import io.quorate.reassignment.throttle.ConfigChange;
 import io.quorate.reassignment.throttle.DataRate;
+import io.quorate.reassignment.throttle.ThrottleEvent;
 import io.quorate.reassignment.throttle.ThrottleGateway;
 import io.quorate.reassignment.throttle.ThrottleLease;
 import io.quorate.reassignment.throttle.ThrottleStatus;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.config.ConfigResource;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,7 +34,10 @@ public final class ThrottleKeeper {
     private final DataRate lowest;
     private final RunReporter reporter;
     private volatile Optional<DataRate> wanted;
+    private final Map<String, String> keptRates = new TreeMap<>();
     private @Nullable ThrottleLease lease;
+    private boolean releasing;
+    private Optional<KafkaException> fatal = Optional.empty();
 
     /** Takes no throttle yet; without a rate never. */
     public ThrottleKeeper(
@@ -37,7 +46,7 @@ public final class ThrottleKeeper {
             DataRate lowest,
             Optional<DataRate> rate,
             RunReporter reporter) {
-        this.gateway = gateway;
+        this.gateway = new RecordingGateway(gateway);
         this.journal = journal;
         this.lowest = lowest;
         this.wanted = rate;
@@ -75,18 +84,49 @@ public final class ThrottleKeeper {
         if (!held.rate().equals(rate.get())) {
             tell(held.changeRate(rate.get()));
         }
-        return tell(renewal.apply(held));
+        ThrottleStatus status = tell(renewal.apply(held));
+        if (fatal.isPresent()) {
+            throw fatal.get();
+        }
+        return status;
     }
 
     /** Restores what was before, also what an earlier run of the plan has left. */
     public ThrottleStatus release(Supplier<Set<Integer>> online) {
+        releasing = true;
+        fatal = Optional.empty();
         ThrottleLease held = lease;
         if (held != null) {
-            return tell(held.release(online.get()));
+            ThrottleStatus status = held.release(online.get());
+            for (ThrottleEvent event : status.events()) {
+                if (event instanceof ThrottleEvent.LeftToOthers left) {
+                    left.found().ifPresent(value -> kept(left.resource(), left.key(), value));
+                }
+            }
+            return tell(status);
         }
         return JournalState.of(journal).throttlesOwed().isEmpty()
                 ? new ThrottleStatus(Map.of(), List.of())
                 : tell(ThrottleLease.restore(gateway, journal, online.get()));
+    }
+
+    private void kept(ConfigResource resource, String key, String value) {
+        if (resource.type() == ConfigResource.Type.BROKER) {
+            keptRates.put("broker " + resource.name() + " keeps " + key, value);
+        }
+    }
+
+    /** A sentence for each rate of another client that the release has left. That client may have ended meanwhile. */
+    public List<String> keptRates() {
+        return keptRates.entrySet().stream()
+                .map(rate -> rate.getKey() + "=" + rate.getValue()
+                        + ", a throttle that another client set; ThrottleJanitor removes it if it is not wanted")
+                .toList();
+    }
+
+    /** Whether a call of the last release was denied or unsupported. */
+    public boolean wasRefused() {
+        return fatal.isPresent();
     }
 
     private ThrottleStatus tell(ThrottleStatus status) {
@@ -99,5 +139,38 @@ public final class ThrottleKeeper {
         Set<String> owed = new TreeSet<>();
         status.missing().forEach((resource, why) -> owed.add("the throttle of " + resource + ": " + why));
         return new ArrayList<>(owed);
+    }
+
+    /** Notes restored rates, and the first fatal error: the lease must finish its bookkeeping before that ends the run. */
+    private final class RecordingGateway implements ThrottleGateway {
+        private final ThrottleGateway delegate;
+
+        RecordingGateway(ThrottleGateway delegate) {
+            this.delegate = delegate;
+        }
+
+        @Override
+        public Reading read(Collection<ConfigResource> resources) {
+            Reading reading = delegate.read(resources);
+            note(reading.failed());
+            return reading;
+        }
+
+        @Override
+        public Map<ConfigResource, KafkaException> alter(Map<ConfigResource, Map<String, ConfigChange>> changes) {
+            var failures = delegate.alter(changes);
+            note(failures);
+            changes.forEach((resource, values) -> values.forEach((key, change) -> {
+                if (releasing && change.kind() == ConfigChange.Kind.SET && !failures.containsKey(resource)) {
+                    kept(resource, key, change.value());
+                }
+            }));
+            return failures;
+        }
+
+        private void note(Map<ConfigResource, KafkaException> failures) {
+            fatal = fatal.or(
+                    () -> failures.values().stream().filter(CallErrors::isFatal).findFirst());
+        }
     }
 }

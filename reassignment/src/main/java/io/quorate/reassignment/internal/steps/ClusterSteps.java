@@ -8,6 +8,7 @@ import io.quorate.cluster.MetadataQuorum;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.QuorumReplica;
 import io.quorate.cluster.Topic;
+import io.quorate.cluster.TopicVisibility;
 import io.quorate.observe.ClusterConditions;
 import io.quorate.observe.Section;
 import io.quorate.reassignment.durability.DurabilityStep;
@@ -52,8 +53,15 @@ public record ClusterSteps(String clusterId, ClusterGateway gateway) {
                     .missing(gateway.observe(Set.of(), name -> false)));
         }
         if (step instanceof DurabilityStep.AwaitFullIsr full) {
-            return () -> new Look(ClusterConditions.everyIsrFull(full.topics()::contains)
-                    .missing(gateway.observe(Set.of(Section.TOPICS), full.topics()::contains)));
+            return () -> {
+                ClusterState state = gateway.observe(Set.of(Section.TOPICS), full.topics()::contains);
+                List<String> unseen = RunControl.unseen(state.topics());
+                return new Look(
+                        unseen.isEmpty()
+                                ? ClusterConditions.everyIsrFull(full.topics()::contains)
+                                        .missing(state)
+                                : unseen);
+            };
         }
         if (step instanceof DurabilityStep.AddVoter voter) {
             return () -> addVoter(voter, Optional.empty());
@@ -169,6 +177,7 @@ public record ClusterSteps(String clusterId, ClusterGateway gateway) {
         if (!changes.isEmpty()) {
             List<String> objections = objections(state, changes.keySet());
             if (objections.isEmpty()) {
+
                 gateway.setMinIsr(changes);
                 written.addAll(changes.keySet());
             }
@@ -177,14 +186,27 @@ public record ClusterSteps(String clusterId, ClusterGateway gateway) {
         return new Look(missing);
     }
 
-    private static List<String> objections(ClusterState state, Set<ConfigResource> resources) {
+    private List<String> objections(ClusterState polled, Set<ConfigResource> resources) {
         List<String> objections =
-                new ArrayList<>(ClusterConditions.everyIsrFull(name -> true).missing(state));
+                new ArrayList<>(ClusterConditions.everyIsrFull(name -> true).missing(polled));
+        boolean clusterWide = resources.stream().anyMatch(resource -> resource.type() == ConfigResource.Type.BROKER);
+        if (clusterWide && !objections.isEmpty()) {
+            return objections; // visibility is checked before the write, not in each poll
+        }
+        ClusterState state = clusterWide ? requireAllTopics(polled) : polled;
         resources.stream()
                 .flatMap(resource -> ElrImpact.objection(state, resource, Set.of(MIN_ISR)).stream())
                 .distinct()
                 .forEach(objections::add);
         return objections;
+    }
+
+    private ClusterState requireAllTopics(ClusterState polled) {
+        TopicVisibility visibility = gateway.topicVisibility();
+        visibility.gap().ifPresent(gap -> {
+            throw new HaltException("raising the default " + MIN_ISR, List.of(gap.cause()));
+        });
+        return polled.toBuilder().topicVisibility(visibility).build();
     }
 
     private static void change(

@@ -1,0 +1,69 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.reassignment.internal.ending;
+
+import io.quorate.reassignment.internal.run.CallErrors;
+import io.quorate.reassignment.internal.run.RunContext;
+import io.quorate.reassignment.internal.run.ThrottleKeeper;
+import io.quorate.reassignment.journal.JournalException;
+import io.quorate.reassignment.journal.JournalOwnershipException;
+import io.quorate.reassignment.journal.JournalRecord;
+import io.quorate.reassignment.progress.ReassignmentPhase;
+import io.quorate.reassignment.throttle.ThrottleUnsupportedException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+
+/** Restores the throttles and cordons of a run that has ended, and records the end in the journal. */
+public record Cleanup(RunContext context, Supplier<Set<Integer>> online) {
+    private static final int MAX_ATTEMPTS = 20;
+
+    private record Attempt(List<String> pending, boolean refused) {}
+
+    /** Returns a sentence for each thing that is left behind. Without an {@code end} the same plan can resume the run. */
+    public List<String> run(Optional<JournalRecord.Ended.Outcome> end) {
+        context.reporter().enter(ReassignmentPhase.CLEANING_UP);
+        List<String> pending = new ArrayList<>(retry("throttles may still be set", () -> {
+            var status = context.throttle().release(online);
+            return new Attempt(ThrottleKeeper.owed(status), context.throttle().wasRefused());
+        }));
+        // Drained brokers stay cordoned: they are empty, and about to go.
+        if (!end.equals(Optional.of(JournalRecord.Ended.Outcome.FINISHED))) {
+            pending.addAll(retry("brokers may still be cordoned", () -> {
+                var failures = BrokerDrain.uncordon(context.gateway(), context.journal());
+                return new Attempt(
+                        List.copyOf(failures.keySet()),
+                        failures.values().stream().anyMatch(CallErrors::isFatal));
+            }));
+        }
+        // Last: FINISHED drops the previous values of cordons, which a run that resumes this one would need.
+        end.ifPresent(outcome -> pending.addAll(retry("the journal lacks the end of the run", () -> {
+            context.journal().append(new JournalRecord.Ended(outcome, context.now()));
+            return new Attempt(List.of(), false);
+        })));
+        return pending;
+    }
+
+    private List<String> retry(String consequence, Supplier<Attempt> step) {
+        return context.control()
+                .retry(
+                        MAX_ATTEMPTS,
+                        () -> attempt(consequence, step),
+                        last -> last.pending().isEmpty() || last.refused())
+                .pending();
+    }
+
+    private static Attempt attempt(String consequence, Supplier<Attempt> step) {
+        try {
+            return step.get();
+        } catch (JournalOwnershipException e) {
+            throw e;
+        } catch (RuntimeException e) {
+            // A journal session that has failed accepts no more writes.
+            boolean refused =
+                    CallErrors.isFatal(e) || e instanceof JournalException || e instanceof ThrottleUnsupportedException;
+            return new Attempt(List.of("cleaning up failed, " + consequence + ": " + e.getMessage()), refused);
+        }
+    }
+}

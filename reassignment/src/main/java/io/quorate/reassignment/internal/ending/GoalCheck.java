@@ -1,0 +1,150 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.reassignment.internal.ending;
+
+import io.quorate.cluster.Partition;
+import io.quorate.cluster.Topic;
+import io.quorate.cluster.TopicVisibility;
+import io.quorate.internal.admin.AdminErrors;
+import io.quorate.observe.Section;
+import io.quorate.reassignment.internal.moves.MoveTable;
+import io.quorate.reassignment.internal.moves.Route;
+import io.quorate.reassignment.internal.run.HaltException;
+import io.quorate.reassignment.internal.run.LeaderElection;
+import io.quorate.reassignment.internal.run.RunContext;
+import io.quorate.reassignment.internal.run.RunControl;
+import io.quorate.reassignment.plan.ReassignmentGoal;
+import io.quorate.reassignment.plan.ReassignmentRequest;
+import io.quorate.reassignment.progress.MoveState;
+import io.quorate.reassignment.progress.ReassignmentPhase;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
+
+/** Checks the goal against the cluster, where finished moves do not prove it. Adds what it finds to {@code facts}. */
+public record GoalCheck(RunContext context, List<String> facts) {
+    private static final int MAX_POLLS = 15;
+    private static final int MAX_FACTS = 3;
+
+    /** Ends the run if hidden topics put its goal in doubt. Other goals are marked as partial. */
+    public void checkVisibility(MoveTable table) {
+        ReassignmentRequest request = context.plan().request();
+        boolean anyMissing = table.count(MoveState.SKIPPED_DELETED) > 0;
+        if (request.goal() instanceof ReassignmentGoal.ExplicitTarget && !anyMissing) {
+            return;
+        }
+        TopicVisibility visibility = context.control()
+                .complete("checking for hidden topics", context.gateway()::topicVisibility)
+                .orElse(null);
+        if (visibility == null || visibility.gap().isEmpty()) {
+            return;
+        }
+        // A topic that became hidden is missing from listings, just as a deleted one is.
+        boolean plannedIsHidden = anyMissing
+                && table.topics().stream()
+                        .anyMatch(topic -> visibility.hiddenTopics().contains(topic.name()));
+        boolean wholeBrokers = request.goal().isAboutWholeBrokers();
+        boolean omits = request.omittedTopics(visibility).isPresent();
+        if (plannedIsHidden || (wholeBrokers && omits)) {
+            throw new HaltException(
+                    "checking for hidden topics", List.of(visibility.gap().get().cause()));
+        }
+        String fact = "This result is partial, and covers visible topics only: "
+                + visibility.gap().get().cause();
+        if ((omits || wholeBrokers) && !facts.contains(fact)) {
+            facts.add(fact);
+        }
+    }
+
+    /** Elects preferred leaders where a move has changed them. A cluster without the API elects them in its own time. */
+    public void electMoved(MoveTable table) {
+        Set<TopicPartition> elections = new HashSet<>();
+        for (int move = 0; move < table.size(); move++) {
+            Route route = table.route(move);
+            if (table.state(move) == MoveState.DONE
+                    && !route.to().get(0).equals(route.from().get(0))) {
+                elections.add(table.partition(move));
+            }
+        }
+        try {
+            elect(elections);
+        } catch (KafkaException e) {
+            if (AdminErrors.classify(e) != AdminErrors.Kind.UNSUPPORTED) {
+                throw e;
+            }
+            facts.add("Preferred leaders were not elected: " + AdminErrors.reason(e));
+        }
+    }
+
+    /** Elects leaders. Returns false if the goal is about leaders, and the actual ones do not meet it. */
+    public boolean electLeaders(MoveTable table) {
+        ReassignmentGoal goal = context.plan().request().goal();
+        if (goal instanceof ReassignmentGoal.EvacuateLeadership evacuate) {
+            return electUntilNone(partition -> evacuate.brokers().contains(partition.leader()), table);
+        }
+        if (goal instanceof ReassignmentGoal.BalanceLeaders) {
+            return electUntilNone(
+                    partition -> partition.leader() != partition.preferredLeader()
+                            && partition.isr().contains(partition.preferredLeader()),
+                    table);
+        }
+        electMoved(table);
+        return true;
+    }
+
+    private boolean electUntilNone(Predicate<Partition> wronglyLed, MoveTable table) {
+        Set<TopicPartition> elections = new HashSet<>(find(wronglyLed).keySet());
+        // The broker that answered may not know the new order of replicas yet.
+        IntStream.range(0, table.size())
+                .filter(move -> table.state(move) == MoveState.DONE)
+                .mapToObj(table::partition)
+                .forEach(elections::add);
+        elect(elections);
+        var left = context.control().retry(MAX_POLLS, () -> find(wronglyLed), Map::isEmpty);
+        left.entrySet().stream()
+                .limit(MAX_FACTS)
+                .forEach(entry -> facts.add(entry.getKey() + " is still led by broker "
+                        + entry.getValue().leader() + " (replicas "
+                        + entry.getValue().replicas() + ", ISR "
+                        + entry.getValue().isr() + ")"));
+        if (!left.isEmpty()) {
+            facts.add("Partitions with the wrong leader: " + left.size()
+                    + ". Each needs another replica in sync; then plan again, or exclude them from the request.");
+        }
+        return left.isEmpty();
+    }
+
+    private Map<TopicPartition, Partition> find(Predicate<Partition> wanted) {
+        ReassignmentRequest request = context.plan().request();
+        Map<TopicPartition, Partition> found = new LinkedHashMap<>();
+        Supplier<RunControl.Look> poll = () -> {
+            var topics = context.gateway()
+                    .observe(Set.of(Section.TOPICS), request::inScope)
+                    .topics();
+            found.clear();
+            for (Topic topic : topics.orElse(Map.of()).values()) {
+                topic.partitions().stream()
+                        .filter(partition ->
+                                !request.isPinned(topic.name(), partition.index()) && wanted.test(partition))
+                        .forEach(partition -> found.put(topic.topicPartition(partition.index()), partition));
+            }
+            return new RunControl.Look(RunControl.unseen(topics));
+        };
+        context.control().until("reading leaders", missing -> {}, poll, context.control()::isAborted);
+        return found;
+    }
+
+    private void elect(Set<TopicPartition> partitions) {
+        if (!partitions.isEmpty()) {
+            context.reporter().enter(ReassignmentPhase.ELECTING_LEADERS);
+            new LeaderElection(context.gateway(), context.control())
+                    .run(partitions).stream().limit(MAX_FACTS).forEach(facts::add);
+        }
+    }
+}
