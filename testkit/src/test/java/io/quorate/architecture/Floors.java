@@ -21,6 +21,8 @@ import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * The floors of docs/adr/0001, one set of rules for every module: model, observe, decide, act, tell. The same package
@@ -108,6 +110,51 @@ public final class Floors {
             .dependOnClassesThat(are(resideInAPackage("org.apache.kafka.clients.admin..")
                     // The names of its settings are no cluster.
                     .and(not(simpleName("AdminClientConfig")))))
+            .allowEmptyShould(true);
+
+    @ArchTest
+    static final ArchRule ONLY_THE_CALL_LAYER_CALLS_ADMIN = noClasses()
+            .that()
+            .resideOutsideOfPackages("io.quorate.internal.admin", "io.quorate.testkit..")
+            .should()
+            .accessTargetWhere(DescribedPredicate.describe(
+                    "it is a request of Admin",
+                    access -> access.getTargetOwner().isAssignableTo("org.apache.kafka.clients.admin.Admin")
+                            && !Set.of("create", "close").contains(access.getName())))
+            .orShould()
+            .dependOnClassesThat()
+            .haveFullyQualifiedName("org.apache.kafka.common.KafkaFuture")
+            .because("AdminCalls knows the timeouts, limits and traps of each call (docs/adr/0016)")
+            .allowEmptyShould(true);
+
+    @ArchTest
+    static final ArchRule ONLY_THE_CALL_LAYER_CLASSIFIES_ERRORS = classes()
+            .that()
+            .resideOutsideOfPackages("io.quorate.internal.admin", "io.quorate.testkit..")
+            .should(notTestForGeneralKafkaErrors())
+            .because("AdminErrors decides what an error means")
+            .allowEmptyShould(true);
+
+    @ArchTest
+    static final ArchRule ONLY_THE_POLLER_SLEEPS = noClasses()
+            .that()
+            .resideOutsideOfPackages(
+                    "io.quorate.internal.poll", "io.quorate.time", "io.quorate.testkit..", "io.quorate.examples..")
+            .should()
+            .accessTargetWhere(DescribedPredicate.describe(
+                    "it sleeps", access -> Set.of("sleep", "parkNanos").contains(access.getName())))
+            .allowEmptyShould(true);
+
+    @ArchTest
+    static final ArchRule RESULTS_SHARE_ONE_INTERFACE = classes()
+            .that()
+            .arePublic()
+            .and()
+            .haveSimpleNameEndingWith("Result")
+            .and()
+            .resideOutsideOfPackages("io.quorate..internal..", "io.quorate.testkit..")
+            .should()
+            .beAssignableTo("io.quorate.result.OperationResult")
             .allowEmptyShould(true);
 
     @ArchTest
@@ -216,6 +263,24 @@ public final class Floors {
             .allowEmptyShould(true);
 
     private Floors() {}
+
+    private static ArchCondition<JavaClass> notTestForGeneralKafkaErrors() {
+        String general =
+                "org\\.apache\\.kafka\\.common\\.errors\\.(Retriable|Timeout|Unsupported.*|Unknown.*|.*Authorization|.*Authentication)Exception";
+        return new ArchCondition<>("neither catch nor test for " + general) {
+            @Override
+            public void check(JavaClass type, ConditionEvents events) {
+                Stream.concat(
+                                type.getInstanceofChecks().stream().map(check -> check.getRawType()),
+                                type.getCodeUnits().stream()
+                                        .flatMap(unit -> unit.getTryCatchBlocks().stream())
+                                        .flatMap(block -> block.getCaughtThrowables().stream()))
+                        .filter(error -> error.getName().matches(general))
+                        .forEach(error -> events.add(SimpleConditionEvent.violated(
+                                type, type.getName() + " tests for " + error.getSimpleName())));
+            }
+        };
+    }
 
     private static ArchCondition<JavaClass> needOptionalJarsInTheirRoomAlone() {
         return new ArchCondition<>("need optional jars in their room alone") {

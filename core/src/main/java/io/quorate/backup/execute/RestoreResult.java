@@ -34,9 +34,7 @@ public record RestoreResult(RestorePlan plan, List<StepResult> steps, List<Strin
      * @return {@code true} if every step was written, or was so already
      */
     public boolean isComplete() {
-        return outdated.isEmpty()
-                && steps.stream()
-                        .allMatch(step -> step instanceof StepResult.Done || step instanceof StepResult.AlreadyDone);
+        return outdated.isEmpty() && steps.stream().allMatch(StepResult::isSuccess);
     }
 
     /**

@@ -3,9 +3,10 @@ package io.quorate.backup.execute;
 
 import io.quorate.backup.plan.RestoreStep;
 import io.quorate.cluster.Gap;
+import io.quorate.result.OperationResult;
 
 /** The result of one step of a restore. */
-public sealed interface StepResult {
+public sealed interface StepResult extends OperationResult {
     /**
      * Returns the step.
      *
@@ -14,7 +15,13 @@ public sealed interface StepResult {
     RestoreStep step();
 
     /** {@return one line for people} */
+    @Override
     String describe();
+
+    @Override
+    default boolean isSuccess() {
+        return this instanceof Done || this instanceof AlreadyDone;
+    }
 
     /**
      * Written.

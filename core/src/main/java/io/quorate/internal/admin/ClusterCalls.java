@@ -112,6 +112,13 @@ public final class ClusterCalls {
                 .featureMetadata()));
     }
 
+    /** The cheapest request that goes to one particular broker. An error that is not transient is a response, too. */
+    Reply<?> ping(int brokerId) {
+        return ClientFeature.NODE_FEATURES.isAvailable()
+                ? features(brokerId)
+                : calls.configs().describe(ConfigCalls.broker(brokerId));
+    }
+
     public void updateFeature(String feature, FeatureUpdate update, WriteMode mode) {
         calls.write(Call.single("UpdateFeatures", timeoutMs -> admin.updateFeatures(
                                 Map.of(feature, update),

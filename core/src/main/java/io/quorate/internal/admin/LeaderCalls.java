@@ -9,7 +9,6 @@ import io.quorate.cluster.Partition;
 import io.quorate.cluster.Topic;
 import io.quorate.internal.ByPartition;
 import java.util.ArrayList;
-import java.util.BitSet;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -19,7 +18,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
-import java.util.function.IntPredicate;
+import java.util.function.IntUnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.DescribeProducersOptions;
@@ -30,6 +29,7 @@ import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.LeaderNotAvailableException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
@@ -37,6 +37,9 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 /**
  * Calls that go to the leaders of partitions. For a partition that has no leader or does not exist, {@code Admin} requests metadata
  * without a pause until the call times out, so such a partition fails here at once and is never sent.
+ *
+ * <p>A broker that has just died stays the leader until it is fenced. A partition with no other in-sync replica would then go offline
+ * during the call, which cannot be cancelled, so its leader is pinged first.
  *
  * <p>Remembers the leaders, so use it for one operation only. Not thread-safe.
  */
@@ -46,12 +49,14 @@ public final class LeaderCalls {
     private final AdminCalls calls;
     private final Map<String, Reply<Layout>> topics = new HashMap<>();
 
-    private record Layout(int partitions, IntPredicate hasLeader) {}
+    private final Map<Integer, Reply<?>> pings = new HashMap<>();
+
+    private record Layout(int partitions, IntUnaryOperator leader, IntUnaryOperator isrSize) {}
 
     LeaderCalls(AdminCalls calls, Collection<Topic> observed) {
         this.calls = calls;
         for (Topic topic : observed) {
-            Layout layout = new Layout(topic.partitionCount(), index -> topic.leader(index) != Partition.NO_LEADER);
+            Layout layout = new Layout(topic.partitionCount(), topic::leader, topic::inSyncCount);
             topics.put(topic.name(), () -> layout);
         }
     }
@@ -118,8 +123,32 @@ public final class LeaderCalls {
                 names.forEach(topics::remove); // the first attempt may have failed because a leader was lost
             }
             describeUnknown(names);
-            return this::obstacle;
+            keys.forEach(partition ->
+                    soleLeader(partition).ifPresent(leader -> pings.computeIfAbsent(leader, calls.cluster()::ping)));
+            return partition -> obstacle(partition)
+                    .or(() -> soleLeader(partition).flatMap(leader -> unresponsive(leader, partition)));
         }));
+    }
+
+    /** The leader, if no other replica is in sync. */
+    private Optional<Integer> soleLeader(TopicPartition partition) {
+        if (obstacle(partition).isPresent()) {
+            return Optional.empty();
+        }
+        Layout layout = requireNonNull(topics.get(partition.topic())).get();
+        return layout.isrSize().applyAsInt(partition.partition()) == 1
+                ? Optional.of(layout.leader().applyAsInt(partition.partition()))
+                : Optional.empty();
+    }
+
+    private Optional<KafkaException> unresponsive(int leader, TopicPartition partition) {
+        return requireNonNull(pings.get(leader))
+                .error()
+                .filter(AdminErrors::isTransient)
+                .map(error -> new LeaderNotAvailableException(
+                        "Broker " + leader + ", the leader and only in-sync replica of " + partition
+                                + ", does not respond.",
+                        error));
     }
 
     private void describeUnknown(Set<String> names) {
@@ -134,12 +163,15 @@ public final class LeaderCalls {
     }
 
     private static Layout layout(TopicDescription topic) {
-        BitSet led = new BitSet();
-        topic.partitions()
-                .forEach(info -> led.set(
-                        info.partition(),
-                        info.leader() != null && !info.leader().isEmpty()));
-        return new Layout(topic.partitions().size(), led::get);
+        int[] leaders = new int[topic.partitions().size()];
+        int[] isrSizes = new int[leaders.length];
+        for (TopicPartitionInfo info : topic.partitions()) {
+            leaders[info.partition()] = info.leader() == null || info.leader().isEmpty()
+                    ? Partition.NO_LEADER
+                    : info.leader().id();
+            isrSizes[info.partition()] = info.isr().size();
+        }
+        return new Layout(leaders.length, index -> leaders[index], index -> isrSizes[index]);
     }
 
     /** Why a partition of a described topic cannot be sent. */
@@ -154,7 +186,7 @@ public final class LeaderCalls {
             return Optional.of(new UnknownTopicOrPartitionException("Partition " + partition
                     + " does not exist: the topic's partition count is " + layout.partitions()));
         }
-        return layout.hasLeader().test(partition.partition())
+        return layout.leader().applyAsInt(partition.partition()) != Partition.NO_LEADER
                 ? Optional.empty()
                 : Optional.of(new LeaderNotAvailableException(
                         "Partition " + partition + " has no leader. Start a broker that hosts one of its replicas."));

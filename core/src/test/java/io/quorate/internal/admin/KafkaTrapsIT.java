@@ -6,9 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.Quorate;
 import io.quorate.cluster.Gap;
+import io.quorate.cluster.Topic;
 import io.quorate.internal.poll.Poller;
+import io.quorate.observe.ClusterObserver;
+import io.quorate.observe.ClusterWatch;
 import io.quorate.policy.PolicyConsents;
 import io.quorate.policy.apply.PolicyResult;
+import io.quorate.testkit.cluster.NodeSpec;
 import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.testkit.fault.Faults;
 import io.quorate.testkit.fault.Peers;
@@ -68,7 +72,7 @@ class KafkaTrapsIT {
     }
 
     @Test
-    void creationWaitsForTheMutationQuotaLongerThanTheCallTimeout() throws Exception {
+    void creationWaitsForTheMutationQuota() throws Exception {
         try (Admin admin = limited("many", 5)) {
             Quorate.using(admin)
                     .topics()
@@ -182,6 +186,40 @@ class KafkaTrapsIT {
                 picked = wasConnected(frozen);
             }
             assertThat(picked).isTrue();
+        }
+    }
+
+    @Test
+    void aLeaderThatHasJustDiedCausesNoFloodOfMetadataRequests() throws Exception {
+        try (TestCluster two = TestCluster.builder()
+                .node(NodeSpec.combined(1))
+                .node(NodeSpec.broker(2))
+                .start()) {
+            two.admin()
+                    .createTopics(List.of(new NewTopic("orders", Map.of(0, List.of(1), 1, List.of(2)))))
+                    .all()
+                    .get();
+            List<Topic> observed = List.of(ClusterWatch.using(ClusterObserver.using(two.admin()))
+                    .await(
+                            state -> state.topic("orders").isPresent() ? List.of() : List.of("orders"),
+                            Duration.ofMinutes(1))
+                    .topic("orders")
+                    .orElseThrow());
+            two.kill(2);
+            long before = requests(two, "Metadata");
+
+            var offsets = new AdminCalls(two.admin(), Duration.ofSeconds(6))
+                    .leaders(observed)
+                    .offsets(OffsetQuery.END, LeaderCalls.partitions(observed))
+                    .observed(TopicPartition::toString);
+
+            assertThat(offsets.orElse(Map.of())).containsOnlyKeys(new TopicPartition("orders", 0));
+            assertThat(offsets.gaps())
+                    .singleElement()
+                    .extracting(Gap::cause)
+                    .asString()
+                    .contains("Broker 2");
+            assertThat(requests(two, "Metadata") - before).isLessThan(150);
         }
     }
 
