@@ -4,6 +4,7 @@ package io.quorate.health.monitor;
 import io.github.resilience4j.core.IntervalFunction;
 import io.quorate.error.OperationInterruptedException;
 import io.quorate.health.ClusterHealth;
+import io.quorate.internal.poll.Poller;
 import io.quorate.time.Time;
 import java.time.Duration;
 import java.util.Map;
@@ -213,10 +214,10 @@ public final class HealthMonitor implements AutoCloseable {
                 Duration left = Duration.ofMillis(jittered.apply(1)).minusNanos(time.nanos() - begun);
                 // A listener may have taken the interruption for its own.
                 if (!closed) {
-                    time.sleep(left.compareTo(settings.pause()) < 0 ? settings.pause() : left);
+                    Poller.pause(time, left.compareTo(settings.pause()) < 0 ? settings.pause() : left, "the next poll");
                 }
             }
-        } catch (InterruptedException | OperationInterruptedException e) {
+        } catch (OperationInterruptedException e) {
             if (!closed) {
                 LOGGER.warn("The health monitor was interrupted and has stopped.");
             }

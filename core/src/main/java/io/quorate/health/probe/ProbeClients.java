@@ -3,6 +3,7 @@ package io.quorate.health.probe;
 
 import io.quorate.error.OperationInterruptedException;
 import io.quorate.internal.Consumers;
+import io.quorate.internal.poll.Poller;
 import io.quorate.time.Time;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -120,13 +121,8 @@ final class ProbeClients implements AutoCloseable {
         if (!written.isEmpty()) {
             return consumer.poll(LOOK);
         }
-        try {
-            time.sleep(UNTIL_THE_FIRST);
-            return Set.of();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new OperationInterruptedException("the records of the probe");
-        }
+        Poller.pause(time, UNTIL_THE_FIRST, "the records of the probe");
+        return Set.of();
     }
 
     private void take(

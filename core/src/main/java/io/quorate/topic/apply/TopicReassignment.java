@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.topic.apply;
 
+import io.quorate.result.OperationResult;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -27,7 +28,7 @@ public interface TopicReassignment extends AutoCloseable {
      * @param undone by topic, why its partitions do not have as many replicas as declared; the others have. Empty if all are done, or if it
      *     is not known which ones are
      */
-    record Result(boolean isDone, String describe, Map<String, String> undone) {
+    record Result(boolean isDone, String describe, Map<String, String> undone) implements OperationResult {
         /**
          * Copies the map.
          *
@@ -37,6 +38,11 @@ public interface TopicReassignment extends AutoCloseable {
          */
         public Result {
             undone = Map.copyOf(undone);
+        }
+
+        @Override
+        public boolean isSuccess() {
+            return isDone;
         }
     }
 

@@ -192,9 +192,10 @@ class KafkaTrapsIT {
     @Test
     void aLeaderThatHasJustDiedCausesNoFloodOfMetadataRequests() throws Exception {
         try (TestCluster two = TestCluster.builder()
-                .node(NodeSpec.combined(1))
-                .node(NodeSpec.broker(2))
-                .start()) {
+                        .node(NodeSpec.combined(1))
+                        .node(NodeSpec.broker(2))
+                        .start();
+                Admin admin = Admin.create(Map.of("bootstrap.servers", two.bootstrapServers()))) {
             two.admin()
                     .createTopics(List.of(new NewTopic("orders", Map.of(0, List.of(1), 1, List.of(2)))))
                     .all()
@@ -208,7 +209,7 @@ class KafkaTrapsIT {
             two.kill(2);
             long before = requests(two, "Metadata");
 
-            var offsets = new AdminCalls(two.admin(), Duration.ofSeconds(6))
+            var offsets = new AdminCalls(admin, Duration.ofSeconds(6))
                     .leaders(observed)
                     .offsets(OffsetQuery.END, LeaderCalls.partitions(observed))
                     .observed(TopicPartition::toString);
@@ -219,6 +220,7 @@ class KafkaTrapsIT {
                     .extracting(Gap::cause)
                     .asString()
                     .contains("Broker 2");
+            // While it waits for the broker, the client refreshes its metadata every retry.backoff.ms (100 ms).
             assertThat(requests(two, "Metadata") - before).isLessThan(150);
         }
     }
