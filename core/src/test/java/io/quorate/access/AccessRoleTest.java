@@ -3,6 +3,11 @@ package io.quorate.access;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.backup.AccessBackup;
+import io.quorate.cluster.Observed;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.common.acl.AclBinding;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -36,5 +41,37 @@ class AccessRoleTest {
                         // The leader of the workers writes their configs in transactions, each source task its records.
                         "allow User:a from * WRITE on literal transactional_id connect-cluster-lines",
                         "allow User:a from * WRITE on prefixed transactional_id lines-");
+    }
+
+    @Test
+    void monitorAndOperateGrantWhatTheyWereReleasedWith() {
+        assertThat(AccessRole.MONITOR.acls("User:a", "*", "*"))
+                .extracting(AccessRoleTest::operation)
+                .containsExactlyInAnyOrder(
+                        "DESCRIBE CLUSTER",
+                        "DESCRIBE_CONFIGS CLUSTER",
+                        "DESCRIBE TOPIC",
+                        "DESCRIBE_CONFIGS TOPIC",
+                        "DESCRIBE GROUP");
+        assertThat(AccessRole.OPERATE.acls("User:a", "*", "*"))
+                .extracting(AccessRoleTest::operation)
+                .containsExactlyInAnyOrder("CREATE CLUSTER", "ALTER CLUSTER", "ALTER_CONFIGS CLUSTER");
+    }
+
+    @Test
+    void aClusterWideRoleIsExportedAsItself() {
+        for (AccessRole role :
+                List.of(AccessRole.MONITOR, AccessRole.OPERATE, AccessRole.INSPECT, AccessRole.REASSIGN)) {
+            AccessBackup access = new AccessBackup(
+                    Observed.present(role.acls("User:a", "*", "*")),
+                    Observed.present(List.of()),
+                    Observed.present(Map.of()));
+            assertThat(ExistingAccess.of(access).policy().grants())
+                    .containsExactly(AccessGrant.toUser("a").role(role, "*").build());
+        }
+    }
+
+    private static String operation(AclBinding acl) {
+        return acl.entry().operation() + " " + acl.pattern().resourceType();
     }
 }

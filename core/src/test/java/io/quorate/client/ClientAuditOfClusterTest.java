@@ -10,6 +10,7 @@ import io.quorate.cluster.Clusters;
 import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.Endpoint;
+import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.Topic;
 import java.util.HashMap;
@@ -273,5 +274,33 @@ class ClientAuditOfClusterTest {
         Map<String, ConfigValue> configs = new HashMap<>();
         values.forEach((key, value) -> configs.put(key, new ConfigValue(value, ConfigValue.Source.DYNAMIC_TOPIC)));
         return new ConfigSet(configs);
+    }
+
+    @Test
+    void aHiddenTopicIsNotReportedAsMissing() {
+        ClusterState.Builder cluster = cluster(3, 2, Map.of()).topicVisibility(Clusters.hidden());
+        assertFinding(producer(cluster.build(), "acks=all", "ledger"), "P10", Severity.WARNING, "DESCRIBE");
+        assertFinding(producer(cluster.build(), "acks=all", "ordres"), "P10", Severity.ERROR, "names");
+        assertFinding(
+                producer(
+                        cluster.topicVisibility(Clusters.unverified(Gap.Kind.DENIED))
+                                .build(),
+                        "acks=all",
+                        "ledger"),
+                "P10",
+                Severity.WARNING,
+                "DESCRIBE");
+    }
+
+    @Test
+    void whatAServiceDoesNotReportRaisesNoAlarm() {
+        for (ClusterState.Builder cluster : List.of(
+                cluster(3, 2, Map.of()).topics(Clusters.topics(Clusters.withoutReplicas("orders"))),
+                cluster(3, 2, Map.of()).topicConfigs(Observed.present(Map.of("orders", configs(Map.of())))))) {
+            AuditReport report = producer(cluster.build(), "acks=all", "orders");
+            assertFinding(report, "P10", Severity.INFO, "service");
+            assertThat(report.findings()).allMatch(finding -> finding.severity() == Severity.INFO);
+            assertThat(report.survival().survives()).noneMatch(sentence -> sentence.contains("fewer brokers"));
+        }
     }
 }

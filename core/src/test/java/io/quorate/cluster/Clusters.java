@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.apache.kafka.common.Uuid;
 
 /** Clusters built by hand, for tests. */
@@ -94,5 +95,19 @@ public final class Clusters {
 
     public static Gap gap(String subject) {
         return new Gap(subject, Gap.Kind.UNREACHABLE, "TimeoutException: no answer");
+    }
+
+    /** The topic {@code ledger} is hidden. */
+    public static TopicVisibility hidden() {
+        return TopicVisibility.partial(Set.of("ledger"));
+    }
+
+    public static TopicVisibility unverified(Gap.Kind kind) {
+        return TopicVisibility.unknown(new Gap("log dirs", kind, "no"));
+    }
+
+    /** A topic as Event Hubs reports it: with a leader, and without replicas. */
+    public static Topic withoutReplicas(String name) {
+        return topic(name, Partition.builder(0).leader(1).build());
     }
 }

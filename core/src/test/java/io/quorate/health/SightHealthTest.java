@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Clusters;
+import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import java.time.Duration;
@@ -161,5 +162,63 @@ class SightHealthTest {
 
     private static <T> Observed<T> unsupported(String section) {
         return Observed.unavailable(new Gap(section, Gap.Kind.UNSUPPORTED, "UnsupportedVersionException"));
+    }
+
+    @Test
+    void hiddenTopicsAreUnknownUnlessTheVerdictIsLimitedToVisibleOnes() {
+        ClusterState state =
+                Seen.healthy().toBuilder().topicVisibility(Clusters.hidden()).build();
+        assertThat(HealthCheck.with(BLIND).check(state).describe())
+                .startsWith("UNKNOWN")
+                .contains("ledger", "visibleTopicsOnly");
+        assertThat(HealthCheck.with(HealthPolicy.builder().visibleTopicsOnly().build())
+                        .check(state)
+                        .describe())
+                .startsWith("HEALTHY")
+                .contains("partial");
+    }
+
+    @Test
+    void anUnverifiedTopicListIsReportedIfTheCheckWasRequested() {
+        ClusterState.Builder state = Seen.healthy().toBuilder();
+        assertThat(Seen.check(state.topicVisibility(Clusters.unverified(Gap.Kind.NOT_ASKED)))
+                        .findings())
+                .isEmpty();
+        assertThat(Seen.check(state.topicVisibility(Clusters.unverified(Gap.Kind.UNSUPPORTED)))
+                        .describe())
+                .startsWith("HEALTHY")
+                .contains("unverified");
+        assertThat(Seen.check(state.topicVisibility(Clusters.unverified(Gap.Kind.DENIED)))
+                        .status())
+                .isEqualTo(HealthStatus.UNKNOWN);
+        assertThat(HealthCheck.with(BLIND).check(state.build()).describe())
+                .startsWith("HEALTHY")
+                .contains("unverified");
+    }
+
+    @Test
+    void unreportedReplicasAndMinIsrCanBeExcluded() {
+        ClusterState state = Seen.with(Clusters.withoutReplicas("orders")).toBuilder()
+                .topicConfigs(Observed.present(Map.of("orders", new ConfigSet(Map.of()))))
+                .build();
+        assertThat(Seen.check(state).describe())
+                .startsWith("DEGRADED")
+                .contains("replica lists", "min.insync.replicas");
+        assertThat(HealthCheck.with(BLIND).check(state).status()).isEqualTo(HealthStatus.HEALTHY);
+    }
+
+    @Test
+    void aBrokerThatMayHostHiddenReplicasIsNeverAStaleRegistration() {
+        HealthCheck check = HealthCheck.with(HealthPolicy.defaults());
+        ClusterHealth before = check.check(
+                Seen.healthy().toBuilder().brokers(Seen.fenced(4, 4)).build());
+        ClusterState.Builder later = ClusterState.builder("cluster", Clusters.NOW.plus(Duration.ofDays(2)))
+                .brokers(Seen.fenced(4, 4))
+                .topics(Seen.healthy().topics());
+        assertThat(check.check(later.build(), before).finding(BrokerFinding.StaleRegistrations.class))
+                .isPresent();
+        assertThat(check.check(later.topicVisibility(Clusters.hidden()).build(), before)
+                        .finding(BrokerFinding.StaleRegistrations.class))
+                .isEmpty();
     }
 }

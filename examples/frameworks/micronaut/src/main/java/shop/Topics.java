@@ -8,17 +8,25 @@ import io.quorate.topic.TopicPolicy;
 import io.quorate.topic.apply.StartUpPolicy;
 import io.quorate.topic.apply.TopicReconciler;
 import java.time.Duration;
+import java.util.Properties;
 import org.apache.kafka.clients.admin.Admin;
 
 /** {@code @Context} beans are made before listeners start. */
 @Context
 public class Topics {
     private static final TopicPolicies DECLARED = TopicPolicies.builder()
-            .topic(TopicPolicy.named("orders").partitions(12).replicationFactor(3).keyed().build())
+            .topic(TopicPolicy.named("orders")
+                    .partitions(12)
+                    .replicationFactor(3)
+                    .keyed()
+                    .build())
             .build();
 
     Topics(KafkaDefaultConfiguration kafka) {
-        try (Admin admin = Admin.create(kafka.getConfig())) {
+        Properties configs = new Properties();
+        configs.putAll(kafka.getConfig());
+        configs.putIfAbsent("request.timeout.ms", "5000"); // leaves time to try another broker if one hangs
+        try (Admin admin = Admin.create(configs)) {
             TopicReconciler.using(admin)
                     .start(DECLARED, Mode.CREATE_MISSING, StartUpPolicy.waitUpTo(Duration.ofSeconds(30)))
                     .result()

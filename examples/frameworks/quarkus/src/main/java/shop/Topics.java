@@ -11,18 +11,26 @@ import jakarta.annotation.Priority;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.event.Observes;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
 
 @ApplicationScoped
 public class Topics {
     private static final TopicPolicies DECLARED = TopicPolicies.builder()
-            .topic(TopicPolicy.named("orders").partitions(12).replicationFactor(3).keyed().build())
+            .topic(TopicPolicy.named("orders")
+                    .partitions(12)
+                    .replicationFactor(3)
+                    .keyed()
+                    .build())
             .build();
 
     /** Channels are connected at priority 1000, so this comes before them. */
-    void check(@Observes @Priority(1) StartupEvent start, @Identifier("default-kafka-broker") Map<String, Object> kafka) {
-        try (Admin admin = Admin.create(kafka)) {
+    void check(
+            @Observes @Priority(1) StartupEvent start, @Identifier("default-kafka-broker") Map<String, Object> kafka) {
+        Map<String, Object> configs = new HashMap<>(kafka);
+        configs.putIfAbsent("request.timeout.ms", "5000"); // leaves time to try another broker if one hangs
+        try (Admin admin = Admin.create(configs)) {
             TopicReconciler.using(admin)
                     .start(DECLARED, Mode.CREATE_MISSING, StartUpPolicy.waitUpTo(Duration.ofSeconds(30)))
                     .result()

@@ -12,13 +12,20 @@ import io.quorate.topic.apply.ReconcileResult;
 import io.quorate.topic.apply.StartUpPolicy;
 import io.quorate.topic.apply.StepResult;
 import io.quorate.topic.apply.TopicReconciler;
+import java.time.Duration;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AdminClientConfig;
 
 /** Compares declared topics with the cluster, and changes what the properties allow. */
 final class TopicCheck {
+    /** Half of the default call timeout of {@link TopicReconciler}. */
+    private static final int MAX_REQUEST_TIMEOUT_MS = 5_000;
+
     private final Admin admin;
     private final QuorateProperties.StartUp settings;
     private final TopicConsent[] consents;
@@ -65,5 +72,13 @@ final class TopicCheck {
                 .sections(EnumSet.of(Section.QUORUM))
                 .build()
                 .observe();
+    }
+
+    /** With Kafka's request timeout of 30 s, one frozen broker uses up the whole call. A value that the user has set stays. */
+    static Map<String, Object> adminConfigs(Map<String, Object> configured, Duration timeout) {
+        Map<String, Object> configs = new HashMap<>(configured);
+        configs.putIfAbsent(AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG, (int)
+                Math.min(MAX_REQUEST_TIMEOUT_MS, timeout.toMillis() / 2));
+        return configs;
     }
 }

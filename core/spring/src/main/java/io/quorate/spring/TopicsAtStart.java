@@ -90,7 +90,8 @@ final class TopicsAtStart implements InitializingBean, SmartInitializingSingleto
         if (wanted.isEmpty()) {
             return;
         }
-        Map<String, Object> configs = kafka.getConfigurationProperties();
+        Map<String, Object> configs = TopicCheck.adminConfigs(
+                kafka.getConfigurationProperties(), properties.startup().timeout());
         List<TopicCheck.Found> found = new ArrayList<>();
         try (Admin admin = ConfigDumps.without(AdminClientConfig.class, context, () -> Admin.create(configs))) {
             TopicCheck check = new TopicCheck(admin, properties.startup());

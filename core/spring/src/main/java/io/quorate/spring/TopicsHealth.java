@@ -3,6 +3,7 @@ package io.quorate.spring;
 
 import io.quorate.health.HealthFinding;
 import io.quorate.health.HealthSeverity;
+import io.quorate.health.SightFinding;
 import io.quorate.health.monitor.HealthMonitor;
 import io.quorate.health.monitor.HealthSnapshot;
 import io.quorate.health.monitor.ProbeAnswer;
@@ -30,7 +31,11 @@ record TopicsHealth(String status, String reason) {
                 .filter(finding -> finding.severity() != HealthSeverity.INFO)
                 .map(HealthFinding::what)
                 .collect(Collectors.joining(" "));
-        return "the brokers answer, and the topics can be written and read"
+        boolean unverified = snapshot.health().findings().stream()
+                .anyMatch(finding -> finding instanceof SightFinding && finding.severity() != HealthSeverity.INFO);
+        return (unverified
+                        ? "the brokers answer, but the topics could not be fully verified"
+                        : "the brokers answer, and the topics can be written and read")
                 + (warnings.isEmpty() ? "" : ". " + warnings);
     }
 }

@@ -7,7 +7,9 @@ import static io.quorate.cluster.Clusters.topic;
 import static io.quorate.cluster.Clusters.topics;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.cluster.Clusters;
 import io.quorate.cluster.ConfigSet;
+import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.Partition;
 import java.util.List;
@@ -133,5 +135,18 @@ class TopicItemsTest {
                 .targetState(state -> state.topicConfigs(Observed.present(Map.of("orders", new ConfigSet(Map.of())))));
 
         assertThat(move.item(CutoverRule.MIN_ISR_MET)).isInstanceOf(CutoverItem.Unknown.class);
+    }
+
+    @Test
+    void hiddenTopicsAreUnknownUnlessTheyDoNotMove() {
+        Move move = new Move().sourceState(state -> state.topicVisibility(Clusters.hidden()));
+        assertThat(move.item(CutoverRule.DRAINED)).isInstanceOf(CutoverItem.Unknown.class);
+        assertThat(move.check(Move.builder().topics("orders"::equals)).obstacles())
+                .extracting(CutoverItem::rule)
+                .containsExactly(CutoverRule.MIN_ISR_MET);
+        assertThat(move.sourceState(state -> state.topicVisibility(Clusters.unverified(Gap.Kind.UNSUPPORTED)))
+                        .item(CutoverRule.DRAINED)
+                        .describe())
+                .contains("assumeAllTopicsVisible");
     }
 }

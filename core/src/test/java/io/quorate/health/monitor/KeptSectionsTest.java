@@ -101,4 +101,22 @@ class KeptSectionsTest {
                 .topicConfigs(configs)
                 .build();
     }
+
+    @Test
+    void visibilityIsKeptBetweenChecksAndCheckedAgainAtOnceAfterATimeout() {
+        ClusterState.Builder read =
+                state(Observed.present(Map.of())).toBuilder().logDirs(Observed.present(Map.of()));
+        kept.keep(
+                read.topicVisibility(Clusters.unverified(Gap.Kind.UNREACHABLE)).build(), EnumSet.allOf(Section.class));
+        assertThat(kept.due(NOW.plusSeconds(10))).contains(Section.LOG_DIRS);
+
+        kept.keep(read.topicVisibility(Clusters.hidden()).build(), EnumSet.allOf(Section.class));
+        ClusterState unchecked =
+                read.topicVisibility(Clusters.unverified(Gap.Kind.NOT_ASKED)).build();
+        kept.keep(unchecked, EnumSet.of(Section.LOG_DIRS));
+        assertThat(kept.complete(unchecked, NOW).topicVisibility().hiddenTopics())
+                .containsExactly("ledger");
+        assertThat(kept.due(NOW.plusSeconds(10))).doesNotContain(Section.LOG_DIRS);
+        assertThat(kept.due(NOW.plusSeconds(60))).contains(Section.LOG_DIRS);
+    }
 }

@@ -2,9 +2,9 @@
 package io.quorate.examples.backup;
 
 import io.quorate.backup.ClusterBackup;
-import io.quorate.backup.observe.ClusterExport;
 import io.quorate.cluster.Gap;
 import io.quorate.examples.connection.Connection;
+import io.quorate.examples.connection.VisibilityOption;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Objects;
@@ -35,6 +35,9 @@ public final class Backup implements Callable<Integer> {
     @Mixin
     private Connection connection = new Connection();
 
+    @Mixin
+    private VisibilityOption visibility = new VisibilityOption();
+
     @Option(names = "--out", required = true, paramLabel = "FILE", description = "where to; replaced if it is there")
     private @Nullable Path out;
 
@@ -45,7 +48,7 @@ public final class Backup implements Callable<Integer> {
     public Integer call() throws Exception {
         Path file = Objects.requireNonNull(out);
         try (Admin admin = connection.open()) {
-            ClusterBackup backup = ClusterExport.using(admin).observe();
+            ClusterBackup backup = visibility.quorate(admin).build().backup();
             backup.writeTo(file);
             System.out.printf(
                     "Saved cluster %s to %s: %d topics, %d groups.%n",

@@ -12,7 +12,9 @@ import io.quorate.backup.plan.RestorePlan;
 import io.quorate.backup.plan.RestoreSection;
 import io.quorate.backup.plan.RestoreStep;
 import io.quorate.examples.connection.Connection;
+import io.quorate.examples.connection.VisibilityOption;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.EnumSet;
 import java.util.Objects;
 import java.util.Set;
@@ -50,6 +52,9 @@ public final class Restore implements Callable<Integer> {
     @Mixin
     private Connection connection = new Connection();
 
+    @Mixin
+    private VisibilityOption visibility = new VisibilityOption();
+
     @Parameters(index = "0", paramLabel = "FILE", description = "a backup")
     private @Nullable Path file;
 
@@ -81,7 +86,11 @@ public final class Restore implements Callable<Integer> {
     public Integer call() throws Exception {
         ClusterBackup backup = read(Objects.requireNonNull(file));
         try (Admin admin = connection.openForChanges()) {
-            ClusterRestore restore = ClusterRestore.using(admin);
+            ClusterRestore restore = visibility
+                    .quorate(admin)
+                    .callTimeout(Duration.ofSeconds(30))
+                    .build()
+                    .restore();
             RestorePlan plan = restore.plan(backup, options());
             System.out.print(plan.describe());
             boolean whole = plan.steps(RestoreStep.Outcome.REFUSED).isEmpty()

@@ -9,7 +9,7 @@ import io.quorate.client.ClientRole;
 import io.quorate.client.ConfiguredClient;
 import io.quorate.cluster.ClusterState;
 import io.quorate.examples.connection.Connection;
-import io.quorate.observe.ClusterObserver;
+import io.quorate.examples.connection.VisibilityOption;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -88,6 +88,9 @@ public final class AuditClient implements Callable<Integer> {
     @Mixin
     private Connection connection = new Connection();
 
+    @Mixin
+    private VisibilityOption visibility = new VisibilityOption();
+
     /** Made by picocli. */
     public AuditClient() {}
 
@@ -134,7 +137,7 @@ public final class AuditClient implements Callable<Integer> {
 
     private ClusterState observe() {
         try (Admin admin = connection.open()) {
-            return ClusterObserver.using(admin).observe();
+            return visibility.quorate(admin).build().observe();
         }
     }
 

@@ -87,6 +87,8 @@ public final class Connection {
 
     private Map<String, Object> settings(ClientConfig.Builder preset) {
         Map<String, Object> settings = new HashMap<>(preset.build().asMap());
+        // Half of the default call timeout, so that a call can try another broker if the first one hangs.
+        settings.put("request.timeout.ms", "5000");
         if (commandConfig != null) {
             Properties properties = new Properties();
             try {

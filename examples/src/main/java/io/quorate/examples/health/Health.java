@@ -4,15 +4,20 @@ package io.quorate.examples.health;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.quorate.examples.connection.Connection;
+import io.quorate.examples.connection.VisibilityOption;
 import io.quorate.health.HealthPolicy;
+import io.quorate.health.HealthSection;
 import io.quorate.health.metrics.ClusterMetrics;
 import io.quorate.health.monitor.HealthMonitor;
+import io.quorate.health.monitor.HealthMonitorBuilder;
+import io.quorate.internal.poll.Poller;
 import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.testkit.load.ProducerSpec;
 import io.quorate.testkit.load.Workload;
 import io.quorate.time.Time;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -54,6 +59,21 @@ public final class Health implements Callable<Integer> {
     @Mixin
     private Connection connection = new Connection();
 
+    @Mixin
+    private VisibilityOption visibility = new VisibilityOption();
+
+    @Option(
+            names = "--visible-topics-only",
+            description = "limit the verdict to the topics that the principal may describe")
+    private boolean visibleTopicsOnly;
+
+    @Option(
+            names = "--ignore",
+            split = ",",
+            paramLabel = "SECTION,...",
+            description = "sections that the cluster denies or does not offer, such as quorum,log_dirs (notToBeSeen)")
+    private Set<HealthSection> ignored = EnumSet.noneOf(HealthSection.class);
+
     @Option(names = "--port", description = "where to listen on loopback (default: any free port)")
     private int port;
 
@@ -88,7 +108,7 @@ public final class Health implements Callable<Integer> {
             }
             // The monitor makes its client later, and continues where it cannot: here a typing mistake is told at once.
             connection.open().close();
-            return serve(connection.settings(), HealthPolicy.defaults(), null);
+            return serve(connection.settings(), policy().build(), null);
         }
         try (TestCluster cluster = TestCluster.builder().nodes(3).start()) {
             createTopic(cluster);
@@ -99,19 +119,21 @@ public final class Health implements Callable<Integer> {
                     .recordsPerSecond(RECORDS_PER_SECOND)
                     .start()) {
                 load.mark("health");
-                HealthPolicy policy =
-                        HealthPolicy.builder().expectedBrokers(Set.of(1, 2, 3)).build();
+                HealthPolicy policy = policy().expectedBrokers(Set.of(1, 2, 3)).build();
                 return serve(cluster.clientConfig(), policy, cluster);
             }
         }
     }
 
     private int serve(Map<String, Object> settings, HealthPolicy policy, @Nullable TestCluster cluster)
-            throws IOException, InterruptedException {
+            throws IOException {
         RecentEvents events = new RecentEvents();
         PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
-        try (HealthMonitor monitor = HealthMonitor.builder(settings)
-                        .pollInterval(every)
+        HealthMonitorBuilder builder = HealthMonitor.builder(settings);
+        if (visibility.isAssumed()) {
+            builder.assumeAllTopicsVisible();
+        }
+        try (HealthMonitor monitor = builder.pollInterval(every)
                         .policy(policy)
                         .listener(events)
                         .start();
@@ -124,7 +146,7 @@ public final class Health implements Callable<Integer> {
             if (fault && cluster != null) {
                 return new FaultStory(System.out, Time.system(), monitor).tell(cluster, pause) ? 0 : 1;
             }
-            Time.system().sleep(howLong);
+            Poller.pause(Time.system(), howLong, "the end of --for");
             return 0;
         }
     }
@@ -139,5 +161,14 @@ public final class Health implements Callable<Integer> {
 
     private ParameterException bad(String message) {
         return new ParameterException(Objects.requireNonNull(spec).commandLine(), message);
+    }
+
+    private HealthPolicy.Builder policy() {
+        try {
+            HealthPolicy.Builder policy = HealthPolicy.builder().notToBeSeen(ignored.toArray(HealthSection[]::new));
+            return visibleTopicsOnly ? policy.visibleTopicsOnly() : policy;
+        } catch (IllegalArgumentException e) {
+            throw bad("--ignore: " + e.getMessage());
+        }
     }
 }

@@ -5,7 +5,7 @@ import io.quorate.access.ExistingAccess;
 import io.quorate.access.apply.AccessReconciler;
 import io.quorate.backup.ClusterBackup;
 import io.quorate.examples.connection.Connection;
-import io.quorate.observe.ClusterObserver;
+import io.quorate.examples.connection.VisibilityOption;
 import io.quorate.policy.ClusterPolicy;
 import io.quorate.topic.ExistingTopics;
 import io.quorate.topic.yaml.ClusterPolicyFile;
@@ -40,6 +40,9 @@ public final class ExportTopics implements Callable<Integer> {
     @Mixin
     private Connection connection = new Connection();
 
+    @Mixin
+    private VisibilityOption visibility = new VisibilityOption();
+
     @Option(
             names = "--out",
             paramLabel = "FILE.yaml",
@@ -69,7 +72,7 @@ public final class ExportTopics implements Callable<Integer> {
         }
         try (Admin admin = connection.open()) {
             return write(
-                    ExistingTopics.of(ClusterObserver.using(admin).observe(), owners),
+                    ExistingTopics.of(visibility.quorate(admin).build().observe(), owners),
                     ExistingAccess.of(AccessReconciler.using(admin).observe().access()));
         }
     }
