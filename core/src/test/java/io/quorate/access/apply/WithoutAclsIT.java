@@ -4,12 +4,14 @@ package io.quorate.access.apply;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.Quorate;
 import io.quorate.access.AccessChanges;
 import io.quorate.access.AccessConsent;
 import io.quorate.access.AccessDrift;
 import io.quorate.access.AccessGrant;
 import io.quorate.access.AccessPolicy;
 import io.quorate.access.AccessRole;
+import io.quorate.backup.ClusterBackup;
 import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.testkit.security.Security;
 import io.quorate.topic.Mode;
@@ -18,6 +20,7 @@ import io.quorate.topic.Risk;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.Producer;
@@ -66,6 +69,12 @@ class WithoutAclsIT {
                 send(shop);
             }
             assertThatThrownBy(() -> send(guest)).hasCauseInstanceOf(TopicAuthorizationException.class);
+            // A name without an ACL is allowed here, so describing an unused name does not reveal the hidden topic.
+            try (Admin admin = Admin.create(cluster.principal("guest"))) {
+                ClusterBackup backup = Quorate.using(admin).backup();
+                assertThat(backup.isComplete()).isFalse();
+                assertThat(backup.topics().gaps()).singleElement().asString().contains("hidden topics (orders)");
+            }
 
             AccessPolicy nobody =
                     AccessPolicy.builder().owned(Ownership.of("orders")).build();
