@@ -134,6 +134,16 @@ class ReassignmentRunProperties {
                         new Weather.Event(1, Weather.Kind.PROCESS_DIES, 0)));
     }
 
+    @Example
+    void resumesARollbackThatIsInFlight() {
+        endsWellWhateverHappens(
+                Rules.UP_TO_4_2,
+                1,
+                List.of(
+                        new Weather.Event(7, Weather.Kind.CANCELLED, 0),
+                        new Weather.Event(4, Weather.Kind.DETACHED, 0)));
+    }
+
     private static void check(
             ReassignmentResult result,
             ControllerModel cluster,

@@ -79,16 +79,13 @@ public final class MoveTable {
         Map<TopicPartition, PartitionMove> all =
                 new TreeMap<>(Comparator.comparing(TopicPartition::topic).thenComparing(TopicPartition::partition));
         inFlight.forEach(move -> all.put(move.partition(), move));
-        plan.moves()
-                .forEach(move -> all.merge(
-                        move.partition(),
-                        move,
-                        (first, next) -> new PartitionMove(move.partition(), first.from(), next.to())));
+        // A planned move keeps its origin: what is in flight may be its own rollback.
+        plan.moves().forEach(move -> all.put(move.partition(), move));
         MoveTable table = of(plan, List.copyOf(all.values()));
         for (PartitionMove step : inFlight) {
             int move = table.find(step.partition());
             Route route = table.route(move);
-            table.redirected.put(move, route.redirected(step.to()).redirected(route.to()));
+            table.redirected.put(move, route.redirected(step.from()).redirected(route.to()));
             table.adopted.put(move, step);
         }
         return table;
