@@ -56,7 +56,12 @@ final class DurabilityJob {
         DurabilityExecutor executor =
                 DurabilityExecutor.builder(admin).listener(new ProgressBar(out)).build();
         try (DurabilityExecution run = executor.start(plan)) {
-            return run.await(timeout);
+            DurabilityResult result = run.await(timeout);
+            // Not throwIfFailed(): a briefly fenced broker fails the run's checklist, which callers poll again.
+            if (result.failure().isPresent()) {
+                throw result.failure().get();
+            }
+            return result;
         }
     }
 
@@ -73,7 +78,7 @@ final class DurabilityJob {
                 return state;
             }
             if (plan.problems().isEmpty()) {
-                run(plan, timeout).throwIfFailed();
+                run(plan, timeout);
             }
         }
     }

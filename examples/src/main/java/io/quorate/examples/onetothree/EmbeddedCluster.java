@@ -85,7 +85,7 @@ final class EmbeddedCluster {
 
         say("Doing it");
         beginPhase(workload, "one becomes three");
-        DurabilityResult result = job.run(plan, JOB_TIMEOUT).throwIfFailed();
+        DurabilityResult result = job.run(plan, JOB_TIMEOUT);
         out.printf(Locale.ROOT, "Done in %.1f s%n", result.took().toMillis() / 1e3);
 
         int victim = activeController(cluster);

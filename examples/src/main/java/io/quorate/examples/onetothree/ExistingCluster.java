@@ -3,7 +3,6 @@ package io.quorate.examples.onetothree;
 
 import io.quorate.examples.console.Checklist;
 import io.quorate.reassignment.durability.DurabilityPlan;
-import io.quorate.reassignment.execute.DurabilityResult;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -43,8 +42,7 @@ final class ExistingCluster {
                 return false;
             }
             job.backUp(backup);
-            DurabilityResult result = job.run(plan, MOST);
-            result.throwIfFailed();
+            job.run(plan, MOST);
         }
         Checklist list = new Checklist();
         job.check(list);
