@@ -14,7 +14,11 @@ import java.util.List;
  * @param steps what would remove it; none if nothing here can
  */
 public record AccessDrift(Kind kind, String subject, String seen, String remedy, List<AccessStep> steps) {
-    /** The kinds of differences. */
+    /**
+     * The kinds of differences.
+     *
+     * <p>Later releases may add constants.
+     */
     public enum Kind {
         /** A declared right is not granted. */
         MISSING_RIGHT(Risk.SAFE),

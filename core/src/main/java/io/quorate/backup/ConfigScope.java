@@ -4,7 +4,11 @@ package io.quorate.backup;
 import io.quorate.internal.ClientFeature;
 import org.apache.kafka.common.config.ConfigResource;
 
-/** The kinds of things that have dynamic configs. */
+/**
+ * The kinds of things that have dynamic configs.
+ *
+ * <p>Later releases may add constants.
+ */
 public enum ConfigScope {
     /** Topics, by name. */
     TOPIC("TOPIC", "topicConfigs", "topic"),

@@ -1,7 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.client;
 
-/** What matters most for a client. What is right for one goal is wrong for another, so the audit asks. */
+/**
+ * What matters most for a client. What is right for one goal is wrong for another, so the audit asks.
+ *
+ * <p>Later releases may add constants.
+ */
 public enum ClientGoal {
     /** Nobody has said. Only what is wrong for every goal is an error. */
     UNSTATED,

@@ -1,7 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.client;
 
-/** What is between a client and the brokers. */
+/**
+ * What is between a client and the brokers.
+ *
+ * <p>Later releases may add constants.
+ */
 public enum ClientNetwork {
     /** Nothing that drops idle connections, and brokers that keep their addresses. */
     DATA_CENTER,

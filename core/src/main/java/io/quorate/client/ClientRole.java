@@ -3,7 +3,11 @@ package io.quorate.client;
 
 import java.util.Locale;
 
-/** The kind of a client. */
+/**
+ * The kind of a client.
+ *
+ * <p>Later releases may add constants.
+ */
 public enum ClientRole {
     /** Writes records. */
     PRODUCER,

@@ -79,7 +79,13 @@ public final class GroupChanges {
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
     public ResetPlan plan(ResetRequest request) {
-        return ResetDecision.of(request, resets.read(request));
+        ResetPlan plan = ResetDecision.of(request, resets.read(request));
+        if (!plan.problems().isEmpty()) {
+            return plan;
+        }
+        Observed<ResetOrigin> origin = ResetOrigin.read(calls, plan);
+        return new ResetPlan(
+                request.withOrigin(origin.value()), plan.changes(), ResetOrigin.unreadable(origin), plan.notes());
     }
 
     /**
@@ -92,6 +98,11 @@ public final class GroupChanges {
      */
     public ResetResult apply(ResetPlan plan) {
         List<ResetProblem> problems = new ArrayList<>(plan.problems());
+        if (problems.isEmpty()) {
+            plan.request()
+                    .origin()
+                    .ifPresent(origin -> problems.addAll(origin.differences(ResetOrigin.read(calls, plan))));
+        }
         if (!problems.isEmpty()) {
             return new ResetResult(plan, List.of(), problems);
         }

@@ -9,7 +9,11 @@ package io.quorate.group;
  * @param detail what was seen, and what to do
  */
 public record ResetProblem(Kind kind, String subject, String detail) {
-    /** What is wrong. */
+    /**
+     * What is wrong.
+     *
+     * <p>Later releases may add constants.
+     */
     public enum Kind {
         /** There is no such group. */
         GROUP_MISSING,
@@ -25,7 +29,7 @@ public record ResetProblem(Kind kind, String subject, String detail) {
         NO_COMMIT,
         /** There is nothing to reset. */
         NOTHING_MEANT,
-        /** The commit is another one than in the plan. */
+        /** The commit, the topic or the cluster is not the one of the plan. */
         MOVED_SINCE,
         /** It could not be read, so nothing is done. */
         UNREADABLE,

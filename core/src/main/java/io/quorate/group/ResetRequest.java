@@ -2,9 +2,12 @@
 package io.quorate.group;
 
 import java.util.HashSet;
+import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
 
 /** Which group is to be reset, and to which offsets. Immutable. */
 public final class ResetRequest {
@@ -15,7 +18,11 @@ public final class ResetRequest {
     private final OutOfRange outOfRange;
     private final boolean create;
 
-    private ResetRequest(Builder builder) {
+    /** Set in the request of a plan, whose own components are fixed. */
+    private final Optional<ResetOrigin> origin;
+
+    private ResetRequest(Builder builder, Optional<ResetOrigin> origin) {
+        this.origin = origin;
         this.groupId = builder.groupId;
         this.target = builder.target;
         this.topics = builder.topics;
@@ -74,6 +81,31 @@ public final class ResetRequest {
 
     boolean mayCreate() {
         return create;
+    }
+
+    Optional<ResetOrigin> origin() {
+        return origin;
+    }
+
+    ResetRequest withOrigin(Optional<ResetOrigin> plannedFor) {
+        Builder copy =
+                builder(groupId, target).topics(topics).partitions(partitions).outOfRange(outOfRange);
+        copy.create = create;
+        return new ResetRequest(copy, plannedFor);
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof ResetRequest request && values().equals(request.values());
+    }
+
+    @Override
+    public int hashCode() {
+        return values().hashCode();
+    }
+
+    private List<Object> values() {
+        return List.of(groupId, target, topics, partitions, outOfRange, create);
     }
 
     /** Builds a {@link ResetRequest}. Not thread-safe. */
@@ -138,7 +170,7 @@ public final class ResetRequest {
 
         /** {@return the request} */
         public ResetRequest build() {
-            return new ResetRequest(this);
+            return new ResetRequest(this, Optional.empty());
         }
     }
 }

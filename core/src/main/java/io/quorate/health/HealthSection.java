@@ -6,7 +6,11 @@ import io.quorate.cluster.Observed;
 import java.util.Locale;
 import java.util.Optional;
 
-/** The parts of a cluster that may be hidden from the monitor on purpose. */
+/**
+ * The parts of a cluster that may be hidden from the monitor on purpose.
+ *
+ * <p>Later releases may add constants.
+ */
 public enum HealthSection {
     /** Which brokers are registered. */
     BROKERS,

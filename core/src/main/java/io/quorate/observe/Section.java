@@ -1,7 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.observe;
 
-/** A part of a cluster's state that can be read by itself. The brokers are always asked for. */
+/**
+ * A part of a cluster's state that can be read by itself. The brokers are always asked for.
+ *
+ * <p>Later releases may add constants.
+ */
 public enum Section {
     /** The metadata quorum. Needs Kafka 3.3 and KRaft. */
     QUORUM,

@@ -38,7 +38,11 @@ public record TopologyDiff(List<Difference> differences, List<Gap> gaps) {
      */
     public record Difference(
             Kind kind, String subject, String declared, String live, Optional<ConfigValue.Source> source) {
-        /** What may differ. */
+        /**
+         * What may differ.
+         *
+         * <p>Later releases may add constants.
+         */
         public enum Kind {
             /** Another cluster. */
             CLUSTER_ID,

@@ -1,7 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.backup.cutover;
 
-/** What must be true before clients move to the target, in the order in which it is checked. */
+/**
+ * What must be true before clients move to the target, in the order in which it is checked.
+ *
+ * <p>Later releases may add constants.
+ */
 public enum CutoverRule {
     /** Nobody writes to the source any more. */
     PRODUCERS_STOPPED("producers have stopped at the source", Consequence.RECORDS_LOST),

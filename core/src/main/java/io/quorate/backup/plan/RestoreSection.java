@@ -1,7 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.backup.plan;
 
-/** A part of a restore, in the order in which they are done. */
+/**
+ * A part of a restore, in the order in which they are done.
+ *
+ * <p>Later releases may add constants.
+ */
 public enum RestoreSection {
     /** The cluster id and the finalized features are compared; nothing is written. */
     CLUSTER,

@@ -1,7 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.deploy.lint;
 
-/** The rules of the lint. */
+/**
+ * The rules of the lint.
+ *
+ * <p>Later releases may add constants.
+ */
 public enum LintRule {
     /** Node ids are not one for each pod. */
     K01("Node ids are not one for each pod"),

@@ -102,6 +102,14 @@ public final class TransactionChanges {
                 continue;
             }
             try {
+                if (still.isPresent() ? isAnother(still.get(), open) : !hasWritten(open)) {
+                    left.add(
+                            new Gap(
+                                    TransactionPlan.subject(open),
+                                    Gap.Kind.FAILED,
+                                    "the partition does not know it: the plan is for another cluster, or the topic was recreated; check bootstrap.servers, and plan again"));
+                    continue;
+                }
                 if (still.isPresent()) {
                     AdminCalls.writeAndRecheck(() -> end(still.get(), shutOut), () -> recheck(open));
                 }
@@ -117,6 +125,22 @@ public final class TransactionChanges {
         return one.partition().equals(other.partition())
                 && one.firstOffset() == other.firstOffset()
                 && one.writer().producerId() == other.writer().producerId();
+    }
+
+    /** Producer ids and offsets repeat from cluster to cluster; the time at which a transaction began does not. */
+    private static boolean isAnother(OpenTransaction found, OpenTransaction planned) {
+        return planned.standing() == OpenTransaction.Standing.ONGOING
+                && !(found.since().equals(planned.since())
+                        && found.writer()
+                                .transactionalId()
+                                .equals(planned.writer().transactionalId()));
+    }
+
+    /** A leader remembers a producer after its transaction has ended, for {@code producer.id.expiration.ms}. */
+    private boolean hasWritten(OpenTransaction planned) {
+        return calls.leaders(List.of()).producers(List.of(planned.partition())).only().get().activeProducers().stream()
+                .anyMatch(producer -> producer.producerId() == planned.writer().producerId()
+                        && producer.producerEpoch() >= planned.writer().epoch());
     }
 
     private Recheck recheck(OpenTransaction open) {

@@ -8,7 +8,11 @@ package io.quorate.reassignment.plan;
  * @param text one or two sentences, with values and what to do
  */
 public record PlanWarning(Kind kind, String text) {
-    /** What a warning is about. */
+    /**
+     * What a warning is about.
+     *
+     * <p>Later releases may add constants.
+     */
     public enum Kind {
         /** Partitions are not spread over racks. */
         RACKS,

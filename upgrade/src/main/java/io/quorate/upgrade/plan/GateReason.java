@@ -14,7 +14,11 @@ import java.util.Map;
  * @param remedy what to do about it
  */
 public record GateReason(Kind kind, String subject, String saw, String remedy) {
-    /** The sorts of reasons. */
+    /**
+     * The sorts of reasons.
+     *
+     * <p>Later releases may add constants.
+     */
     public enum Kind {
         /** A partition would have no leader. */
         OFFLINE,

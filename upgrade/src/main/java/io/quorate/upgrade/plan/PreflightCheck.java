@@ -3,7 +3,11 @@ package io.quorate.upgrade.plan;
 
 import java.util.Locale;
 
-/** The checks that are made before an upgrade starts. */
+/**
+ * The checks that are made before an upgrade starts.
+ *
+ * <p>Later releases may add constants.
+ */
 public enum PreflightCheck {
     /** Every node that is expected is there and alive; no stale registration is left. */
     NODES,
