@@ -3,6 +3,7 @@ package io.quorate.examples.upgradeplan;
 
 import io.quorate.cluster.Endpoint;
 import io.quorate.examples.connection.Connection;
+import io.quorate.examples.connection.VisibilityOption;
 import io.quorate.upgrade.json.UpgradePlanJson;
 import io.quorate.upgrade.migration.observe.MigrationObserver;
 import io.quorate.upgrade.migration.plan.MigrationRequest;
@@ -64,6 +65,9 @@ public final class UpgradePlanScenario implements Callable<Integer> {
     @Mixin
     private Connection connection = new Connection();
 
+    @Mixin
+    private VisibilityOption visibility = new VisibilityOption();
+
     @Option(names = "--to", required = true, paramLabel = "VERSION", description = "the release, for example 4.3.1")
     private @Nullable String to;
 
@@ -108,7 +112,8 @@ public final class UpgradePlanScenario implements Callable<Integer> {
     public Integer call() throws IOException {
         UpgradeRequest request = request();
         try (Admin admin = connection.open()) {
-            UpgradeObserver.Builder observer = UpgradeObserver.builder(admin);
+            UpgradeObserver.Builder observer =
+                    UpgradeObserver.builder(visibility.quorate(admin).build());
             request.target().ifPresent(observer::target);
             controllers.forEach(text -> named(observer, text));
 
@@ -150,10 +155,12 @@ public final class UpgradePlanScenario implements Callable<Integer> {
         controllers.forEach(text -> endpoints.putAll(endpoint(text)));
         MigrationRequest request = MigrationRequest.to(endpoints).build();
         String bootstrap = endpoints.values().stream().map(Endpoint::toString).collect(Collectors.joining(","));
-        MigrationObserver observer = MigrationObserver.builder(
-                        admin, request, () -> Admin.create(Map.of("bootstrap.controllers", bootstrap)))
-                .build();
-        return observer.planTo(target).describe();
+        MigrationObserver.Builder observer = MigrationObserver.builder(
+                admin, request, () -> Admin.create(Map.of("bootstrap.controllers", bootstrap)));
+        if (visibility.isAssumed()) {
+            observer.assumeAllTopicsVisible();
+        }
+        return observer.build().planTo(target).describe();
     }
 
     private UpgradeRequest request() {
