@@ -45,18 +45,16 @@ public record DurabilityResult(
     }
 
     /**
-     * Throws unless the run {@linkplain #isSuccess() succeeded}, or stopped cleanly because the caller asked it to.
+     * Throws if a step of the plan failed. It does not throw for a run that the caller stopped, or for a checklist line that the plan could
+     * not meet, such as the size of a static quorum: use {@link #isSuccess()} to require the whole policy.
      *
      * @return this result
-     * @throws KafkaOperationException the {@link #failure()}; or, if the checklist is not met, one with {@link #describe()} as its message
+     * @throws KafkaOperationException why it failed
      */
     @Override
     public DurabilityResult throwIfFailed() {
         if (failure.isPresent()) {
             throw failure.get();
-        }
-        if (outcome == Outcome.COMPLETED || outcome == Outcome.FAILED) {
-            OperationResult.super.throwIfFailed();
         }
         return this;
     }

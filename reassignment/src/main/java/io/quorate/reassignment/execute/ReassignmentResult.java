@@ -93,7 +93,8 @@ public record ReassignmentResult(
     }
 
     /**
-     * Throws unless the run {@linkplain #isSuccess() succeeded}, or stopped cleanly because the caller asked it to.
+     * Throws if the run failed or did not reach its goal. It does not throw for a run that the caller stopped, or for cleanup that is still
+     * {@linkplain #owed() pending}: use {@link #isSuccess()} to require that, too.
      *
      * @return this result
      * @throws KafkaOperationException the {@link #failure()} of a {@code FAILED} run; otherwise one with {@link
@@ -104,7 +105,7 @@ public record ReassignmentResult(
         if (outcome == Outcome.FAILED && failure.isPresent()) {
             throw failure.get();
         }
-        if (outcome == Outcome.FAILED || outcome == Outcome.INCOMPLETE || !owed.isEmpty()) {
+        if (outcome == Outcome.FAILED || outcome == Outcome.INCOMPLETE) {
             OperationResult.super.throwIfFailed();
         }
         return this;

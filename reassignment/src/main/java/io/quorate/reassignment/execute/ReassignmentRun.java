@@ -207,11 +207,17 @@ final class ReassignmentRun {
         Optional<BrokerDrain.Remainder> remainder = emptyBrokers();
         goal.checkVisibility(table);
         remainder.ifPresent(found -> facts.addAll(found.facts()));
+        // A recreated topic exists without the planned replicas. A drain has checked the new topic as well.
+        boolean stale =
+                table.count(MoveState.SKIPPED_RECREATED) > 0 && drain.leaving().isEmpty();
         boolean empty = remainder
                 .map(BrokerDrain.Remainder::isEmpty)
                 .orElse(drain.leaving().isEmpty());
         return stopped()
-                .orElse(arrived() && led && empty && refused.get().isEmpty() ? Outcome.COMPLETED : Outcome.INCOMPLETE);
+                .orElse(
+                        arrived() && led && empty && !stale && refused.get().isEmpty()
+                                ? Outcome.COMPLETED
+                                : Outcome.INCOMPLETE);
     }
 
     private boolean arrived() {

@@ -298,6 +298,14 @@ class DurabilityRefusalTest {
                 .hasMessageContaining("hidden topics (ledger)");
     }
 
+    @Test
+    void aStaticQuorumIsNeitherAFailureNorASuccess() {
+        cluster.change(States.withKraftVersion(cluster.truth(), 0));
+
+        assertThat(run(step -> false, state -> state).throwIfFailed().isSuccess())
+                .isFalse();
+    }
+
     private void assertStale(Predicate<DurabilityStep> at, UnaryOperator<ClusterState> change, String message) {
         DurabilityResult result = run(at, change);
 

@@ -42,6 +42,7 @@ class FailureTableTest {
                 rig.run(cluster, plan(Map.of(ORDERS_0, List.of(1, 2, 4), ORDERS_1, List.of(2, 5, 1))));
 
         assertThat(result.outcome()).as(result.describe()).isEqualTo(Outcome.COMPLETED);
+        assertThat(result.throwIfFailed().isSuccess()).isFalse();
         // What a broker that is down has as a throttle cannot be restored, and is not forgotten.
         assertThat(result.owed()).singleElement().asString().contains("name='4'");
         assertThat(rig.journal.unfinished(ControllerModel.CLUSTER)).hasSize(1);
@@ -169,6 +170,7 @@ class FailureTableTest {
         ReassignmentPlan again = plan(Map.of(ORDERS_0, List.of(1, 2, 3)));
         cluster.topicIds.put("orders", new Uuid(1, 1));
         ReassignmentResult recreated = rig.run(cluster, again);
+        assertThat(recreated.outcome()).isEqualTo(Outcome.INCOMPLETE);
         assertThat(recreated.unfinished())
                 .extracting(ReassignmentResult.Unfinished::state)
                 .containsExactly(MoveState.SKIPPED_RECREATED);
