@@ -100,7 +100,7 @@ final class Control {
 
             @Override
             public void sleep(Duration duration) {
-                Control.this.sleep(duration);
+                waitFor(duration);
             }
         });
     }
@@ -109,7 +109,7 @@ final class Control {
         poller((polls, elapsed) -> poll).until("a signal", signal::getAsBoolean, given -> given);
     }
 
-    void sleep(Duration duration) {
+    void waitFor(Duration duration) {
         obey();
         try {
             Poller.pause(time, duration, "an upgrade");

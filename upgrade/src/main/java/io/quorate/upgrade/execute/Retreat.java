@@ -169,7 +169,7 @@ final class Retreat {
                             + " default) and say so with unseenSnapshotWait.");
         }
         context.board().note("Waiting " + wait + " for the metadata snapshots of nodes " + blind);
-        context.control().sleep(wait);
+        context.control().waitFor(wait);
     }
 
     /** Only nodes that were touched go back: the others never ran anything else. */

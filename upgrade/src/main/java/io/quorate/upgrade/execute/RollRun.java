@@ -159,7 +159,7 @@ final class RollRun {
         steps.forEach(step -> context.board().node(step.nodeId(), NodeStage.LEADERS_RETURNING, ""));
         Set<TopicPartition> led = new LeadersBack(context, looks).await(ids(steps), state);
         steps.forEach(step -> context.board().node(step.nodeId(), NodeStage.COOLING_DOWN, ""));
-        context.control().sleep(context.settings().rest().coolDown());
+        context.control().waitFor(context.settings().rest().coolDown());
         soak.accept(led);
         steps.forEach(this::warnOfErrors);
         verifier.afterWave();
