@@ -62,6 +62,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.config.types.Password;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.BeforeAll;
@@ -240,7 +241,10 @@ class LimitedAccessIT {
     void theCommandsTakeTheAcknowledgement(@TempDir Path directory) throws Exception {
         Path config = directory.resolve("client.properties");
         Properties properties = new Properties();
-        KAFKA.cluster().principal("topics").forEach((key, value) -> properties.setProperty(key, value.toString()));
+        KAFKA.cluster()
+                .principal("topics")
+                .forEach((key, value) -> properties.setProperty(
+                        key, value instanceof Password secret ? secret.value() : value.toString()));
         try (var out = Files.newOutputStream(config)) {
             properties.store(out, null);
         }
