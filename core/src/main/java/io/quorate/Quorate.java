@@ -34,7 +34,7 @@ import org.apache.kafka.clients.admin.Admin;
  *
  * System.out.println(quorate.health().describe());               // is it healthy, and if not, what to do
  * quorate.backup().writeTo(Path.of("cluster.json"));             // topics, offsets, access rules
- * quorate.topics().apply(policies, Mode.CREATE_MISSING);         // create the topics that are missing
+ * quorate.topics().apply(policies, Mode.CREATE_MISSING).throwIfFailed();
  * }</pre>
  *
  * <p>{@link #observe}, {@link #health}, {@link #topology} and {@link #backup} read the cluster and return what they found.

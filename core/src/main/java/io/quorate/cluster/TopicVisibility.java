@@ -5,6 +5,7 @@ import java.util.Collections;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -103,6 +104,17 @@ public final class TopicVisibility {
     /** {@return why the listing cannot be relied on, with the remedy; empty if it is complete or assumed to be} */
     public Optional<Gap> gap() {
         return gap;
+    }
+
+    /**
+     * Returns the gap that known hidden topics leave in a selection.
+     *
+     * @param selected which topics matter, by name
+     * @return the gap; empty if none of them is known to be hidden
+     */
+    public Optional<Gap> gap(Predicate<String> selected) {
+        Set<String> hidden = hiddenTopics.stream().filter(selected).collect(Collectors.toSet());
+        return hidden.isEmpty() ? Optional.empty() : partial(hidden).gap();
     }
 
     @Override

@@ -63,8 +63,10 @@ public final class ClusterConditions {
     public static ClusterCondition everyIsrFull(Predicate<String> topics) {
         return state -> {
             List<String> missing = gaps(state.topics());
+            state.topicVisibility().gap(topics).ifPresent(gap -> missing.add(gap.describe()));
             for (Topic topic : state.topics().orElse(Map.of()).values()) {
                 if (topics.test(topic.name())) {
+                    topic.replicaGap().ifPresent(gap -> missing.add(gap.describe()));
                     topic.partitions().stream()
                             .filter(partition -> partition.isOffline() || partition.isUnderReplicated())
                             .forEach(partition -> missing.add(outOfSync(topic, partition)));

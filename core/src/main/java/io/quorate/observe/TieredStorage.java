@@ -14,6 +14,7 @@ import io.quorate.internal.RecordTime;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.LeaderCalls;
 import io.quorate.internal.admin.OffsetQuery;
+import io.quorate.internal.admin.Visibility;
 import io.quorate.time.Time;
 import java.time.Duration;
 import java.time.Instant;
@@ -80,12 +81,13 @@ public final class TieredStorage {
      */
     public Observed<List<TieredPartition>> observe() {
         try {
-            return observe(ClusterObserver.builder(calls.admin())
+            ClusterState state = ClusterObserver.builder(calls.admin())
                     .callTimeout(callTimeout)
                     .time(time)
                     .sections(Set.of(Section.TOPICS, Section.TOPIC_CONFIGS))
                     .build()
-                    .observe());
+                    .observe();
+            return Visibility.partial(observe(state), state.topicVisibility().gap(topic -> true));
         } catch (ClusterObservationException e) {
             return Observed.unavailable(e.gap());
         }

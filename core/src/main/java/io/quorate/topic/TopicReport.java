@@ -129,6 +129,14 @@ public record TopicReport(ClusterState state, List<TopicDrift> drifts, int compa
      * @return a line for each topic that has something to say, and under it a line for each drift and its remedy
      */
     public String describe() {
+        return describeDrifts()
+                + state.topicVisibility()
+                        .gap(topic -> of(topic).isEmpty())
+                        .map(gap -> "\nNot checked: " + gap.cause() + ".")
+                        .orElse("");
+    }
+
+    private String describeDrifts() {
         if (drifts.isEmpty()) {
             return "All of " + comparedTopics + " topics of cluster " + state.clusterId() + " are as declared.";
         }

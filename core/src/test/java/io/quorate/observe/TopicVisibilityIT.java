@@ -3,12 +3,15 @@ package io.quorate.observe;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.Quorate;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.TopicVisibility;
 import io.quorate.cluster.TopicVisibility.Status;
 import io.quorate.testkit.cluster.NodeSpec;
 import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.testkit.security.Security;
+import io.quorate.topic.TopicPolicies;
+import io.quorate.topic.TopicRules;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -70,6 +73,19 @@ class TopicVisibilityIT {
                     assertThat(found.acknowledged().status()).isEqualTo(Status.PARTIAL);
                 });
             }
+
+            Quorate quorate = Quorate.using(other);
+            assertThat(quorate.transactions().observe().gaps().toString()).contains("bank.ledger");
+            assertThat(ClusterConditions.everyIsrFull(topic -> true)
+                            .missing(quorate.observe())
+                            .toString())
+                    .contains("bank.ledger");
+            assertThat(quorate.topics()
+                            .observe(TopicPolicies.builder()
+                                    .rules(TopicRules.highlyAvailable())
+                                    .build())
+                            .describe())
+                    .contains("Not checked", "bank.ledger");
 
             cluster.stop(2);
             await(cluster, state -> !state.onlineBrokers().contains(2));

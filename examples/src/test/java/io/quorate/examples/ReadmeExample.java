@@ -33,7 +33,7 @@ final class ReadmeExample {
             try (DurabilityExecution run = reassignments.start(plan)) {
                 DurabilityResult result = run.await(Duration.ofHours(1));
                 System.out.println(result.describe()); // what was read back from the cluster
-                return result;
+                return result.throwIfFailed();
             }
         }
         // README end
@@ -44,7 +44,7 @@ final class ReadmeExample {
         Quorate quorate = Quorate.using(admin);
         System.out.println(quorate.health().describe()); // healthy, or what is wrong and what to do
         quorate.backup().writeTo(Path.of("cluster.json")); // topics, offsets, access rules
-        quorate.topics().apply(policies, Mode.CREATE_MISSING); // creates declared topics that are missing
+        quorate.topics().apply(policies, Mode.CREATE_MISSING).throwIfFailed(); // creates missing topics
 
         Reassignments.of(quorate).plan(new ReassignmentGoal.AddBrokers(Set.of(4))); // what would move to a new broker
         // README entry end

@@ -10,6 +10,7 @@ import io.quorate.group.ConsumerGroups;
 import io.quorate.internal.Durations;
 import io.quorate.internal.RecordTime;
 import io.quorate.internal.admin.AdminCalls;
+import io.quorate.internal.admin.Visibility;
 import io.quorate.observe.ClusterObservationException;
 import io.quorate.observe.ClusterObserver;
 import io.quorate.observe.Section;
@@ -79,12 +80,13 @@ public final class OpenTransactions {
      */
     public Observed<List<OpenTransaction>> observe() {
         try {
-            return observe(ClusterObserver.builder(calls.admin())
+            ClusterState state = ClusterObserver.builder(calls.admin())
                     .callTimeout(settings.callTimeout)
                     .sections(Set.of(Section.TOPICS))
                     .topics(settings.topics)
                     .build()
-                    .observe());
+                    .observe();
+            return Visibility.partial(observe(state), state.topicVisibility().gap(settings.topics));
         } catch (ClusterObservationException e) {
             return Observed.unavailable(e.gap());
         }

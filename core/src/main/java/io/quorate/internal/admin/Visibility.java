@@ -96,4 +96,13 @@ public final class Visibility {
                         listing.value().get(),
                         Stream.concat(hidden.stream(), listing.gaps().stream()).toList());
     }
+
+    /** Findings about the visible topics, with the gap that hidden ones leave. */
+    public static <T> Observed<T> partial(Observed<T> found, Optional<Gap> hidden) {
+        return found.value()
+                .map(value -> Observed.of(
+                        value,
+                        Stream.concat(hidden.stream(), found.gaps().stream()).toList()))
+                .orElse(found);
+    }
 }

@@ -40,8 +40,7 @@ import org.jspecify.annotations.Nullable;
  * <ol>
  *   <li>It reads the topics, those with a policy by name: absent, denied and unreachable are three different answers.
  *   <li>It plans steps by {@link Mode} and consent. Nothing is ever deleted or created again.
- *   <li>Each step is refused if the topic is no longer what it was planned from, then tried on the brokers with
- *       {@code validateOnly}, then done, topic by topic.
+ *   <li>Each step is refused if the topic is no longer what it was planned from. Brokers accept or reject each topic separately.
  *   <li>It waits until each topic can be written to: a leader, and in-sync replicas as {@code min.insync.replicas} wants.
  *   <li>In mode {@link Mode#REASSIGN}, it has replicas copied.
  *   <li>It reads again, and reports what is left.
@@ -259,7 +258,9 @@ public final class TopicReconciler {
     }
 
     private ClusterObserver observer(TopicPolicies policies) {
-        return observer(policies::concerns, policies.topics(), policies.configKeys());
+        ClusterObserver.Builder observer = observing(policies::concerns, policies.topics(), policies.configKeys());
+        // Only rules for the whole cluster concern every name, and with it topics that may be hidden.
+        return (policies.concerns("") ? observer : observer.withoutVisibilityCheck()).build();
     }
 
     private ClusterObserver observer(TopicChanges changes) {
@@ -268,15 +269,17 @@ public final class TopicReconciler {
     }
 
     private ClusterObserver observer(Predicate<String> wanted, Set<String> topics, Set<String> configKeys) {
+        return observing(wanted, topics, configKeys).withoutVisibilityCheck().build();
+    }
+
+    private ClusterObserver.Builder observing(Predicate<String> wanted, Set<String> topics, Set<String> configKeys) {
         return ClusterObserver.builder(admin)
                 .callTimeout(callTimeout)
                 .time(time)
-                .withoutVisibilityCheck()
                 .sections(EnumSet.of(Section.TOPICS, Section.TOPIC_CONFIGS, Section.FEATURES))
                 .topics(wanted)
                 .topicsByName(topics)
-                .topicConfigKeys(configKeys)
-                .build();
+                .topicConfigKeys(configKeys);
     }
 
     /** Builds a {@link TopicReconciler}. Not thread-safe. */
