@@ -6,6 +6,7 @@ import io.quorate.cluster.Observed;
 import io.quorate.cluster.Topic;
 import io.quorate.internal.Durations;
 import io.quorate.internal.admin.AdminCalls;
+import io.quorate.internal.admin.LeaderCalls;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Collections;
@@ -110,10 +111,11 @@ public final class ConsumerGroups {
     }
 
     private Observed<Map<String, ConsumerGroup>> observe(Collection<Topic> topics) {
+        LeaderCalls leaders = calls.leaders(topics);
         GroupReader groupReader = new GroupReader(calls, readCommitted, partitionCounts);
-        Observed<Map<String, ListedGroup>> listed = groupReader.list(groups, everyType);
+        Observed<Map<String, ListedGroup>> listed = groupReader.list(groups, everyType, leaders);
         return listed.value()
-                .map(found -> groupReader.read(found, listed.gaps(), calls.leaders(topics)))
+                .map(found -> groupReader.read(found, listed.gaps(), leaders))
                 .orElseGet(() -> Observed.unavailable(listed.gaps().get(0)));
     }
 
@@ -124,7 +126,7 @@ public final class ConsumerGroups {
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
     public Observed<Map<String, ListedGroup>> list() {
-        Observed<Map<String, ListedGroup>> listed = new GroupListings(calls).readAll(groups);
+        Observed<Map<String, ListedGroup>> listed = new GroupListings(calls).readAll(groups, calls.leaders(List.of()));
         return listed.value()
                 .map(found -> Observed.of(Collections.unmodifiableMap(found), listed.gaps()))
                 .orElse(listed);

@@ -7,10 +7,12 @@ import io.quorate.internal.ClientFeature;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.GroupCalls;
+import io.quorate.internal.admin.LeaderCalls;
 import io.quorate.internal.admin.Visibility;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -28,11 +30,22 @@ final class GroupListings {
     }
 
     /** The listing, with a gap if it may lack groups that the principal may not see. */
-    Observed<Map<String, ListedGroup>> readAll(Predicate<String> wanted) {
+    Observed<Map<String, ListedGroup>> readAll(Predicate<String> wanted, LeaderCalls leaders) {
         Observed<Map<String, ListedGroup>> listed = read(wanted);
         // It is known to be partial then, and more requests would only wait for the same brokers.
         if (listed.value().isEmpty() || listed.gaps().stream().anyMatch(gap -> gap.kind() == Gap.Kind.UNREACHABLE)) {
             return listed;
+        }
+        // No broker lists the groups of an offline partition, and none reports an error.
+        List<Integer> offline = leaders.offlinePartitions("__consumer_offsets");
+        if (!offline.isEmpty()) {
+            listed = Visibility.partial(
+                    listed,
+                    Optional.of(new Gap(
+                            "groups whose coordinator is offline",
+                            Gap.Kind.UNREACHABLE,
+                            "partitions " + offline
+                                    + " of __consumer_offsets have no leader; start a broker that hosts them")));
         }
         return Visibility.with(listed, new Visibility(calls).groups().stream().toList());
     }

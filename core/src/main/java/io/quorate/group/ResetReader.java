@@ -11,6 +11,9 @@ import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.LeaderCalls;
 import io.quorate.internal.admin.OffsetQuery;
 import io.quorate.internal.admin.Visibility;
+import io.quorate.observe.ClusterObservationException;
+import io.quorate.observe.ClusterObserver;
+import io.quorate.observe.Section;
 import io.quorate.time.Time;
 import java.time.Instant;
 import java.util.HashMap;
@@ -75,7 +78,24 @@ final class ResetReader {
             return commits;
         }
         return Observed.of(
-                commits.value().get(), new Visibility(calls).topics().stream().toList());
+                commits.value().get(),
+                new Visibility(calls).topics().or(this::hiddenTopics).stream().toList());
+    }
+
+    /** Detects what a made-up name does not, such as a DENY ACL on one topic. */
+    private Optional<Gap> hiddenTopics() {
+        try {
+            return ClusterObserver.builder(calls.admin())
+                    .callTimeout(calls.callTimeout())
+                    .sections(Set.of(Section.TOPICS))
+                    .topics(name -> false)
+                    .build()
+                    .observe()
+                    .topicVisibility()
+                    .gap(name -> true);
+        } catch (ClusterObservationException e) {
+            return Optional.of(e.gap());
+        }
     }
 
     /** Where nobody said which partitions are meant, those without a commit are easily forgotten. */

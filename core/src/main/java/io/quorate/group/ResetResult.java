@@ -40,7 +40,8 @@ public record ResetResult(ResetPlan plan, List<OffsetChange> applied, List<Reset
     public String describe() {
         return "Reset " + applied.size() + " of " + plan.changes().size() + " partitions of group "
                 + plan.request().groupId()
-                + problems.stream().map(problem -> "\n  " + problem.describe()).collect(Collectors.joining());
+                + problems.stream().map(problem -> "\n  " + problem.describe()).collect(Collectors.joining())
+                + plan.notes().stream().map(note -> "\n  note: " + note).collect(Collectors.joining());
     }
 
     /**

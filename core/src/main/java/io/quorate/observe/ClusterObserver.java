@@ -110,7 +110,8 @@ public final class ClusterObserver {
         TopicVisibility visibility = visibility(listed, state);
         state.topicVisibility(assumeVisible ? visibility.acknowledged() : visibility);
         askController(state).forEach(Runnable::run);
-        return state.build();
+        return new ChangedTopics(calls, new TopicReader(calls, online), new ConfigReader(calls, topicConfigKeys))
+                .resolve(state.build(), listed.orElse(Set.of()));
     }
 
     private boolean readsTopics() {

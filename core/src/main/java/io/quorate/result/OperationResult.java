@@ -17,7 +17,8 @@ public interface OperationResult {
     String describe();
 
     /**
-     * Throws unless the operation {@linkplain #isSuccess() succeeded}.
+     * Throws unless the operation {@linkplain #isSuccess() succeeded}. The results of reassignments and durability runs are
+     * more lenient, for example with a run that the caller cancelled: see their methods.
      *
      * @return this result
      * @throws OperationFailedException with {@link #describe()} as its message

@@ -109,6 +109,7 @@ public final class OpenTransactions {
                 .toList();
         List<OpenTransaction> found =
                 new ArrayList<>(new ProducerStates(calls).open(StablePoints.heldBack(calls, topics, gaps), gaps));
+        gaps.removeIf(gap -> gap.kind() == Gap.Kind.VANISHED); // a deleted topic has no open transactions
         Instant now = settings.time.now();
         found.removeIf(open -> isYoung(open, now));
         if (!found.isEmpty()) {

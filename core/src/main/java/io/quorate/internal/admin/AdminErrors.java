@@ -135,7 +135,7 @@ public final class AdminErrors {
                     case NOT_FOUND -> Gap.Kind.VANISHED;
                     case ALREADY_DONE, REJECTED -> Gap.Kind.FAILED;
                 };
-        return new Gap(subject, kind, (kind == Gap.Kind.VANISHED ? "being created or deleted, " : "") + reason(error));
+        return new Gap(subject, kind, (kind == Gap.Kind.VANISHED ? "not found, " : "") + reason(error));
     }
 
     /** The gaps that the failures of a write leave. */

@@ -30,6 +30,7 @@ final class Call<K, V> {
     private Function<List<K>, Function<K, Optional<KafkaException>>> guard = keys -> key -> Optional.empty();
     private boolean sequential;
     private boolean bootstraps;
+    private Optional<Duration> trial = Optional.empty();
 
     /** Sends one batch, and returns the future of each key. */
     interface Sender<K, V> {
@@ -106,6 +107,16 @@ final class Call<K, V> {
     Call<K, V> bootstrapping() {
         bootstraps = true;
         return this;
+    }
+
+    /** Adds a first attempt with a short timeout, after which the guard runs again. */
+    Call<K, V> withTrial(Duration timeout) {
+        trial = Optional.of(timeout);
+        return this;
+    }
+
+    Optional<Duration> trial() {
+        return trial;
     }
 
     String name() {

@@ -8,6 +8,7 @@ import io.quorate.cluster.Observed;
 import io.quorate.cluster.Partition;
 import io.quorate.cluster.Topic;
 import io.quorate.internal.ByPartition;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -39,7 +40,8 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
  * without a pause until the call times out, so such a partition fails here at once and is never sent.
  *
  * <p>A broker that has just died stays the leader until it is fenced. A partition with no other in-sync replica would then go offline
- * during the call, which cannot be cancelled, so its leader is pinged first.
+ * during the call, which cannot be cancelled, so its leader is pinged first. A topic may also be deleted during the call, so the
+ * first attempt is short.
  *
  * <p>Remembers the leaders, so use it for one operation only. Not thread-safe.
  */
@@ -99,6 +101,15 @@ public final class LeaderCalls {
                         .needs(partition -> RequiredAcl.topic(AclOperation.READ, partition.topic())));
     }
 
+    /** The partitions of a topic that have no leader; none if it cannot be described. */
+    public List<Integer> offlinePartitions(String topic) {
+        int count = partitionCounts(Set.of(topic)).orElse(Map.of()).getOrDefault(topic, 0);
+        return IntStream.range(0, count)
+                .filter(index -> obstacle(new TopicPartition(topic, index)).isPresent())
+                .boxed()
+                .toList();
+    }
+
     /** The partition count of each topic that can be described. */
     public Observed<Map<String, Integer>> partitionCounts(Set<String> names) {
         describeUnknown(names);
@@ -117,17 +128,23 @@ public final class LeaderCalls {
         ByPartition<TopicPartition> grouped = new ByPartition<>();
         partitions.forEach(partition -> grouped.put(partition, partition));
         AtomicBoolean isRetry = new AtomicBoolean();
-        return calls.read(grouped.values(), call.maxKeys(MAX_PARTITIONS).guardedBy(keys -> {
-            Set<String> names = keys.stream().map(TopicPartition::topic).collect(Collectors.toSet());
-            if (isRetry.getAndSet(true)) {
-                names.forEach(topics::remove); // the first attempt may have failed because a leader was lost
-            }
-            describeUnknown(names);
-            keys.forEach(partition ->
-                    soleLeader(partition).ifPresent(leader -> pings.computeIfAbsent(leader, calls.cluster()::ping)));
-            return partition -> obstacle(partition)
-                    .or(() -> soleLeader(partition).flatMap(leader -> unresponsive(leader, partition)));
-        }));
+        return calls.read(
+                grouped.values(),
+                call.maxKeys(MAX_PARTITIONS)
+                        .withTrial(Duration.ofSeconds(1).plusMillis(partitions.size() / 5))
+                        .guardedBy(keys -> {
+                            Set<String> names =
+                                    keys.stream().map(TopicPartition::topic).collect(Collectors.toSet());
+                            if (isRetry.getAndSet(true)) {
+                                names.forEach(
+                                        topics::remove); // the first attempt may have failed because a leader was lost
+                            }
+                            describeUnknown(names);
+                            keys.forEach(partition -> soleLeader(partition)
+                                    .ifPresent(leader -> pings.computeIfAbsent(leader, calls.cluster()::ping)));
+                            return partition -> obstacle(partition)
+                                    .or(() -> soleLeader(partition).flatMap(leader -> unresponsive(leader, partition)));
+                        }));
     }
 
     /** The leader, if no other replica is in sync. */

@@ -41,6 +41,12 @@ final class ReadRetry {
         this.enabled = enabled;
     }
 
+    Duration firstTimeout(Call<?, ?> call) {
+        return call.trial()
+                .filter(trial -> enabled && trial.compareTo(timeout) < 0)
+                .orElse(timeout);
+    }
+
     /** {@code await} waits for what was sent and returns a transient error if there was one; {@code resend} sends the failed keys. */
     void run(Call<?, ?> call, Supplier<Optional<KafkaException>> await, Consumer<Duration> resend) {
         if (await.get().isEmpty() || !enabled) {
@@ -50,8 +56,8 @@ final class ReadRetry {
         RetryConfig config = RetryConfig.custom()
                 .maxAttempts(MAX_ATTEMPTS)
                 .intervalFunction(BACKOFF)
-                .retryOnException(error ->
-                        error instanceof KafkaException && (attempts.get() == 1 || bootstrapHangs(call, error)))
+                .retryOnException(error -> error instanceof KafkaException
+                        && (attempts.get() <= (call.trial().isPresent() ? 2 : 1) || bootstrapHangs(call, error)))
                 .build();
         try {
             Retry.of(call.name(), config).executeRunnable(() -> {

@@ -40,7 +40,7 @@ public final class Replies<K, V> {
         this.retry = retry;
         keys.forEach(key -> slots.add(new Slot(key)));
         if (!call.isSequential()) {
-            send(slots, timeout);
+            send(slots, retry.firstTimeout(call));
         }
     }
 

@@ -97,7 +97,7 @@ public final class Visibility {
                         Stream.concat(hidden.stream(), listing.gaps().stream()).toList());
     }
 
-    /** Findings about the visible topics, with the gap that hidden ones leave. */
+    /** What was found, with the gap that something unlisted leaves. */
     public static <T> Observed<T> partial(Observed<T> found, Optional<Gap> hidden) {
         return found.value()
                 .map(value -> Observed.of(

@@ -46,6 +46,6 @@ class AdminErrorsTest {
                 .isEqualTo("quorum: UNREACHABLE (TimeoutException: late)");
         assertThat(AdminErrors.gap("topic a", new UnknownTopicOrPartitionException("gone"))
                         .cause())
-                .isEqualTo("being created or deleted, UnknownTopicOrPartitionException: gone");
+                .isEqualTo("not found, UnknownTopicOrPartitionException: gone");
     }
 }

@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.Quorate;
+import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Topic;
 import io.quorate.internal.poll.Poller;
 import io.quorate.observe.ClusterObserver;
 import io.quorate.observe.ClusterWatch;
+import io.quorate.observe.Section;
 import io.quorate.policy.PolicyConsents;
 import io.quorate.policy.apply.PolicyResult;
 import io.quorate.testkit.cluster.NodeSpec;
@@ -41,6 +43,7 @@ import org.apache.kafka.clients.admin.CreateTopicsOptions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.PolicyViolationException;
 import org.apache.kafka.common.quota.ClientQuotaAlteration;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
@@ -190,7 +193,7 @@ class KafkaTrapsIT {
     }
 
     @Test
-    void aLeaderThatHasJustDiedCausesNoFloodOfMetadataRequests() throws Exception {
+    void aLeaderThatHasJustDiedCausesNoFloodOfLookups() throws Exception {
         try (TestCluster two = TestCluster.builder()
                         .node(NodeSpec.combined(1))
                         .node(NodeSpec.broker(2))
@@ -206,6 +209,10 @@ class KafkaTrapsIT {
                             Duration.ofMinutes(1))
                     .topic("orders")
                     .orElseThrow());
+            two.admin()
+                    .createTopics(List.of(new NewTopic("__consumer_offsets", Map.of(0, List.of(2)))))
+                    .all()
+                    .get();
             two.kill(2);
             long before = requests(two, "Metadata");
 
@@ -222,7 +229,54 @@ class KafkaTrapsIT {
                     .contains("Broker 2");
             // While it waits for the broker, the client refreshes its metadata every retry.backoff.ms (100 ms).
             assertThat(requests(two, "Metadata") - before).isLessThan(150);
+
+            ClusterWatch.using(ClusterObserver.builder(admin)
+                            .sections(Set.of(Section.TOPICS))
+                            .build())
+                    .await(
+                            state -> state.topic("__consumer_offsets")
+                                            .filter(topic -> topic.partition(0).isOffline())
+                                            .isPresent()
+                                    ? List.of()
+                                    : List.of("fencing"),
+                            Duration.ofMinutes(1));
+            assertThat(Quorate.using(admin).groups().observe().gaps().toString())
+                    .contains("coordinator is offline");
+            assertThat(Quorate.using(admin)
+                            .groupChanges()
+                            .deleteGroups(List.of("billing"))
+                            .toString())
+                    .contains("coordinator of billing is offline");
+            assertThat(requests(two, "FindCoordinator")).isZero();
         }
+    }
+
+    @Test
+    void aTopicThatIsDeletedWhileItIsReadLeavesNoGap() {
+        quorate.topics().apply(declared("doomed", 1, 1), Mode.CREATE_MISSING).throwIfFailed();
+        ClusterState before = quorate.observe();
+
+        // The filter runs between the listing and the descriptions.
+        ClusterState during = ClusterObserver.builder(cluster.admin())
+                .topics(name -> {
+                    if (name.equals("doomed0")) {
+                        calls().topics().delete(name, Uuid.ZERO_UUID);
+                        Poller.every(Duration.ofMillis(20), Time.system())
+                                .timeout(Duration.ofMinutes(1))
+                                .until(
+                                        "the deletion",
+                                        () -> calls().topics().names().get(),
+                                        names -> !names.contains(name));
+                    }
+                    return true;
+                })
+                .build()
+                .observe();
+
+        assertThat(during.topic("doomed0")).isEmpty();
+        assertThat(during.topics().gaps()).isEmpty();
+        assertThat(during.topicConfigs().gaps()).isEmpty();
+        assertThat(quorate.transactions().observe(before).gaps()).isEmpty();
     }
 
     private static boolean wasConnected(ServerSocket socket) throws IOException {
