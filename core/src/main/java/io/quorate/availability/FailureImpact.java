@@ -70,6 +70,16 @@ public record FailureImpact(
             }
         }
         gaps.addAll(state.quorum().gaps());
+        new TreeSet<>(nodes)
+                .stream()
+                        .filter(node -> state.brokers().isComplete()
+                                && state.broker(node).isEmpty()
+                                && state.quorum()
+                                        .value()
+                                        .filter(quorum -> quorum.replica(node).isEmpty())
+                                        .isPresent())
+                        .forEach(node -> gaps.add(new Gap(
+                                "node " + node, Gap.Kind.VANISHED, "the cluster has no such node; check the id")));
         return new FailureImpact(nodes, offline, underMinIsr, QuorumImpact.of(state, nodes), gaps);
     }
 

@@ -31,8 +31,10 @@ public final class TopicVisibility {
     private final Status status;
     private final Set<String> hiddenTopics;
     private final Optional<Gap> gap;
+    private final boolean acknowledgeable;
 
-    private TopicVisibility(Status status, Set<String> hiddenTopics, Optional<Gap> gap) {
+    private TopicVisibility(Status status, Set<String> hiddenTopics, Optional<Gap> gap, boolean acknowledgeable) {
+        this.acknowledgeable = acknowledgeable;
         this.status = status;
         this.hiddenTopics = Collections.unmodifiableSet(new TreeSet<>(hiddenTopics));
         this.gap = gap;
@@ -40,7 +42,7 @@ public final class TopicVisibility {
 
     /** {@return the visibility of a complete listing} */
     public static TopicVisibility complete() {
-        return new TopicVisibility(Status.COMPLETE, Set.of(), Optional.empty());
+        return new TopicVisibility(Status.COMPLETE, Set.of(), Optional.empty(), false);
     }
 
     /**
@@ -62,7 +64,8 @@ public final class TopicVisibility {
                         SUBJECT,
                         Gap.Kind.DENIED,
                         "the topic list is partial: brokers host hidden topics (" + names
-                                + "). Grant DESCRIBE on all topics, and remove any DENY ACL that overrides it")));
+                                + "). Grant DESCRIBE on all topics, and remove any DENY ACL that overrides it")),
+                false);
     }
 
     /**
@@ -72,23 +75,21 @@ public final class TopicVisibility {
      * @return the visibility
      */
     public static TopicVisibility unknown(Gap reason) {
+        // An ACL that hides a particular name contradicts the acknowledgement, even if the topic's broker is down.
+        boolean singledOut =
+                reason.kind() == Gap.Kind.DENIED && reason.subject().startsWith(Gap.topicSubject(""));
+        String remedy = singledOut
+                ? "Grant DESCRIBE on all topics, and remove any DENY ACL that overrides it"
+                : "Fix that or, if this principal may describe every topic, acknowledge it with assumeAllTopicsVisible() on the builder of Quorate or ClusterObserver";
+        String cause = "cannot verify that the topic list is complete (" + reason.subject() + ": " + reason.cause()
+                + "). " + remedy;
         return new TopicVisibility(
-                Status.UNKNOWN,
-                Set.of(),
-                Optional.of(
-                        new Gap(
-                                SUBJECT,
-                                reason.kind(),
-                                "cannot verify that the topic list is complete (" + reason.subject() + ": "
-                                        + reason.cause()
-                                        + "). Fix that or, if this principal may describe every topic, acknowledge it with assumeAllTopicsVisible() on the builder (Quorate, or the class that you use directly)")));
+                Status.UNKNOWN, Set.of(), Optional.of(new Gap(SUBJECT, reason.kind(), cause)), !singledOut);
     }
 
-    /** {@return {@code ASSUMED_COMPLETE} if this is {@code UNKNOWN}, otherwise this: topics known to be hidden cannot be acknowledged} */
+    /** {@return {@code ASSUMED_COMPLETE} if this is {@code UNKNOWN}, unless an ACL is known to hide a particular name; otherwise this} */
     public TopicVisibility acknowledged() {
-        return status == Status.UNKNOWN
-                ? new TopicVisibility(Status.ASSUMED_COMPLETE, Set.of(), Optional.empty())
-                : this;
+        return acknowledgeable ? new TopicVisibility(Status.ASSUMED_COMPLETE, Set.of(), Optional.empty(), false) : this;
     }
 
     /** {@return what is known about the listing} */

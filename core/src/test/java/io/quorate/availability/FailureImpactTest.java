@@ -8,6 +8,7 @@ import static io.quorate.cluster.Clusters.topic;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.cluster.ClusterState;
+import io.quorate.cluster.Clusters;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.Partition;
 import io.quorate.cluster.Topic;
@@ -91,5 +92,13 @@ class FailureImpactTest {
         ClusterState sick = healthy(3, 2, topic("sick", partition(0, List.of(1, 2), List.of())));
 
         assertThat(FailureImpact.of(sick, Set.of(3)).offline()).isEmpty();
+    }
+
+    @Test
+    void aNodeThatDoesNotExistIsNotHarmless() {
+        FailureImpact impact = FailureImpact.of(Clusters.healthy(3, 2), Set.of(99));
+
+        assertThat(impact.isHarmless()).isFalse();
+        assertThat(impact.describe()).contains("node 99", "no such node");
     }
 }

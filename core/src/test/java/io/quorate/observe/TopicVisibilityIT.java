@@ -95,7 +95,7 @@ class TopicVisibilityIT {
                 assertThat(visibility(restricted)).allSatisfy(found -> {
                     assertThat(found.status()).isEqualTo(Status.UNKNOWN);
                     assertThat(found.gap().orElseThrow().cause()).contains("Missing ACL: DESCRIBE on topic bank.");
-                    assertThat(found.acknowledged().gap()).isEmpty();
+                    assertThat(found.acknowledged().status()).isEqualTo(Status.UNKNOWN);
                 });
             }
         }

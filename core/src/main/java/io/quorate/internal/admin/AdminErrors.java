@@ -115,6 +115,11 @@ public final class AdminErrors {
         return error instanceof UnknownServerException;
     }
 
+    /** Whether the gap was left because the caller has closed its {@code Admin}, for which the client has no error type. */
+    public static boolean isClientClosed(Gap gap) {
+        return gap.cause().contains("AdminClient is closing");
+    }
+
     /** The broker's own reason. */
     public static String reason(Throwable thrown) {
         Throwable error = unwrap(thrown);

@@ -259,8 +259,11 @@ public final class TopicReconciler {
 
     private ClusterObserver observer(TopicPolicies policies) {
         ClusterObserver.Builder observer = observing(policies::concerns, policies.topics(), policies.configKeys());
-        // Only rules for the whole cluster concern every name, and with it topics that may be hidden.
-        return (policies.concerns("") ? observer : observer.withoutVisibilityCheck()).build();
+        // Rules for the whole cluster, which concern any name, and patterns may apply to hidden topics.
+        boolean openEnded = policies.concerns("")
+                || policies.policies().stream()
+                        .anyMatch(policy -> policy.topic().isEmpty());
+        return (openEnded ? observer : observer.withoutVisibilityCheck()).build();
     }
 
     private ClusterObserver observer(TopicChanges changes) {

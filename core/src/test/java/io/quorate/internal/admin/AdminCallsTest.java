@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Scripted calls: the client is never used. */
+/** Scripted calls: the client never gets a response. */
 class AdminCallsTest {
     private final List<List<String>> sent = new ArrayList<>();
     private ServerSocket socket;
@@ -140,5 +140,14 @@ class AdminCallsTest {
                 .isInstanceOf(OperationInterruptedException.class)
                 .hasMessageContaining("Metadata");
         assertThat(Thread.interrupted()).isTrue();
+    }
+
+    @Test
+    void aClosedClientIsRecognized() {
+        calls.admin().close(Duration.ZERO);
+
+        assertThat(calls.topics().names().observed("topics").gaps())
+                .singleElement()
+                .matches(AdminErrors::isClientClosed);
     }
 }

@@ -18,7 +18,7 @@ public final class CallErrors {
         return AdminErrors.isTransient(error) || AdminErrors.classify(error) == AdminErrors.Kind.NOT_FOUND;
     }
 
-    /** Whether the call is denied or unsupported, so that waiting cannot help. */
+    /** Whether the call is denied or unsupported, or the client is closed, so that waiting cannot help. */
     public static boolean isFatal(Throwable error) {
         return isFatal(
                 error instanceof ClusterObservationException unobserved
@@ -27,7 +27,7 @@ public final class CallErrors {
     }
 
     public static boolean isFatal(Gap gap) {
-        return gap.kind() == Gap.Kind.DENIED || gap.kind() == Gap.Kind.UNSUPPORTED;
+        return gap.kind() == Gap.Kind.DENIED || gap.kind() == Gap.Kind.UNSUPPORTED || AdminErrors.isClientClosed(gap);
     }
 
     public static void throwIfFatal(KafkaException error) {
