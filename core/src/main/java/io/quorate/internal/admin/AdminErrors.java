@@ -203,7 +203,7 @@ public final class AdminErrors {
                 + required.stream()
                         .filter(acl -> acl.type() == type)
                         .findFirst()
-                        .map(acl -> " Missing ACL: " + acl.describe())
+                        .map(acl -> " No ALLOW ACL matches, or a DENY ACL does. Missing ACL: " + acl.describe())
                         .orElse("");
     }
 

@@ -88,7 +88,8 @@ class AdminCallsTest {
 
         assertThatThrownBy(calls.read(List.of("b"), call)::all)
                 .isInstanceOf(ClusterAuthorizationException.class)
-                .hasMessage("Authorization failed. Missing ACL: ALTER on the cluster");
+                .hasMessage(
+                        "Authorization failed. No ALLOW ACL matches, or a DENY ACL does. Missing ACL: ALTER on the cluster");
         assertThat(sent).hasSize(1);
     }
 
