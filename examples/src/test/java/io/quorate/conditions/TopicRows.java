@@ -1,0 +1,165 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.conditions;
+
+import static org.apache.kafka.common.acl.AclOperation.ALTER;
+import static org.apache.kafka.common.acl.AclOperation.ALTER_CONFIGS;
+import static org.apache.kafka.common.acl.AclOperation.CREATE;
+import static org.apache.kafka.common.acl.AclOperation.DELETE;
+import static org.apache.kafka.common.acl.AclOperation.DESCRIBE;
+import static org.apache.kafka.common.acl.AclOperation.DESCRIBE_CONFIGS;
+import static org.apache.kafka.common.acl.AclOperation.READ;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.cluster.Topic;
+import io.quorate.policy.PolicyChanges;
+import io.quorate.policy.PolicyConsents;
+import io.quorate.topic.Mode;
+import io.quorate.topic.TopicChanges;
+import io.quorate.topic.TopicPolicies;
+import io.quorate.topic.TopicPolicy;
+import io.quorate.topic.TopicReport;
+import io.quorate.topic.apply.StartUpPolicy;
+import io.quorate.topic.apply.TopicStartUp;
+import io.quorate.topic.yaml.ClusterPolicyFile;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.clients.admin.NewPartitions;
+import org.apache.kafka.common.TopicPartition;
+
+/** Declared topics and access, and single topic operations. */
+final class TopicRows {
+    private static final String RETENTION = "retention.ms";
+    private static final String MONTH = "2592000000";
+    private static final String RATE = "producer_byte_rate";
+
+    private TopicRows() {}
+
+    static List<Operation> all() {
+        return List.of(
+                new Operation("validate-topics", "topics().observe(policies)")
+                        .needs(Acl.Scope.TOPICS, DESCRIBE, DESCRIBE_CONFIGS)
+                        .given(f -> f.oracle.set(Oracle.topic(f.names.topic()), RETENTION, MONTH))
+                        .calls(user -> {
+                            TopicReport report = user.quorate().topics().observe(declare(user.names.topic()));
+                            return Result.of(report.isAsDeclared(), report.describe())
+                                    .implying(f -> assertDeclared(f, f.names.topic()));
+                        }),
+                new Operation("apply-topics", "topics().applyPlan(changes)")
+                        .needs(Acl.Scope.TOPICS, DESCRIBE, DESCRIBE_CONFIGS, CREATE, ALTER_CONFIGS)
+                        .with(Operation.Trait.JOB, Operation.Trait.MUTATES_PARTITIONS)
+                        .plans(TopicRows::apply)
+                        .staleAfter(f -> f.oracle.set(Oracle.topic(f.names.topic()), RETENTION, "999999999"))
+                        .achieves(f -> {
+                            assertDeclared(f, f.names.topic());
+                            assertCreated(f);
+                        }),
+                new Operation("start-up", "topics().start(...)")
+                        .needs(Acl.Scope.TOPICS, DESCRIBE, DESCRIBE_CONFIGS, CREATE)
+                        .with(Operation.Trait.JOB, Operation.Trait.MUTATES_PARTITIONS)
+                        .calls(user -> {
+                            try (TopicStartUp start = user.quorate()
+                                    .topics()
+                                    .start(
+                                            declare(user.names.newTopic()),
+                                            Mode.CREATE_MISSING,
+                                            StartUpPolicy.failFast())) {
+                                return Result.of(start.result().orElseThrow());
+                            }
+                        })
+                        .achieves(TopicRows::assertCreated),
+                new Operation("topic-offsets", "topicOperations().latestOffsets(topic)")
+                        .needs(Acl.Scope.TOPICS, DESCRIBE)
+                        .calls(user -> {
+                            var offsets = user.quorate().topicOperations().latestOffsets(user.names.topic());
+                            return Result.answer(
+                                    List.of(), f -> assertThat(offsets).isEqualTo(Map.of(0, 5L, 1, 5L)));
+                        }),
+                new Operation("set-configs", "topicOperations().setConfigs(...)")
+                        .needs(Acl.Scope.TOPICS, DESCRIBE, ALTER_CONFIGS)
+                        .calls(user -> Result.done(() -> user.quorate()
+                                .topicOperations()
+                                .setConfigs(user.names.topic(), Map.of(RETENTION, MONTH))))
+                        .achieves(f -> assertDeclared(f, f.names.topic())),
+                new Operation("add-partitions", "topicOperations().addPartitions(...)")
+                        .needs(Acl.Scope.TOPICS, DESCRIBE, ALTER)
+                        .with(Operation.Trait.MUTATES_PARTITIONS)
+                        .plans(planner -> {
+                            int from = observe(planner).partitionCount();
+                            return user -> Result.done(
+                                    () -> user.quorate().topicOperations().addPartitions(user.names.topic(), from, 4));
+                        })
+                        .staleAfter(f -> f.oracle
+                                .admin
+                                .createPartitions(Map.of(f.names.topic(), NewPartitions.increaseTo(3)))
+                                .all()
+                                .get())
+                        .achieves(f ->
+                                assertThat(f.oracle.replicas(f.names.topic())).hasSize(4)),
+                new Operation("delete-topic", "topicOperations().delete(topic, id)")
+                        .needs(Acl.Scope.TOPICS, DESCRIBE, DELETE)
+                        .with(Operation.Trait.MUTATES_PARTITIONS)
+                        .plans(planner -> {
+                            Topic topic = observe(planner);
+                            return user -> Result.done(
+                                    () -> user.quorate().topicOperations().delete(topic.name(), topic.id()));
+                        })
+                        .achieves(f -> assertThat(f.oracle.topics()).doesNotContain(f.names.topic())),
+                new Operation("apply-access", "policy().applyPlan(changes)")
+                        .needs(Acl.Scope.CLUSTER, DESCRIBE, ALTER_CONFIGS, ALTER)
+                        .with(Operation.Trait.JOB)
+                        .given(f -> {
+                            f.oracle.quota(f.names.application(), RATE, 1000.0);
+                            f.finallyDo(() -> f.oracle.quota(f.names.application(), RATE, null));
+                        })
+                        .plans(TopicRows::applyAccess)
+                        .staleAfter(f -> f.oracle.quota(f.names.application(), RATE, 2000.0))
+                        .achieves(f -> {
+                            assertThat(f.oracle.acls())
+                                    .contains(new Acl(READ, Acl.Scope.TOPICS).binding(f.names.application()));
+                            assertThat(f.oracle.quotas())
+                                    .containsEntry(Oracle.user(f.names.application()), Map.of(RATE, 5000.0));
+                        }));
+    }
+
+    private static Topic observe(User user) {
+        return user.quorate().topicOperations().observe(user.names.topic()).orElseThrow();
+    }
+
+    private static TopicPolicies declare(String... topics) {
+        TopicPolicies.Builder policies = TopicPolicies.builder();
+        for (String topic : topics) {
+            policies.topic(TopicPolicy.named(topic)
+                    .partitions(2)
+                    .replicationFactor(2)
+                    .config(RETENTION, MONTH)
+                    .build());
+        }
+        return policies.build();
+    }
+
+    private static void assertDeclared(Fixture f, String topic) throws Exception {
+        assertThat(f.oracle.replicas(topic)).hasSize(2).allMatch(replicas -> replicas.size() == 2);
+        assertThat(f.oracle.config(topic, RETENTION)).isEqualTo(MONTH);
+    }
+
+    private static void assertCreated(Fixture f) throws Exception {
+        assertDeclared(f, f.names.newTopic());
+        assertThat(f.clients.readThrough(new TopicPartition(f.names.newTopic(), 1), Map.of()))
+                .isEmpty();
+    }
+
+    private static Operation.Call apply(User planner) {
+        TopicPolicies policies = declare(planner.names.topic(), planner.names.newTopic());
+        TopicChanges changes = planner.quorate().topics().plan(policies, Mode.RECONCILE_SAFE);
+        return user -> Result.of(user.quorate().topics().applyPlan(changes));
+    }
+
+    private static Operation.Call applyAccess(User planner) {
+        String file = "access: [{user: %1$s, read: ['%2$s*']}]\nquotas: [{user: %1$s, producerByteRate: 5000}]"
+                .formatted(planner.names.application(), Names.PREFIX);
+        PolicyChanges changes = planner.quorate()
+                .policy()
+                .plan(ClusterPolicyFile.parse(file, "policy.yaml"), Mode.RECONCILE_SAFE, PolicyConsents.none());
+        return user -> Result.of(user.quorate().policy().applyPlan(changes));
+    }
+}

@@ -1,0 +1,43 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.conditions;
+
+import io.quorate.Quorate;
+import io.quorate.backup.plan.OffsetRestore;
+import io.quorate.health.HealthPolicy;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import org.apache.kafka.clients.admin.Admin;
+
+/** All that a user's program has: a client, names and a working directory. */
+final class User implements AutoCloseable {
+    static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+    final Map<String, Object> config;
+    final Names names;
+    final Path directory;
+    final HealthPolicy.Builder health =
+            HealthPolicy.builder().toleratedVoters(0).usable(0, 0);
+    Admin admin;
+    boolean acknowledgesVisibility;
+    OffsetRestore offsets = OffsetRestore.EXACT;
+    /** For operations that involve hosts or a second cluster; not set in a child process. */
+    Environment environment;
+
+    User(Map<String, Object> config, Names names, Path directory) {
+        this.config = config;
+        this.names = names;
+        this.directory = directory;
+        admin = Admin.create(config);
+    }
+
+    Quorate quorate() {
+        Quorate.Builder builder = Quorate.builder(admin).callTimeout(TIMEOUT);
+        return (acknowledgesVisibility ? builder.assumeAllTopicsVisible() : builder).build();
+    }
+
+    @Override
+    public void close() {
+        admin.close(Duration.ofSeconds(1));
+    }
+}
