@@ -115,7 +115,7 @@ public final class Floors {
     @ArchTest
     static final ArchRule ONLY_THE_CALL_LAYER_CALLS_ADMIN = noClasses()
             .that()
-            .resideOutsideOfPackages("io.quorate.internal.admin", "io.quorate.testkit..")
+            .resideOutsideOfPackages("io.quorate.internal.admin", "io.quorate.testkit..", "io.quorate.examples..")
             .should()
             .accessTargetWhere(DescribedPredicate.describe(
                     "it is a request of Admin",

@@ -5,7 +5,6 @@ import io.quorate.health.ClusterHealth;
 import io.quorate.health.HealthStatus;
 import io.quorate.health.monitor.HealthMonitor;
 import io.quorate.health.monitor.HealthSnapshot;
-import io.quorate.internal.poll.Poller;
 import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.time.Time;
 import java.io.PrintStream;
@@ -29,9 +28,9 @@ final class FaultStory {
     }
 
     /** Returns whether all was seen as it should be. */
-    boolean tell(TestCluster cluster, Duration each) {
+    boolean tell(TestCluster cluster, Duration each) throws InterruptedException {
         boolean good = await("The cluster is healthy", health -> health.status() == HealthStatus.HEALTHY);
-        Poller.pause(time, each, "the next step");
+        time.sleep(each);
         out.println("\n== Broker " + VICTIM + " is killed");
         cluster.kill(VICTIM);
         good &= await("Its controller is missed", health -> health.findingIds().contains("quorum-degraded"));
@@ -39,29 +38,29 @@ final class FaultStory {
         monitor.latest()
                 .ifPresent(snapshot ->
                         out.println(snapshot.health().describe().indent(2).stripTrailing()));
-        Poller.pause(time, each, "the next step");
+        time.sleep(each);
         out.println("\n== Broker " + VICTIM + " is started again");
         cluster.start(VICTIM);
         good &= await("The cluster is healthy again", health -> health.status() == HealthStatus.HEALTHY);
-        Poller.pause(time, each, "the next step");
+        time.sleep(each);
         return good;
     }
 
-    private boolean await(String what, Predicate<ClusterHealth> condition) {
+    private boolean await(String what, Predicate<ClusterHealth> condition) throws InterruptedException {
         long begin = time.nanos();
         long first = monitor.latest().map(HealthSnapshot::number).orElse(0L);
-        boolean seen = Poller.every(LOOK, time)
-                .timeout(PATIENCE)
-                .until(what, monitor::latest, latest -> latest.filter(snapshot -> snapshot.number() > first)
-                        .map(HealthSnapshot::health)
-                        .filter(condition)
-                        .isPresent())
-                .isMet();
-        if (seen) {
-            out.printf("[x] %s, after %d ms%n", what, (time.nanos() - begin) / 1_000_000);
-            return true;
+        while (time.nanos() - begin < PATIENCE.toNanos()) {
+            boolean seen = monitor.latest()
+                    .filter(snapshot -> snapshot.number() > first)
+                    .map(HealthSnapshot::health)
+                    .filter(condition)
+                    .isPresent();
+            if (seen) {
+                out.printf("[x] %s, after %d ms%n", what, (time.nanos() - begin) / 1_000_000);
+                return true;
+            }
+            time.sleep(LOOK);
         }
-
         out.printf(
                 "[ ] %s: not seen within %d s. Last: %s%n",
                 what,

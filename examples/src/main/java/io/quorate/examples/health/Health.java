@@ -10,7 +10,6 @@ import io.quorate.health.HealthSection;
 import io.quorate.health.metrics.ClusterMetrics;
 import io.quorate.health.monitor.HealthMonitor;
 import io.quorate.health.monitor.HealthMonitorBuilder;
-import io.quorate.internal.poll.Poller;
 import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.testkit.load.ProducerSpec;
 import io.quorate.testkit.load.Workload;
@@ -126,7 +125,7 @@ public final class Health implements Callable<Integer> {
     }
 
     private int serve(Map<String, Object> settings, HealthPolicy policy, @Nullable TestCluster cluster)
-            throws IOException {
+            throws IOException, InterruptedException {
         RecentEvents events = new RecentEvents();
         PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
         HealthMonitorBuilder builder = HealthMonitor.builder(settings);
@@ -146,7 +145,7 @@ public final class Health implements Callable<Integer> {
             if (fault && cluster != null) {
                 return new FaultStory(System.out, Time.system(), monitor).tell(cluster, pause) ? 0 : 1;
             }
-            Poller.pause(Time.system(), howLong, "the end of --for");
+            Time.system().sleep(howLong);
             return 0;
         }
     }
