@@ -42,7 +42,7 @@ final class PlanColumns {
                         .refuses("shop-", "restore", "add-partitions", "reset-offsets", "sweep-throttles")
                         .fails("shop-orders", "apply-topics")
                         .fails("application-", "apply-access")
-                        .fails("shop-returns", "durability"),
+                        .fails("FAILED.*shop-returns.*plan again", "durability"),
                 new Condition(
                                 "other-cluster",
                                 "The plan is applied to another cluster with the same topic, records and group. Remedy: apply it to its own.")

@@ -87,6 +87,10 @@ final class ServiceColumns {
                                 "unverifiable",
                                 "Neither log dirs nor ACLs can be read (imitated), so hidden topics cannot be ruled out. Remedy: `assumeAllTopicsVisible()`, except for moves, which need the log dirs anyway.")
                         .only(row -> Set.of(
+                                        "observe",
+                                        "health",
+                                        "backup",
+                                        "restore",
                                         "export",
                                         "decommission",
                                         "unregister",
@@ -95,19 +99,21 @@ final class ServiceColumns {
                                         "plan-restart",
                                         "plan-upgrade")
                                 .contains(row.id))
-                        .notCovered("observe", "health", "monitor", "backup", "restore", "cutover", "sweep-throttles")
+                        .notCovered("monitor", "cutover", "sweep-throttles")
                         .each(cell -> {
                             User user = AdminCall.intercept(
                                     cell.fixture().user(), without("describeLogDirs|describeAcls", AdminCall::send));
                             cell.run(user);
-                            if (!cell.operation().is(Operation.Trait.JOB)) {
+                            if (!cell.operation().is(Operation.Trait.JOB)
+                                    && !cell.operation().id.equals("observe")) {
                                 cell.remedy(() -> {
                                     user.acknowledgesVisibility = true;
+                                    user.health.notToBeSeen(HealthSection.LOG_DIRS);
                                     return user;
                                 });
                             }
                         })
-                        .partial("assumeAllTopicsVisible", "export")
+                        .partial("assumeAllTopicsVisible", "observe", "health", "backup", "export")
                         .refuses(
                                 "assumeAllTopicsVisible",
                                 "decommission",

@@ -23,6 +23,7 @@ import io.quorate.topic.apply.TopicStartUp;
 import io.quorate.topic.yaml.ClusterPolicyFile;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.common.TopicPartition;
 
@@ -80,6 +81,13 @@ final class TopicRows {
                                 .topicOperations()
                                 .setConfigs(user.names.topic(), Map.of(RETENTION, MONTH))))
                         .achieves(f -> assertDeclared(f, f.names.topic())),
+                new Operation("remove-configs", "topicOperations().removeConfigs(...)")
+                        .needs(Acl.Scope.TOPICS, DESCRIBE, ALTER_CONFIGS)
+                        .given(f -> f.oracle.set(Oracle.topic(f.names.topic()), RETENTION, MONTH))
+                        .calls(user -> Result.done(() ->
+                                user.quorate().topicOperations().removeConfigs(user.names.topic(), Set.of(RETENTION))))
+                        .achieves(f -> assertThat(f.oracle.config(f.names.topic(), RETENTION))
+                                .isNotEqualTo(MONTH)),
                 new Operation("add-partitions", "topicOperations().addPartitions(...)")
                         .needs(Acl.Scope.TOPICS, DESCRIBE, ALTER)
                         .with(Operation.Trait.MUTATES_PARTITIONS)

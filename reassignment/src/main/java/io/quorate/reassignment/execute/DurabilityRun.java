@@ -36,6 +36,8 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.KafkaException;
 import org.jspecify.annotations.Nullable;
@@ -103,7 +105,17 @@ final class DurabilityRun {
         Duration took = Duration.ofNanos(control.time().nanos() - began);
         LOGGER.info("Ended making a cluster durable (clusterId: {}, outcome: {})", plan.clusterId(), outcome);
         try {
-            return new DurabilityResult(outcome, readBack(outcome), failure, took);
+            Optional<ClusterState> state = readBack(outcome);
+            Optional<DurabilityChecklist> checklist = state.map(seen -> DurabilityChecklist.of(plan.policy(), seen));
+            List<String> missed =
+                    outcome == Outcome.COMPLETED ? state.map(this::missedTopics).orElse(List.of()) : List.of();
+            return missed.isEmpty()
+                    ? new DurabilityResult(outcome, checklist, failure, took)
+                    : new DurabilityResult(
+                            Outcome.FAILED,
+                            checklist,
+                            Optional.of(new OperationHaltedException("checking the result", missed, null)),
+                            took);
         } catch (KafkaOperationException | KafkaException e) {
             return new DurabilityResult(
                     Outcome.FAILED,
@@ -241,10 +253,28 @@ final class DurabilityRun {
     }
 
     /** What was done a moment ago may not be known to every broker yet, so a completed run looks more than once. */
-    private Optional<DurabilityChecklist> readBack(Outcome outcome) {
+    private Optional<ClusterState> readBack(Outcome outcome) {
         int looks = outcome == Outcome.COMPLETED ? MOST_LOOKS : 1;
-        return control.retry(looks, this::observe, seen -> seen.isPresent() && isFinal(seen.get()))
-                .map(state -> DurabilityChecklist.of(plan.policy(), state));
+        return control.retry(looks, this::observe, seen -> seen.isPresent() && isFinal(seen.get()));
+    }
+
+    /** Topics that need more replicas and that the plan did not know. No wait makes the policy hold for them. */
+    private List<String> missedTopics(ClusterState state) {
+        if (DurabilityChecklist.of(plan.policy(), state).isMet()) {
+            return List.of();
+        }
+        Set<String> planned = grownTopics(plan).collect(Collectors.toSet());
+        return grownTopics(DurabilityPlanner.targeting(plan.policy()).plan(state))
+                .filter(topic -> !planned.contains(topic))
+                .map(topic -> "topic " + topic
+                        + " was created or changed after the plan was made, and has too few replicas; plan again")
+                .toList();
+    }
+
+    private static Stream<String> grownTopics(DurabilityPlan plan) {
+        return plan.steps().stream()
+                .flatMap(step ->
+                        step instanceof DurabilityStep.GrowReplicas grow ? Stream.of(grow.topic()) : Stream.empty());
     }
 
     /** What the plan has left to the operator, such as a static quorum, is not waited for. */
@@ -253,6 +283,7 @@ final class DurabilityRun {
                 .flatMap(section -> section.gaps().stream())
                 .anyMatch(gap -> gap.kind() == Gap.Kind.DENIED);
         return refused
+                || !missedTopics(state).isEmpty()
                 || DurabilityChecklist.of(plan.policy(), state).isMet()
                 || ((!plan.advice().isEmpty() || state.topicVisibility().gap().isPresent())
                         && DurabilityPlanner.targeting(plan.policy())
