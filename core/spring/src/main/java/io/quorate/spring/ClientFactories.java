@@ -1,0 +1,54 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.spring;
+
+import java.lang.reflect.Field;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.springframework.kafka.config.AbstractKafkaListenerContainerFactory;
+import org.springframework.kafka.core.ConsumerFactory;
+import org.springframework.kafka.core.KafkaOperations;
+import org.springframework.kafka.core.ProducerFactory;
+import org.springframework.kafka.listener.AbstractMessageListenerContainer;
+import org.springframework.util.ReflectionUtils;
+
+/**
+ * Finds the client factory behind a bean. Many applications create their factory inside a {@code @Bean} method for a template or a
+ * listener container factory, so that it is no bean itself.
+ *
+ * <p>The result may be a mock or a custom factory whose {@code getConfigurationProperties()} is empty or unsupported.
+ */
+final class ClientFactories {
+    private ClientFactories() {}
+
+    /** The bean itself, or the factory of a {@code KafkaTemplate}. */
+    static Optional<ProducerFactory<?, ?>> producers(Object bean) {
+        if (bean instanceof ProducerFactory<?, ?> factory) {
+            return Optional.of(factory);
+        }
+        try {
+            return bean instanceof KafkaOperations<?, ?> template
+                    ? Optional.ofNullable(template.getProducerFactory())
+                    : Optional.empty();
+        } catch (UnsupportedOperationException e) {
+            // A RoutingKafkaTemplate has a factory for each topic pattern, and lists none of them.
+            return Optional.empty();
+        }
+    }
+
+    /** The bean itself, or the factory of a listener container factory or of a listener container. */
+    static Optional<ConsumerFactory<?, ?>> consumers(Object bean) {
+        Object found = bean;
+        if (bean instanceof AbstractKafkaListenerContainerFactory<?, ?, ?> containers) {
+            found = containers.getConsumerFactory();
+        } else if (bean instanceof AbstractMessageListenerContainer<?, ?> container) {
+            found = factoryOf(container);
+        }
+        return found instanceof ConsumerFactory<?, ?> factory ? Optional.of(factory) : Optional.empty();
+    }
+
+    /** A container has no getter for it, only a protected field. */
+    private static @Nullable Object factoryOf(AbstractMessageListenerContainer<?, ?> container) {
+        Field field = ReflectionUtils.findField(AbstractMessageListenerContainer.class, "consumerFactory");
+        return field != null && field.trySetAccessible() ? ReflectionUtils.getField(field, container) : null;
+    }
+}
