@@ -28,7 +28,7 @@ record ChangedTopics(AdminCalls calls, TopicReader topicReader, ConfigReader con
                 .filter(gap -> gap.kind() == Gap.Kind.VANISHED)
                 .map(Gap::subject)
                 .collect(Collectors.toSet());
-        if (subjects.isEmpty()) {
+        if (subjects.isEmpty() || calls.timeLeft().compareTo(PROPAGATION) <= 0) {
             return state;
         }
         List<String> changed = listed.stream()

@@ -1,25 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.observe;
 
-import io.quorate.cluster.Broker;
 import io.quorate.cluster.ClusterState;
-import io.quorate.cluster.Gap;
-import io.quorate.cluster.Observed;
-import io.quorate.cluster.TopicVisibility;
 import io.quorate.internal.Durations;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.time.Time;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.EnumSet;
-import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeSet;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.Admin;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads a cluster through {@code Admin} into a {@link ClusterState}. It changes nothing in the cluster.
@@ -48,24 +40,19 @@ import org.apache.kafka.clients.admin.Admin;
 public final class ClusterObserver {
     private final AdminCalls calls;
     private final Time time;
-    private final Set<Section> sections;
-    private final Predicate<String> topics;
-    private final Set<String> namedTopics;
-    private final boolean listing;
-    private final boolean checkVisibility;
-    private final boolean assumeVisible;
-    private final Set<String> topicConfigKeys;
+    private final @Nullable Duration timeout;
+    private final Observation.Request request;
 
     private ClusterObserver(Builder builder) {
         this.calls = new AdminCalls(builder.admin, builder.callTimeout);
         this.time = builder.time;
-        this.sections = builder.sections.clone();
-        this.topics = builder.topics;
-        this.namedTopics = builder.namedTopics;
-        this.listing = builder.listing;
-        this.checkVisibility = builder.checkVisibility;
-        this.assumeVisible = builder.assumeVisible;
-        this.topicConfigKeys = builder.topicConfigKeys;
+        this.timeout = builder.timeout;
+        this.request = new Observation.Request(
+                builder.sections.clone(),
+                new Observation.Topics(builder.topics, builder.namedTopics, builder.listing),
+                new Observation.Configs(builder.topicConfigs, builder.topicConfigKeys),
+                builder.checkVisibility,
+                builder.assumeVisible);
     }
 
     /**
@@ -89,126 +76,26 @@ public final class ClusterObserver {
     }
 
     /**
-     * Reads the cluster once. Blocks for a few call time-outs at most, however many brokers do not answer.
+     * Reads the cluster once. Blocks for a few call time-outs at most, however many brokers do not answer, and no longer than
+     * {@link Builder#timeout}.
      *
      * @return what was seen
      * @throws ClusterObservationException if no broker answers
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
     public ClusterState observe() {
-        var observedAt = time.now();
-        BrokerReader.Registered registered = new BrokerReader(calls).read();
-        ClusterState.Builder state =
-                ClusterState.builder(registered.clusterId(), observedAt).brokers(registered.brokers());
-        Set<Integer> online = state.build().onlineBrokers();
-
-        // Admin has one request in flight to each broker. A broker that waits for a controller which is not there
-        // would hold up what it knows by itself, so that comes first.
-        Observed<Set<String>> listed =
-                listing && readsTopics() ? calls.topics().names().observed("topics") : Observed.present(Set.of());
-        askBrokers(registered.brokers(), online, listed, state).forEach(Runnable::run);
-        TopicVisibility visibility = visibility(listed, state);
-        state.topicVisibility(assumeVisible ? visibility.acknowledged() : visibility);
-        askController(state).forEach(Runnable::run);
-        return new ChangedTopics(calls, new TopicReader(calls, online), new ConfigReader(calls, topicConfigKeys))
-                .resolve(state.build(), listed.orElse(Set.of()));
-    }
-
-    private boolean readsTopics() {
-        return sections.contains(Section.TOPICS) || sections.contains(Section.TOPIC_CONFIGS);
-    }
-
-    private TopicVisibility visibility(Observed<Set<String>> listed, ClusterState.Builder state) {
-        if (!checkVisibility || !listing || !sections.contains(Section.TOPICS)) {
-            return TopicVisibility.unknown(new Gap("the check", Gap.Kind.NOT_ASKED, "it was not requested"));
-        }
-        if (listed.value().isEmpty()) {
-            return TopicVisibility.unknown(listed.gaps().get(0));
-        }
-        VisibilityCheck check = new VisibilityCheck(calls, listed.value().get());
-        return sections.contains(Section.LOG_DIRS)
-                ? check.withLogDirs(state.build())
-                : check.withoutLogDirs(state.build());
-    }
-
-    /** Sends every question that brokers answer by themselves, and returns what waits for each answer. */
-    private List<Runnable> askBrokers(
-            Observed<List<Broker>> registered,
-            Set<Integer> online,
-            Observed<Set<String>> listed,
-            ClusterState.Builder state) {
-        List<Runnable> answers = new ArrayList<>();
-        ConfigReader configReader = new ConfigReader(calls, topicConfigKeys);
-        if (readsTopics()) {
-            answers.addAll(askTopics(online, listed, configReader, state));
-        }
-        if (sections.contains(Section.FEATURES)) {
-            answers.add(into(state::features, new QuorumReader(calls).askFeatures()));
-        }
-        if (sections.contains(Section.BROKER_CONFIGS)) {
-            answers.add(into(state::brokerConfigs, ofEach(registered, () -> configReader.askBrokers(online))));
-            answers.add(into(state::clusterDefaults, configReader.askClusterDefaults()));
-        }
-        if (sections.contains(Section.LOG_DIRS)) {
-            answers.add(into(state::logDirs, ofEach(registered, () -> new LogDirReader(calls).ask(online))));
-        }
-        return answers;
-    }
-
-    private List<Runnable> askTopics(
-            Set<Integer> online, Observed<Set<String>> listed, ConfigReader configReader, ClusterState.Builder state) {
-        TopicReader topicReader = new TopicReader(calls, online);
-
-        if (listed.value().isEmpty()) {
-            Gap unlisted = listed.gaps().get(0);
-            state.topics(Observed.unavailable(unlisted)).topicConfigs(Observed.unavailable(unlisted));
-            return List.of();
-        }
-        List<String> names =
-                listed.value().get().stream().filter(topics).sorted().toList();
-        Set<String> unlisted = new TreeSet<>(namedTopics);
-        names.forEach(unlisted::remove);
-        List<Runnable> answers = new ArrayList<>();
-        if (sections.contains(Section.TOPICS)) {
-            answers.add(into(state::topics, topicReader.askTopics(names, unlisted)));
-        }
-        if (sections.contains(Section.TOPIC_CONFIGS)) {
-            answers.add(into(state::topicConfigs, configReader.askTopics(names, unlisted)));
-        }
-        return answers;
-    }
-
-    /** Sends every question that brokers forward to the active controller. */
-    private List<Runnable> askController(ClusterState.Builder state) {
-        List<Runnable> answers = new ArrayList<>();
-        if (sections.contains(Section.QUORUM)) {
-            answers.add(into(state::quorum, new QuorumReader(calls).askQuorum()));
-        }
-        if (sections.contains(Section.REASSIGNMENTS)) {
-            answers.add(into(state::reassignments, new TopicReader(calls, Set.of()).askReassignments()));
-        }
-        return answers;
-    }
-
-    /** Asks each broker; where nobody tells which there are, nothing was seen of any. */
-    private static <T> Supplier<Observed<T>> ofEach(
-            Observed<List<Broker>> registered, Supplier<Supplier<Observed<T>>> question) {
-        return registered.value().isPresent()
-                ? question.get()
-                : () -> Observed.unavailable(registered.gaps().get(0));
-    }
-
-    private static <T> Runnable into(Consumer<Observed<T>> section, Supplier<Observed<T>> answer) {
-        return () -> section.accept(answer.get());
+        return new Observation(timeout == null ? calls : calls.within(timeout), request).read(time.now());
     }
 
     /** Builds a {@link ClusterObserver}. Not thread-safe. */
     public static final class Builder {
         private final Admin admin;
         private Duration callTimeout = Duration.ofSeconds(10);
+        private @Nullable Duration timeout;
         private Time time = Time.system();
         private EnumSet<Section> sections = EnumSet.allOf(Section.class);
         private Predicate<String> topics = name -> true;
+        private Predicate<String> topicConfigs = name -> true;
         private Set<String> namedTopics = Set.of();
         private boolean listing = true;
         private boolean checkVisibility = true;
@@ -229,6 +116,23 @@ public final class ClusterObserver {
          */
         public Builder callTimeout(Duration timeout) {
             this.callTimeout = Durations.positive("callTimeout", timeout);
+            return this;
+        }
+
+        /**
+         * Sets the limit of each whole {@link ClusterObserver#observe()}, including retries. It runs on the system clock. A section that
+         * is not read in time has an {@code UNREACHABLE} gap; if the brokers are not, {@code observe()} throws. If not set, only
+         * {@link #callTimeout} applies.
+         *
+         * @param limit zero or more; with zero no request is sent
+         * @return this builder
+         * @throws IllegalArgumentException if it is negative
+         */
+        public Builder timeout(Duration limit) {
+            if (limit.isNegative()) {
+                throw new IllegalArgumentException("timeout must not be negative, but is " + limit);
+            }
+            this.timeout = limit;
             return this;
         }
 
@@ -285,6 +189,18 @@ public final class ClusterObserver {
          */
         public Builder withoutListing() {
             this.listing = false;
+            return this;
+        }
+
+        /**
+         * Sets the topics whose configs are read for {@link Section#TOPIC_CONFIGS}, which needs DESCRIBE_CONFIGS on each. The others have
+         * neither configs nor a gap, and no request is sent if none is wanted. If not set, all topics that are read.
+         *
+         * @param wanted tells by name
+         * @return this builder
+         */
+        public Builder topicConfigs(Predicate<String> wanted) {
+            this.topicConfigs = Objects.requireNonNull(wanted, "wanted");
             return this;
         }
 

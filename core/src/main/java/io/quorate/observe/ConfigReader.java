@@ -16,6 +16,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.apache.kafka.clients.admin.Config;
@@ -64,9 +65,15 @@ final class ConfigReader {
 
     private final AdminCalls calls;
     private final Set<String> topicKeys;
+    private final Predicate<String> wantedTopics;
 
     ConfigReader(AdminCalls calls, Set<String> moreTopicKeys) {
+        this(calls, moreTopicKeys, name -> true);
+    }
+
+    ConfigReader(AdminCalls calls, Set<String> moreTopicKeys, Predicate<String> wantedTopics) {
         this.calls = calls;
+        this.wantedTopics = wantedTopics;
         this.topicKeys = new HashSet<>(TOPIC_KEYS);
         this.topicKeys.addAll(moreTopicKeys);
     }
@@ -76,6 +83,7 @@ final class ConfigReader {
 
         List<String> names = new ArrayList<>(listed);
         names.addAll(unlisted);
+        names.removeIf(wantedTopics.negate());
         Replies<String, ConfigSet> replies =
                 calls.configs().describe(names, ConfigCalls::topic, (name, config) -> relevant(config, topicKeys));
         return () -> {

@@ -3,13 +3,11 @@ package io.quorate.observe;
 
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
-import io.quorate.cluster.OngoingReassignment;
 import io.quorate.cluster.Partition;
 import io.quorate.cluster.Topic;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.Replies;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,7 +19,7 @@ import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.jspecify.annotations.Nullable;
 
-/** Reads topics, internal ones too, and the reassignments that are going on. */
+/** Reads topics, internal ones too. */
 final class TopicReader {
 
     private final AdminCalls calls;
@@ -74,22 +72,6 @@ final class TopicReader {
 
     private static boolean isAbout(Set<String> names, Gap gap) {
         return names.stream().map(Gap::topicSubject).anyMatch(gap.subject()::equals);
-    }
-
-    Supplier<Observed<List<OngoingReassignment>>> askReassignments() {
-        return calls.replicas()
-                .reassignments()
-                .map(all -> all.entrySet().stream()
-                        .map(entry -> new OngoingReassignment(
-                                entry.getKey(),
-                                entry.getValue().replicas(),
-                                entry.getValue().addingReplicas(),
-                                entry.getValue().removingReplicas()))
-                        .sorted(Comparator.comparing(
-                                        (OngoingReassignment r) -> r.partition().topic())
-                                .thenComparing(r -> r.partition().partition()))
-                        .toList())
-                .later("reassignments");
     }
 
     private static Topic topic(TopicDescription description) {

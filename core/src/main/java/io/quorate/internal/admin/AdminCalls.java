@@ -40,27 +40,42 @@ public final class AdminCalls {
     private final Duration callTimeout;
     private final Duration quotaWait;
     private final boolean retries;
+    private final Deadline deadline;
 
     public AdminCalls(Admin admin, Duration callTimeout) {
-        this(admin, callTimeout, QUOTA_WAIT, true);
+        this(admin, callTimeout, QUOTA_WAIT, true, Deadline.NONE);
     }
 
-    private AdminCalls(Admin admin, Duration callTimeout, Duration quotaWait, boolean retries) {
+    private AdminCalls(Admin admin, Duration callTimeout, Duration quotaWait, boolean retries, Deadline deadline) {
         ClientFeature.demandOldest();
         this.admin = requireNonNull(admin, "admin");
         this.callTimeout = callTimeout;
         this.quotaWait = quotaWait;
         this.retries = retries;
+        this.deadline = deadline;
     }
 
     /** For probes to which a timeout is an answer. */
     public AdminCalls withoutRetries() {
-        return new AdminCalls(admin, callTimeout, quotaWait, false);
+        return new AdminCalls(admin, callTimeout, quotaWait, false, deadline);
     }
 
     /** Limits how long a write waits for a mutation quota; five minutes if not set. */
     public AdminCalls withQuotaWait(Duration limit) {
-        return new AdminCalls(admin, callTimeout, limit, retries);
+        return new AdminCalls(admin, callTimeout, limit, retries, deadline);
+    }
+
+    /**
+     * Limits all calls together, from now and on the system clock: no attempt, retry, batch or quota wait extends beyond the limit, and
+     * a later call fails at once with a {@code TimeoutException}. An earlier limit stays in force.
+     */
+    public AdminCalls within(Duration limit) {
+        return new AdminCalls(admin, callTimeout, quotaWait, retries, Deadline.after(deadline.cap(limit)));
+    }
+
+    /** What is left of the limit of {@link #within}; never negative, and practically infinite without a limit. */
+    public Duration timeLeft() {
+        return deadline.left();
     }
 
     /** The client, to be passed to other features. */
@@ -111,14 +126,14 @@ public final class AdminCalls {
             Function<List<K>, Map<K, KafkaException>> write,
             Function<List<K>, Function<K, Recheck>> read) {
         Map<K, KafkaException> failures = new LinkedHashMap<>(write.apply(List.copyOf(keys)));
-        List<K> unsure = keysOf(failures, AdminErrors::isWorthRewriting);
+        List<K> unsure = keysOf(failures, error -> AdminErrors.isWorthRewriting(error) && !Deadline.caused(error));
         List<K> again = recheck(unsure, read, failures);
         if (!again.isEmpty()) {
             again.forEach(failures::remove);
             Map<K, KafkaException> second = write.apply(again);
             failures.putAll(second);
             // The first write may have arrived late, and made the second one fail.
-            recheck(List.copyOf(second.keySet()), read, failures);
+            recheck(keysOf(second, error -> !Deadline.caused(error)), read, failures);
         }
         return failures;
     }
@@ -168,7 +183,7 @@ public final class AdminCalls {
     }
 
     <K, V> Replies<K, V> read(Collection<K> keys, Call<K, V> call) {
-        return new Replies<>(call, keys, callTimeout, new ReadRetry(admin, callTimeout, retries));
+        return new Replies<>(call, keys, callTimeout, new ReadRetry(admin, callTimeout, retries, deadline), deadline);
     }
 
     <V> Reply<V> read(Call<String, V> call) {
@@ -212,6 +227,7 @@ public final class AdminCalls {
                             return throttleTime(failures);
                         },
                         wait -> wait.isEmpty()
+                                || wait.get().compareTo(deadline.left()) >= 0
                                 || wait.get()
                                                 .plusNanos(Time.system().nanos() - start)
                                                 .compareTo(quotaWait)

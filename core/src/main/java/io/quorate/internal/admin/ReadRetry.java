@@ -27,18 +27,21 @@ final class ReadRetry {
     private static final Duration MAX_BOOTSTRAP = Duration.ofSeconds(40);
     private static final int MAX_ATTEMPTS = 16;
     private static final IntervalFunction BACKOFF = IntervalFunction.ofRandomized(Duration.ofMillis(50));
+    private static final Duration MAX_BACKOFF = Duration.ofMillis(76);
 
     private final Admin admin;
     private final Duration timeout;
     private final boolean enabled;
+    private final Deadline deadline;
 
     /** The client's timeouts run on the system clock, whichever clock the caller has. */
     private final long start = Time.system().nanos();
 
-    ReadRetry(Admin admin, Duration timeout, boolean enabled) {
+    ReadRetry(Admin admin, Duration timeout, boolean enabled, Deadline deadline) {
         this.admin = admin;
         this.timeout = timeout;
         this.enabled = enabled;
+        this.deadline = deadline;
     }
 
     Duration firstTimeout(Call<?, ?> call) {
@@ -57,6 +60,7 @@ final class ReadRetry {
                 .maxAttempts(MAX_ATTEMPTS)
                 .intervalFunction(BACKOFF)
                 .retryOnException(error -> error instanceof KafkaException
+                        && deadline.left().compareTo(MAX_BACKOFF) > 0
                         && (attempts.get() <= (call.trial().isPresent() ? 2 : 1) || bootstrapHangs(call, error)))
                 .build();
         try {

@@ -1,10 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.internal.admin;
 
+import io.quorate.cluster.Observed;
+import io.quorate.cluster.OngoingReassignment;
+import io.quorate.cluster.Topic;
+import io.quorate.internal.ByPartition;
 import java.util.Collection;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.Admin;
@@ -27,6 +33,8 @@ public final class ReplicaCalls {
     /** A request for 10,000 partitions is applied in part and answered with an unknown error (seen on 4.3.1). */
     private static final int MAX_PARTITIONS = 500;
 
+    private static final String REASSIGNMENTS = "reassignments";
+
     private final AdminCalls calls;
     private final Admin admin;
 
@@ -40,6 +48,40 @@ public final class ReplicaCalls {
                                 new ListPartitionReassignmentsOptions().timeoutMs(timeoutMs))
                         .reassignments())
                 .needsOnCluster(AclOperation.DESCRIBE));
+    }
+
+    /** Lists only these partitions, so that the response does not grow with the reassignments of other topics. */
+    public Reply<Map<TopicPartition, PartitionReassignment>> reassignments(Set<TopicPartition> partitions) {
+        if (partitions.isEmpty()) {
+            return Map::of;
+        }
+        return calls.read(Call.single("ListPartitionReassignments", timeoutMs -> admin.listPartitionReassignments(
+                                partitions, new ListPartitionReassignmentsOptions().timeoutMs(timeoutMs))
+                        .reassignments())
+                .needsOnCluster(AclOperation.DESCRIBE));
+    }
+
+    /** Sends the request for all reassignments, and returns what waits for them. */
+    public Supplier<Observed<List<OngoingReassignment>>> allOngoing() {
+        return reassignments().map(ReplicaCalls::sorted).later(REASSIGNMENTS);
+    }
+
+    /** Waits for the reassignments of these topics: one request, or none without topics. */
+    public Observed<List<OngoingReassignment>> ongoing(Collection<Topic> topics) {
+        return reassignments(new HashSet<>(LeaderCalls.partitions(topics)))
+                .map(ReplicaCalls::sorted)
+                .observed(REASSIGNMENTS);
+    }
+
+    private static List<OngoingReassignment> sorted(Map<TopicPartition, PartitionReassignment> listed) {
+        return listed.entrySet().stream()
+                .sorted(Map.Entry.comparingByKey(ByPartition.ORDER))
+                .map(entry -> new OngoingReassignment(
+                        entry.getKey(),
+                        entry.getValue().replicas(),
+                        entry.getValue().addingReplicas(),
+                        entry.getValue().removingReplicas()))
+                .toList();
     }
 
     /** An empty target cancels the partition's reassignment. */

@@ -30,14 +30,16 @@ public final class Replies<K, V> {
     private final Call<K, V> call;
     private final Duration timeout;
     private final ReadRetry retry;
+    private final Deadline deadline;
     private final List<Slot> slots = new ArrayList<>();
     private boolean complete;
     private boolean clientIsDead;
 
-    Replies(Call<K, V> call, Collection<K> keys, Duration timeout, ReadRetry retry) {
+    Replies(Call<K, V> call, Collection<K> keys, Duration timeout, ReadRetry retry, Deadline deadline) {
         this.call = call;
         this.timeout = timeout;
         this.retry = retry;
+        this.deadline = deadline;
         keys.forEach(key -> slots.add(new Slot(key)));
         if (!call.isSequential()) {
             send(slots, retry.firstTimeout(call));
@@ -135,15 +137,21 @@ public final class Replies<K, V> {
     }
 
     private void send(List<Slot> wanted, Duration limit) {
-        Function<K, Optional<KafkaException>> guard = call.guard(keys(wanted));
+        Function<K, Optional<KafkaException>> guard =
+                deadline.hasPassed() ? key -> Optional.empty() : call.guard(keys(wanted));
         for (Slot slot : wanted) {
             slot.failure = guard.apply(slot.key).orElse(null);
             slot.withheld = slot.failure != null;
         }
         for (List<Slot> batch :
                 call.batches(wanted.stream().filter(slot -> !slot.withheld).toList(), slot -> slot.key)) {
+            if (deadline.hasPassed()) {
+                KafkaException late = deadline.exceeded("Could not send " + call.name());
+                batch.forEach(slot -> slot.failure = late);
+                continue;
+            }
             try {
-                Call.Futures<K, V> futures = call.send(keys(batch), limit);
+                Call.Futures<K, V> futures = call.send(keys(batch), deadline.cap(limit));
                 batch.forEach(slot -> slot.future = requireNonNull(futures.of(slot.key), call.name()));
             } catch (KafkaException e) {
                 batch.stream()
@@ -151,6 +159,11 @@ public final class Replies<K, V> {
                         .forEach(slot -> slot.failure = call.explain(slot.key, e));
             }
         }
+    }
+
+    /** Twice the timeout: describeTopics makes two requests, each with the whole of it. */
+    private Duration patience() {
+        return clientIsDead ? Duration.ZERO : deadline.cap(timeout.multipliedBy(2).plus(GRACE));
     }
 
     private List<K> keys(List<Slot> some) {
@@ -186,20 +199,15 @@ public final class Replies<K, V> {
                 return;
             }
             try {
-                // Twice the timeout: describeTopics makes two requests, each with the whole of it.
-                value = future.isDone()
-                        ? future.get()
-                        : future.get(
-                                clientIsDead
-                                        ? 0
-                                        : timeout.multipliedBy(2).plus(GRACE).toMillis(),
-                                TimeUnit.MILLISECONDS);
+                value = future.isDone() ? future.get() : future.get(patience().toMillis(), TimeUnit.MILLISECONDS);
             } catch (ExecutionException e) {
                 failure = call.explain(
                         key, e.getCause() instanceof KafkaException cause ? cause : new KafkaException(e.getCause()));
             } catch (java.util.concurrent.TimeoutException e) {
                 clientIsDead = true;
-                failure = new TimeoutException("No response to " + call.name() + " within " + timeout, e);
+                failure = deadline.hasPassed()
+                        ? deadline.exceeded("No response to " + call.name())
+                        : new TimeoutException("No response to " + call.name() + " within " + timeout, e);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 throw new OperationInterruptedException(call.name());

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.CreatePartitionsOptions;
 import org.apache.kafka.clients.admin.CreateTopicsOptions;
@@ -40,13 +41,26 @@ public final class TopicCalls {
                 .names()));
     }
 
+    /** What the principal may do on each topic; nothing where the cluster does not report it. Unsupported before Kafka 2.3. */
+    public Replies<String, Set<AclOperation>> authorizedOperations(Collection<String> names) {
+        return describe(
+                names,
+                topic -> topic.authorizedOperations() == null ? Set.of() : topic.authorizedOperations(),
+                () -> new DescribeTopicsOptions().includeAuthorizedOperations(true));
+    }
+
     public <T> Replies<String, T> describe(Collection<String> names, Function<TopicDescription, T> convert) {
+        return describe(names, convert, DescribeTopicsOptions::new);
+    }
+
+    private <T> Replies<String, T> describe(
+            Collection<String> names, Function<TopicDescription, T> convert, Supplier<DescribeTopicsOptions> options) {
         return calls.read(
                 names,
                 new Call<String, T>(
                                 "DescribeTopics",
                                 (batch, timeoutMs) -> Call.converted(
-                                        admin.describeTopics(batch, new DescribeTopicsOptions().timeoutMs(timeoutMs))
+                                        admin.describeTopics(batch, options.get().timeoutMs(timeoutMs))
                                                 .topicNameValues()::get,
                                         convert))
                         .needs(name -> RequiredAcl.topic(AclOperation.DESCRIBE, name)));

@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.internal.admin;
+
+import io.quorate.time.Time;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import org.apache.kafka.common.errors.TimeoutException;
+
+/** The limit of several calls together. It runs on the system clock, as the client's timeouts do. */
+record Deadline(long start, Duration limit) {
+    static final Deadline NONE = after(ChronoUnit.FOREVER.getDuration());
+
+    static Deadline after(Duration limit) {
+        return new Deadline(Time.system().nanos(), limit);
+    }
+
+    /** Whole milliseconds, which is what the client takes; never negative. */
+    Duration left() {
+        Duration left = limit.minusNanos(Time.system().nanos() - start);
+        return left.isNegative() ? Duration.ZERO : left.truncatedTo(ChronoUnit.MILLIS);
+    }
+
+    boolean hasPassed() {
+        return left().isZero();
+    }
+
+    Duration cap(Duration wait) {
+        Duration left = left();
+        return wait.compareTo(left) < 0 ? wait : left;
+    }
+
+    TimeoutException exceeded(String what) {
+        return new TimeoutException(what + " within the remaining " + limit.toMillis() + " ms.", new Exceeded());
+    }
+
+    /** Whether an error is one of {@link #exceeded}, after which neither a read nor a write can succeed. */
+    static boolean caused(Throwable error) {
+        return error.getCause() instanceof Exceeded;
+    }
+
+    private static final class Exceeded extends Exception {
+        private static final long serialVersionUID = 1L;
+
+        Exceeded() {
+            super("The overall timeout has expired.", null, false, false);
+        }
+    }
+}

@@ -1,0 +1,148 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.observe;
+
+import io.quorate.cluster.Broker;
+import io.quorate.cluster.ClusterState;
+import io.quorate.cluster.Gap;
+import io.quorate.cluster.Observed;
+import io.quorate.cluster.TopicVisibility;
+import io.quorate.internal.admin.AdminCalls;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/** One run of a {@link ClusterObserver}, with calls that share its timeout. */
+final class Observation {
+    private final AdminCalls calls;
+    private final Request request;
+    private final Set<Section> sections;
+    private final Topics topics;
+    private final ConfigReader configReader;
+
+    /** What to read; see {@link ClusterObserver.Builder}. */
+    record Request(
+            Set<Section> sections, Topics topics, Configs configs, boolean checkVisibility, boolean assumeVisible) {}
+
+    record Topics(Predicate<String> wanted, Set<String> named, boolean listing) {}
+
+    record Configs(Predicate<String> topics, Set<String> keys) {}
+
+    Observation(AdminCalls calls, Request request) {
+        this.calls = calls;
+        this.request = request;
+        this.sections = request.sections();
+        this.topics = request.topics();
+        this.configReader = new ConfigReader(
+                calls, request.configs().keys(), request.configs().topics());
+    }
+
+    ClusterState read(Instant observedAt) {
+        BrokerReader.Registered registered = new BrokerReader(calls).read();
+        ClusterState.Builder state =
+                ClusterState.builder(registered.clusterId(), observedAt).brokers(registered.brokers());
+        Set<Integer> online = state.build().onlineBrokers();
+
+        // Admin has one request in flight to each broker. A broker that waits for a controller which is not there
+        // would hold up what it knows by itself, so that comes first.
+        Observed<Set<String>> listed =
+                topics.listing() && readsTopics() ? calls.topics().names().observed("topics") : Observed.present(Set.of());
+        askBrokers(registered.brokers(), online, listed, state).forEach(Runnable::run);
+        TopicVisibility visibility = visibility(listed, state);
+        state.topicVisibility(request.assumeVisible() ? visibility.acknowledged() : visibility);
+        askController(state).forEach(Runnable::run);
+        return new ChangedTopics(calls, new TopicReader(calls, online), configReader)
+                .resolve(state.build(), listed.orElse(Set.of()));
+    }
+
+    private boolean readsTopics() {
+        return sections.contains(Section.TOPICS) || sections.contains(Section.TOPIC_CONFIGS);
+    }
+
+    private TopicVisibility visibility(Observed<Set<String>> listed, ClusterState.Builder state) {
+        if (!request.checkVisibility() || !topics.listing() || !sections.contains(Section.TOPICS)) {
+            return TopicVisibility.unknown(new Gap("the check", Gap.Kind.NOT_ASKED, "it was not requested"));
+        }
+        if (listed.value().isEmpty()) {
+            return TopicVisibility.unknown(listed.gaps().get(0));
+        }
+        VisibilityCheck check = new VisibilityCheck(calls, listed.value().get());
+        return sections.contains(Section.LOG_DIRS)
+                ? check.withLogDirs(state.build())
+                : check.withoutLogDirs(state.build());
+    }
+
+    /** Sends every question that brokers answer by themselves, and returns what waits for each answer. */
+    private List<Runnable> askBrokers(
+            Observed<List<Broker>> registered,
+            Set<Integer> online,
+            Observed<Set<String>> listed,
+            ClusterState.Builder state) {
+        List<Runnable> answers = new ArrayList<>();
+        if (readsTopics()) {
+            answers.addAll(askTopics(online, listed, state));
+        }
+        if (sections.contains(Section.FEATURES)) {
+            answers.add(into(state::features, new QuorumReader(calls).askFeatures()));
+        }
+        if (sections.contains(Section.BROKER_CONFIGS)) {
+            answers.add(into(state::brokerConfigs, ofEach(registered, () -> configReader.askBrokers(online))));
+            answers.add(into(state::clusterDefaults, configReader.askClusterDefaults()));
+        }
+        if (sections.contains(Section.LOG_DIRS)) {
+            answers.add(into(state::logDirs, ofEach(registered, () -> new LogDirReader(calls).ask(online))));
+        }
+        return answers;
+    }
+
+    private List<Runnable> askTopics(
+            Set<Integer> online, Observed<Set<String>> listed, ClusterState.Builder state) {
+        TopicReader topicReader = new TopicReader(calls, online);
+
+        if (listed.value().isEmpty()) {
+            Gap unlisted = listed.gaps().get(0);
+            state.topics(Observed.unavailable(unlisted)).topicConfigs(Observed.unavailable(unlisted));
+            return List.of();
+        }
+        List<String> names =
+                listed.value().get().stream().filter(topics.wanted()).sorted().toList();
+        Set<String> unlisted = new TreeSet<>(topics.named());
+        names.forEach(unlisted::remove);
+        List<Runnable> answers = new ArrayList<>();
+        if (sections.contains(Section.TOPICS)) {
+            answers.add(into(state::topics, topicReader.askTopics(names, unlisted)));
+        }
+        if (sections.contains(Section.TOPIC_CONFIGS)) {
+            answers.add(into(state::topicConfigs, configReader.askTopics(names, unlisted)));
+        }
+        return answers;
+    }
+
+    /** Sends every question that brokers forward to the active controller. */
+    private List<Runnable> askController(ClusterState.Builder state) {
+        List<Runnable> answers = new ArrayList<>();
+        if (sections.contains(Section.QUORUM)) {
+            answers.add(into(state::quorum, new QuorumReader(calls).askQuorum()));
+        }
+        if (sections.contains(Section.REASSIGNMENTS)) {
+            answers.add(into(state::reassignments, calls.replicas().allOngoing()));
+        }
+        return answers;
+    }
+
+    /** Asks each broker; where nobody tells which there are, nothing was seen of any. */
+    private static <T> Supplier<Observed<T>> ofEach(
+            Observed<List<Broker>> registered, Supplier<Supplier<Observed<T>>> question) {
+        return registered.value().isPresent()
+                ? question.get()
+                : () -> Observed.unavailable(registered.gaps().get(0));
+    }
+
+    private static <T> Runnable into(Consumer<Observed<T>> section, Supplier<Observed<T>> answer) {
+        return () -> section.accept(answer.get());
+    }
+}
