@@ -49,7 +49,7 @@ public final class ClusterState {
         this.brokers = builder.brokers;
         this.quorum = builder.quorum;
         this.features = builder.features;
-        this.topics = builder.topics;
+        this.topics = Targets.overlay(builder.topics, builder.reassignments.orElse(List.of()));
         this.topicConfigs = builder.topicConfigs;
         this.brokerConfigs = builder.brokerConfigs;
         this.clusterDefaults = builder.clusterDefaults;
@@ -104,7 +104,7 @@ public final class ClusterState {
         return features;
     }
 
-    /** {@return the topics, internal ones too, by name in alphabetical order} */
+    /** {@return the topics, internal ones too, by name in alphabetical order, with the targets of {@link #reassignments()}} */
     public Observed<Map<String, Topic>> topics() {
         return topics;
     }

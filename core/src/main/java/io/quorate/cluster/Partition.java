@@ -3,6 +3,7 @@ package io.quorate.cluster;
 
 import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One partition of a topic as it was seen.
@@ -19,6 +20,7 @@ public final class Partition {
     private final List<Integer> isr;
     private final List<Integer> elr;
     private final List<Integer> lastKnownElr;
+    private final @Nullable List<Integer> target;
 
     private Partition(Builder builder) {
         this.index = builder.index;
@@ -27,6 +29,7 @@ public final class Partition {
         this.isr = builder.isr;
         this.elr = builder.elr;
         this.lastKnownElr = builder.lastKnownElr;
+        this.target = builder.target;
     }
 
     /**
@@ -54,12 +57,27 @@ public final class Partition {
     }
 
     /**
-     * Returns the replicas.
+     * Returns the replicas. During a reassignment these are the old and the new ones; see {@link #targetReplicas()}.
      *
      * @return node ids, the preferred leader first
      */
     public List<Integer> replicas() {
         return replicas;
+    }
+
+    /** {@return whether {@link ClusterState#reassignments()} lists this partition; {@code false} if that section was not read} */
+    public boolean isReassigning() {
+        return target != null;
+    }
+
+    /** {@return the replicas that remain when the ongoing reassignment completes; {@link #replicas()} if none is known} */
+    public List<Integer> targetReplicas() {
+        return target == null ? replicas : target;
+    }
+
+    /** {@return the number of {@linkplain #targetReplicas() target replicas}} */
+    public int targetReplicationFactor() {
+        return targetReplicas().size();
     }
 
     /** {@return the in-sync replicas} */
@@ -100,12 +118,18 @@ public final class Partition {
     }
 
     /**
-     * Tells whether a replica is out of sync.
+     * Tells whether the partition has fewer in-sync replicas than it should. A replica that is being copied to replace another
+     * one does not make it under-replicated.
      *
-     * @return {@code true} if the ISR is smaller than the replicas
+     * @return {@code true} if the ISR is smaller than the {@linkplain #targetReplicationFactor() target replication factor}
      */
     public boolean isUnderReplicated() {
-        return isr.size() < replicas.size();
+        return isr.size() < targetReplicationFactor();
+    }
+
+    /** {@return whether every replica is in the ISR, including those that a reassignment adds or removes} */
+    public boolean isFullyInSync() {
+        return isr.size() >= replicas.size();
     }
 
     /**
@@ -137,6 +161,7 @@ public final class Partition {
         builder.isr = isr;
         builder.elr = elr;
         builder.lastKnownElr = lastKnownElr;
+        builder.target = target;
         return builder;
     }
 
@@ -148,7 +173,8 @@ public final class Partition {
                 && replicas.equals(that.replicas)
                 && isr.equals(that.isr)
                 && elr.equals(that.elr)
-                && lastKnownElr.equals(that.lastKnownElr);
+                && lastKnownElr.equals(that.lastKnownElr)
+                && Objects.equals(target, that.target);
     }
 
     @Override
@@ -159,6 +185,7 @@ public final class Partition {
     @Override
     public String toString() {
         return "Partition " + index + " leader=" + leader + " replicas=" + replicas + " isr=" + isr
+                + (target == null ? "" : " target=" + target)
                 + (elr.isEmpty() ? "" : " elr=" + elr)
                 + (lastKnownElr.isEmpty() ? "" : " lastKnownElr=" + lastKnownElr);
     }
@@ -171,6 +198,7 @@ public final class Partition {
         private List<Integer> isr = List.of();
         private List<Integer> elr = List.of();
         private List<Integer> lastKnownElr = List.of();
+        private @Nullable List<Integer> target;
 
         private Builder(int index) {
             this.index = index;
@@ -188,13 +216,19 @@ public final class Partition {
         }
 
         /**
-         * Sets the replicas. If not set, there are none.
+         * Sets the replicas, and discards the target of a reassignment. If not set, there are none.
          *
          * @param nodeIds the preferred leader first
          * @return this builder
          */
         public Builder replicas(List<Integer> nodeIds) {
             this.replicas = List.copyOf(nodeIds);
+            this.target = null;
+            return this;
+        }
+
+        Builder target(@Nullable List<Integer> nodeIds) {
+            this.target = nodeIds;
             return this;
         }
 

@@ -5,6 +5,7 @@ import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.RandomAccess;
@@ -12,6 +13,7 @@ import java.util.Set;
 import java.util.function.Function;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A topic and its partitions as they were seen.
@@ -29,6 +31,9 @@ public final class Topic {
     private final IntLists elr;
     private final IntLists lastKnownElr;
 
+    /** By partition, only for those that are being reassigned. */
+    private final Map<Integer, List<Integer>> targets;
+
     private Topic(Builder builder) {
         this.name = builder.name;
         this.id = builder.id;
@@ -38,6 +43,27 @@ public final class Topic {
         this.isr = column(builder.partitions, Partition::isr).sharedWith(replicas);
         this.elr = column(builder.partitions, Partition::elr);
         this.lastKnownElr = column(builder.partitions, Partition::lastKnownElr).sharedWith(elr);
+        this.targets = Targets.of(builder.partitions);
+    }
+
+    private Topic(Topic seen, Map<Integer, List<Integer>> targets) {
+        this.name = seen.name;
+        this.id = seen.id;
+        this.internal = seen.internal;
+        this.leaders = seen.leaders;
+        this.replicas = seen.replicas;
+        this.isr = seen.isr;
+        this.elr = seen.elr;
+        this.lastKnownElr = seen.lastKnownElr;
+        this.targets = targets;
+    }
+
+    Map<Integer, List<Integer>> targets() {
+        return targets;
+    }
+
+    Topic withTargets(Map<Integer, List<Integer>> byPartition) {
+        return new Topic(this, Map.copyOf(byPartition));
     }
 
     private static IntLists column(List<Partition> partitions, Function<Partition, List<Integer>> list) {
@@ -100,11 +126,13 @@ public final class Topic {
                 .isr(isr.get(index))
                 .elr(elr.get(index))
                 .lastKnownElr(lastKnownElr.get(index))
+                .target(target(index))
                 .build();
     }
 
     /**
-     * Returns how many replicas a partition has, without making an object.
+     * Returns the length of a partition's replica list, without making an object. During a reassignment the list holds the old
+     * and the new replicas; see {@link #targetReplicationFactor}.
      *
      * @param index the partition, from 0
      * @return the number of replicas
@@ -112,6 +140,46 @@ public final class Topic {
      */
     public int replicationFactor(int index) {
         return replicas.size(index);
+    }
+
+    /**
+     * Returns how many replicas a partition has when its ongoing reassignment completes.
+     *
+     * @param index the partition, from 0
+     * @return the number of {@linkplain #targetReplicas target replicas}
+     * @throws IndexOutOfBoundsException if there is no such partition
+     */
+    public int targetReplicationFactor(int index) {
+        List<Integer> target = target(index);
+        return target == null ? replicas.size(index) : target.size();
+    }
+
+    /**
+     * Returns the replicas that a partition has when its ongoing reassignment completes.
+     *
+     * @param index the partition, from 0
+     * @return node ids, the preferred leader first; the replica list unless the partition {@linkplain #isReassigning is being reassigned}
+     * @throws IndexOutOfBoundsException if there is no such partition
+     */
+    public List<Integer> targetReplicas(int index) {
+        List<Integer> target = target(index);
+        return target == null ? replicas.get(index) : target;
+    }
+
+    /**
+     * Tells whether {@link ClusterState#reassignments()} of the state that holds this topic lists a partition.
+     *
+     * @param index the partition, from 0
+     * @return {@code false} also if that section was not read
+     * @throws IndexOutOfBoundsException if there is no such partition
+     */
+    public boolean isReassigning(int index) {
+        return target(index) != null;
+    }
+
+    private @Nullable List<Integer> target(int index) {
+        Objects.checkIndex(index, leaders.length);
+        return targets.isEmpty() ? null : targets.get(index);
     }
 
     /** {@return a gap if the cluster does not report this topic's replicas, as on Azure Event Hubs; replica and ISR counts of 0 then mean unknown} */

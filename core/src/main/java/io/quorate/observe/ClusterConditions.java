@@ -68,7 +68,7 @@ public final class ClusterConditions {
                 if (topics.test(topic.name())) {
                     topic.replicaGap().ifPresent(gap -> missing.add(gap.describe()));
                     topic.partitions().stream()
-                            .filter(partition -> partition.isOffline() || partition.isUnderReplicated())
+                            .filter(partition -> partition.isOffline() || !partition.isFullyInSync())
                             .forEach(partition -> missing.add(outOfSync(topic, partition)));
                 }
             }

@@ -124,14 +124,16 @@ public record ConfigRisk(Risk risk, String reason) {
         }
         int wanted = Integer.parseInt(declared.trim());
         for (Partition partition : topic.partitions()) {
-            if (wanted >= partition.replicas().size()) {
+            if (wanted >= partition.targetReplicationFactor()) {
                 return new ConfigRisk(
                         Risk.AVAILABILITY,
                         "partition " + partition.index() + " has "
-                                + partition.replicas().size()
+                                + partition.targetReplicationFactor()
+                                + (partition.isReassigning() ? " target" : "")
                                 + " replicas: the loss of one would stop writes; raise the replication factor first");
             }
-            if (partition.isUnderReplicated()) {
+            // Not isUnderReplicated(): the ISR may count replicas that a reassignment is about to remove.
+            if (!partition.isFullyInSync()) {
                 return new ConfigRisk(
                         Risk.AVAILABILITY,
                         "partition " + partition.index() + " has ISR " + partition.isr()

@@ -127,10 +127,14 @@ public final class TopicOperations {
     /**
      * Adds partitions. Keys go to other partitions from then on, and partitions are never taken away again.
      *
+     * <p>Refuses while a reassignment could give the new partitions a wrong replication factor: Kafka copies the length of an existing
+     * replica list, which then holds old and new replicas. Without DESCRIBE on the cluster, a reassignment is ruled out by a partition
+     * with as many replicas, all in sync. Kafka offers no way to exclude one that starts between the check and the write.
+     *
      * @param topic its name
      * @param from how many it has, so that two who add at once do not add twice
      * @param to how many it will have
-     * @throws TopicOperationException if it has another number, or the brokers refuse
+     * @throws TopicOperationException if it has another number, a reassignment interferes, or the brokers refuse
      */
     public void addPartitions(String topic, int from, int to) {
         Topic seen = observe(topic).orElseThrow(() -> absent("add partitions to", topic));
@@ -140,6 +144,9 @@ public final class TopicOperations {
                             + ". Read it again before you decide.",
                     null);
         }
+        PartitionGrowth.objection(seen, calls.replicas().ongoing(List.of(seen))).ifPresent(reason -> {
+            throw new TopicOperationException("Did not add partitions to topic " + topic + ": " + reason + ".", null);
+        });
         write(
                 "add partitions to topic " + topic,
                 () -> AdminErrors.throwFirst(

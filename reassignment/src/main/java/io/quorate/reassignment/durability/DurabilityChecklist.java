@@ -64,10 +64,10 @@ public record DurabilityChecklist(List<Line> lines) {
                 online >= factor && dead.isEmpty(),
                 online + " online, " + factor + " needed"
                         + (dead.isEmpty() ? "" : "; replicas are on brokers " + dead + ", which are not")));
-        Predicate<Partition> hasEnough = partition -> partition.replicas().size() >= factor;
+        Predicate<Partition> hasEnough = partition -> partition.targetReplicationFactor() >= factor;
         lines.add(partitions(policy, state, "replication factor " + factor + " everywhere", hasEnough));
         lines.add(minIsr(policy, state));
-        lines.add(partitions(policy, state, "every ISR full", p -> !p.isOffline() && !p.isUnderReplicated()));
+        lines.add(partitions(policy, state, "every ISR full", p -> !p.isOffline() && p.isFullyInSync()));
         lines.add(partitions(policy, state, "preferred leaders lead", p -> p.leader() == p.preferredLeader()));
         if (!Preconditions.usesZooKeeper(state)) {
             lines.add(quorum(policy, state));

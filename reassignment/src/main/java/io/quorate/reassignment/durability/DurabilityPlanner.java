@@ -129,7 +129,7 @@ public final class DurabilityPlanner {
         growth.steps().forEach(step -> unsettled.add(step.topic()));
         growth.shrinks().forEach(step -> unsettled.add(step.topic()));
         for (Topic topic : policy.covered(state)) {
-            if (all || topic.partitions().stream().anyMatch(partition -> partition.isUnderReplicated())) {
+            if (all || topic.partitions().stream().anyMatch(partition -> !partition.isFullyInSync())) {
                 unsettled.add(topic.name());
             }
         }

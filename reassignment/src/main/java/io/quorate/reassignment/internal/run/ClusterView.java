@@ -85,7 +85,7 @@ final class ClusterView {
             int least = minIsr(topic.name());
             for (Partition partition : topic.partitions()) {
                 boolean isUnder = partition.isUnderMinIsr(least) || partition.isOffline();
-                boolean isAt = partition.isUnderReplicated() && partition.isr().size() <= least;
+                boolean isAt = !partition.isFullyInSync() && partition.isr().size() <= least;
                 TopicPartition name = topic.topicPartition(partition.index());
                 if ((isUnder || isAt) && !ignored.test(name, partition)) {
                     (isUnder ? underMinIsr : atMinIsr).add(name);
