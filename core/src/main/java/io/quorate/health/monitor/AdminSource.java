@@ -2,6 +2,7 @@
 package io.quorate.health.monitor;
 
 import io.quorate.cluster.ClusterState;
+import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.TieredPartition;
 import io.quorate.group.ConsumerGroup;
@@ -10,6 +11,7 @@ import io.quorate.group.transaction.OpenTransaction;
 import io.quorate.group.transaction.OpenTransactions;
 import io.quorate.health.probe.BrokerProbe;
 import io.quorate.health.probe.ProbeReport;
+import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.AdminClients;
 import io.quorate.observe.ClusterObserver;
 import io.quorate.observe.Section;
@@ -25,6 +27,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AdminClientConfig;
+import org.apache.kafka.common.acl.AclOperation;
 import org.jspecify.annotations.Nullable;
 
 /** Looks with a client of its own, which is made when it is needed. Used by one thread. */
@@ -81,6 +84,21 @@ final class AdminSource implements ClusterSource {
             withTopics = state;
         }
         return state;
+    }
+
+    @Override
+    public Optional<Set<String>> ownTopics() {
+        return Optional.ofNullable(scope.topics());
+    }
+
+    @Override
+    public Map<String, Set<AclOperation>> authorizedOperations(Set<String> topics, Duration limit) {
+        return new AdminCalls(admin(), callTimeout)
+                .within(limit)
+                .topics()
+                .authorizedOperations(topics)
+                .observed(Gap::topicSubject)
+                .orElse(Map.of());
     }
 
     @Override

@@ -9,11 +9,13 @@ import io.quorate.group.ConsumerGroup;
 import io.quorate.group.transaction.OpenTransaction;
 import io.quorate.health.probe.ProbeReport;
 import io.quorate.observe.Section;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import org.apache.kafka.common.acl.AclOperation;
 
 /** Where a monitor looks. Each call throws if nobody answers. */
 interface ClusterSource extends AutoCloseable {
@@ -21,6 +23,12 @@ interface ClusterSource extends AutoCloseable {
     void ping();
 
     ClusterState observe(Set<Section> sections, Predicate<String> topics);
+
+    /** The application's own topics; empty if the whole cluster is monitored. */
+    Optional<Set<String>> ownTopics();
+
+    /** What the principal may do on topics. Never throws a Kafka error: a topic for which nothing is reported in time is left out. */
+    Map<String, Set<AclOperation>> authorizedOperations(Set<String> topics, Duration limit);
 
     Observed<Map<String, ConsumerGroup>> groups();
 

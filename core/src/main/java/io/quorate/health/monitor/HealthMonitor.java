@@ -4,6 +4,8 @@ package io.quorate.health.monitor;
 import io.github.resilience4j.core.IntervalFunction;
 import io.quorate.error.OperationInterruptedException;
 import io.quorate.health.ClusterHealth;
+import io.quorate.health.TopicReadiness;
+import io.quorate.health.TopicReadiness.Status;
 import io.quorate.internal.poll.Poller;
 import io.quorate.time.Time;
 import java.time.Duration;
@@ -40,6 +42,7 @@ import org.slf4j.LoggerFactory;
 public final class HealthMonitor implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(HealthMonitor.class);
     private static final Duration CLOSE = Duration.ofSeconds(10);
+    private static final String CLOSED = "the monitor was closed";
 
     private final ClusterSource source;
     private final MonitorSettings settings;
@@ -47,6 +50,7 @@ public final class HealthMonitor implements AutoCloseable {
     private final MonitorCycle cycle;
     private final Listeners listeners;
     private final Predicate<ClusterHealth> readyWhile;
+    private final Optional<OwnTopics> ownTopics;
     private final Thread thread;
 
     private volatile @Nullable Latest latest;
@@ -56,7 +60,7 @@ public final class HealthMonitor implements AutoCloseable {
     private volatile @Nullable Throwable failure;
 
     /** A snapshot, and when it was begun by the monotonic clock. */
-    private record Latest(HealthSnapshot snapshot, long begun) {}
+    private record Latest(HealthSnapshot snapshot, Optional<TopicReadiness> topics, long begun) {}
 
     HealthMonitor(
             ClusterSource source, MonitorSettings settings, Listeners listeners, Predicate<ClusterHealth> readyWhile) {
@@ -66,6 +70,7 @@ public final class HealthMonitor implements AutoCloseable {
         this.cycle = new MonitorCycle(source, settings);
         this.listeners = listeners;
         this.readyWhile = readyWhile;
+        this.ownTopics = source.ownTopics().map(topics -> new OwnTopics(topics, source, settings.interval()));
         this.lastSign = time.nanos();
         this.thread = new Thread(this::run, "quorate-health-monitor");
         this.thread.setDaemon(true);
@@ -118,7 +123,7 @@ public final class HealthMonitor implements AutoCloseable {
      */
     public ProbeAnswer liveness() {
         if (closed) {
-            return ProbeAnswer.no("the monitor was closed");
+            return ProbeAnswer.no(CLOSED);
         }
         if (!thread.isAlive()) {
             return ProbeAnswer.no("the monitor's thread does not run");
@@ -134,22 +139,65 @@ public final class HealthMonitor implements AutoCloseable {
     /**
      * Tells whether the cluster can be used, for a readiness endpoint. Never waits.
      *
-     * @return no if there is no snapshot, if the last is older than three intervals, or if its verdict is not good enough
+     * @return no if there is no snapshot, if the last is older than three intervals, if its verdict is not good enough, or if
+     *     {@link #topicReadiness()} is {@code DOWN}
      */
     public ProbeAnswer readiness() {
-        Optional<HealthSnapshot> last = latest();
-        Optional<Duration> age = age();
-        if (closed || last.isEmpty() || age.isEmpty()) {
-            return ProbeAnswer.no(closed ? "the monitor was closed" : "the cluster has not been read yet" + cause());
+        Latest last = latest;
+        if (last == null) {
+            return ProbeAnswer.no(noSnapshot());
         }
-        if (age.get().compareTo(settings.staleAfter()) > 0) {
-            return ProbeAnswer.no("the last look at the cluster is " + age.get().toSeconds() + " s old, more than "
-                    + settings.staleAfter().toMillis() + " ms" + cause());
+        Optional<String> outdated = outdated(last);
+        if (outdated.isPresent()) {
+            return ProbeAnswer.no(outdated.get());
         }
-        ClusterHealth health = last.get().health();
+        ClusterHealth health = last.snapshot().health();
         String reasons = MonitorCycle.reasons(health, Long.MAX_VALUE);
         String verdict = "the cluster is " + health.status() + (reasons.isEmpty() ? "" : ": " + reasons);
-        return readyWhile.test(health) ? ProbeAnswer.yes(verdict) : ProbeAnswer.no(verdict);
+        if (!readyWhile.test(health)) {
+            return ProbeAnswer.no(verdict);
+        }
+        return last.topics()
+                .filter(topics -> topics.status() == Status.DOWN)
+                .map(topics -> ProbeAnswer.no(topics.reason()))
+                .orElseGet(() -> ProbeAnswer.yes(verdict));
+    }
+
+    /**
+     * Tells whether the topics of {@link HealthMonitorBuilder#topics} can be used, by the rules of {@link TopicReadiness#of}. Never waits.
+     *
+     * <p>It is {@code UNKNOWN} before the first poll, and {@code DOWN} if the cluster is unreachable, the last snapshot is older than three
+     * intervals, or the monitor is closed.
+     *
+     * <p>Where the cluster reports authorized operations (Kafka 2.3), they count too. A topic is {@code DOWN} if the principal had READ or
+     * WRITE at an earlier poll and has neither now. It is {@code UNKNOWN} if the principal lost one and kept the other, or never had either:
+     * the application's clients may use another principal.
+     *
+     * @return empty if the monitor was built without topics
+     */
+    public Optional<TopicReadiness> topicReadiness() {
+        Latest last = latest;
+        if (last == null) {
+            return ownTopics.map(any -> new TopicReadiness(closed ? Status.DOWN : Status.UNKNOWN, noSnapshot()));
+        }
+        return last.topics().map(topics -> outdated(last)
+                .map(reason -> new TopicReadiness(Status.DOWN, reason))
+                .orElse(topics));
+    }
+
+    private String noSnapshot() {
+        return closed ? CLOSED : "the cluster has not been read yet" + cause();
+    }
+
+    private Optional<String> outdated(Latest last) {
+        if (closed) {
+            return Optional.of(CLOSED);
+        }
+        Duration age = Duration.ofNanos(time.nanos() - last.begun());
+        return age.compareTo(settings.staleAfter()) > 0
+                ? Optional.of("the last look at the cluster is " + age.toSeconds() + " s old, more than "
+                        + settings.staleAfter().toMillis() + " ms" + cause())
+                : Optional.empty();
     }
 
     private String cause() {
@@ -214,7 +262,8 @@ public final class HealthMonitor implements AutoCloseable {
                 Duration left = Duration.ofMillis(jittered.apply(1)).minusNanos(time.nanos() - begun);
                 // A listener may have taken the interruption for its own.
                 if (!closed) {
-                    Poller.pause(time, left.compareTo(settings.pause()) < 0 ? settings.pause() : left, "the next poll");
+                    Duration usual = left.compareTo(settings.pause()) < 0 ? settings.pause() : left;
+                    Poller.pause(time, ownTopics.map(own -> own.nextPause(usual)).orElse(usual), "the next poll");
                 }
             }
         } catch (OperationInterruptedException e) {
@@ -255,7 +304,7 @@ public final class HealthMonitor implements AutoCloseable {
         long begun = time.nanos();
         lastSign = begun;
         MonitorCycle.Look look = cycle.look();
-        latest = new Latest(look.snapshot(), begun);
+        latest = new Latest(look.snapshot(), ownTopics.map(own -> own.check(look.snapshot())), begun);
         lastSign = time.nanos();
         if (!closed) {
             listeners.tell(look.events(), look.snapshot());

@@ -136,7 +136,10 @@ public final class HealthMonitorBuilder {
      * else is asked for, not even a list of topics. {@link HealthPolicy.Builder#notToBeSeen} excuses the rest. If not set, all of
      * the cluster is looked at.
      *
-     * @param names the topics; one that does not exist is not seen
+     * <p>{@link HealthMonitor#topicReadiness()} reports on these topics. They may be created just after the monitor starts, so until it has
+     * not been {@code DOWN} once, the first 30 pauses between polls last at most a second.
+     *
+     * @param names the topics; the monitor is not ready while one of them is missing
      * @return this builder
      */
     public HealthMonitorBuilder topics(Set<String> names) {

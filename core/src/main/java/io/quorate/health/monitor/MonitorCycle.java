@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -110,10 +111,11 @@ final class MonitorCycle {
         Set<Section> due = sections.due(now);
         ClusterState read = source.observe(due, topic -> true);
         sections.keep(read, due);
-        Set<String> newTopics = sections.newTopics(read);
-        if (!due.contains(Section.TOPIC_CONFIGS) && !newTopics.isEmpty()) {
-            ClusterState more = source.observe(EnumSet.of(Section.TOPIC_CONFIGS), newTopics::contains);
-            sections.addTopicConfigs(read, newTopics, more.topicConfigs());
+        Set<String> urgent = new HashSet<>(sections.newTopics(read));
+        source.ownTopics().ifPresent(own -> urgent.addAll(OwnTopics.outOfSync(own, read)));
+        if (!due.contains(Section.TOPIC_CONFIGS) && !urgent.isEmpty()) {
+            ClusterState more = source.observe(EnumSet.of(Section.TOPIC_CONFIGS), urgent::contains);
+            sections.addTopicConfigs(read, urgent, more.topicConfigs());
         }
         Set<Section> ofBrokers = EnumSet.of(Section.BROKER_CONFIGS, Section.LOG_DIRS);
         if (!due.containsAll(ofBrokers) && sections.hasNewBrokers(read)) {

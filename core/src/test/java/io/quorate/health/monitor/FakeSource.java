@@ -14,6 +14,7 @@ import io.quorate.group.transaction.OpenTransaction;
 import io.quorate.health.probe.ProbeReport;
 import io.quorate.observe.Section;
 import io.quorate.time.Time;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -22,6 +23,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.TimeoutException;
 
 /** A cluster that answers as the test wants. */
@@ -36,6 +38,10 @@ final class FakeSource implements ClusterSource {
     Supplier<Observed<List<OpenTransaction>>> transactions = () -> Observed.present(List.of());
     Observed<List<TieredPartition>> tiered = Observed.present(List.of());
     Optional<ProbeReport> probe = Optional.empty();
+
+    Optional<Set<String>> ownTopics = Optional.empty();
+    Map<String, Set<AclOperation>> authorized = Map.of();
+    int minIsr = 2;
 
     volatile Runnable beforeGroups = () -> {};
     volatile Runnable beforeProbe = () -> {};
@@ -64,7 +70,7 @@ final class FakeSource implements ClusterSource {
         answer();
         ClusterState.Builder state = ClusterState.builder("c", time.now()).brokers(Clusters.brokers(brokers));
         Map<String, ConfigSet> topicConfigs = new HashMap<>();
-        topics.stream().map(Topic::name).filter(wanted).forEach(name -> topicConfigs.put(name, Clusters.minIsr(2)));
+        topics.stream().map(Topic::name).filter(wanted).forEach(name -> topicConfigs.put(name, Clusters.minIsr(minIsr)));
         Map<Integer, ConfigSet> brokerConfigs = new HashMap<>();
         for (int nodeId = 1; nodeId <= brokers; nodeId++) {
             brokerConfigs.put(nodeId, Clusters.minIsr(1));
@@ -83,6 +89,17 @@ final class FakeSource implements ClusterSource {
             }
         }
         return state.build();
+    }
+
+    @Override
+    public Optional<Set<String>> ownTopics() {
+        return ownTopics;
+    }
+
+    @Override
+    public Map<String, Set<AclOperation>> authorizedOperations(Set<String> names, Duration limit) {
+        calls.add("authorized operations");
+        return authorized;
     }
 
     @Override

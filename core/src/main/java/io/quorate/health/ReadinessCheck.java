@@ -1,0 +1,126 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.health;
+
+import io.quorate.cluster.ClusterState;
+import io.quorate.cluster.Gap;
+import io.quorate.cluster.Observed;
+import io.quorate.cluster.Partition;
+import io.quorate.cluster.Topic;
+import io.quorate.health.TopicReadiness.Status;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.TreeSet;
+
+/** The rules of {@link TopicReadiness}, for one use. */
+final class ReadinessCheck {
+    private static final int SHOWN = 5;
+
+    private final ClusterState state;
+    private final List<String> down = new ArrayList<>();
+    private final List<String> unknown = new ArrayList<>();
+    private boolean replicasUnreported;
+    private int outOfSync;
+
+    ReadinessCheck(ClusterState state) {
+        this.state = state;
+    }
+
+    TopicReadiness check(Set<String> topics) {
+        if (topics.isEmpty()) {
+            return state.onlineBrokers().isEmpty()
+                    ? new TopicReadiness(Status.UNKNOWN, "no online broker was seen")
+                    : new TopicReadiness(Status.UP, "the brokers respond; no topics were checked");
+        }
+        for (String name : new TreeSet<>(topics)) {
+            state.topic(name).ifPresentOrElse(this::check, () -> absent(name));
+        }
+        if (!down.isEmpty()) {
+            return new TopicReadiness(Status.DOWN, some(down));
+        }
+        if (!unknown.isEmpty()) {
+            return new TopicReadiness(Status.UNKNOWN, some(unknown));
+        }
+        return new TopicReadiness(
+                Status.UP,
+                (topics.size() == 1 ? "1 topic exists" : topics.size() + " topics exist")
+                        + ", every partition has a leader" + replicas());
+    }
+
+    private String replicas() {
+        if (replicasUnreported) {
+            return "; the cluster does not report replicas, so the ISR was not checked";
+        }
+        return outOfSync == 0
+                ? ", and all replicas are in sync"
+                : ", and min.insync.replicas is met; partitions with a replica out of sync: " + outOfSync;
+    }
+
+    private void absent(String name) {
+        Optional<Gap> gap = gap(state.topics(), Gap.topicSubject(name));
+        if (gap.isPresent()) {
+            (gap.get().kind() == Gap.Kind.DENIED ? down : unknown)
+                    .add("topic " + name + " could not be described: " + gap.get().cause());
+            return;
+        }
+        // A listing silently omits topics that the principal may not describe.
+        boolean mayBeHidden = state.topicVisibility()
+                .gap()
+                .filter(hidden -> hidden.kind() != Gap.Kind.NOT_ASKED)
+                .isPresent();
+        down.add("topic " + name + " was not found" + (mayBeHidden ? ", or DESCRIBE on it is denied" : ""));
+    }
+
+    private void check(Topic topic) {
+        replicasUnreported |= topic.replicaGap().isPresent();
+        List<String> failures = new ArrayList<>();
+        List<String> doubts = new ArrayList<>();
+        for (Partition partition : topic.partitions()) {
+            if (partition.isOffline()) {
+                failures.add("partition " + topic.topicPartition(partition.index()) + " has no leader");
+            } else if (!partition.isFullyInSync()) {
+                outOfSync++;
+                String seen = "partition " + topic.topicPartition(partition.index()) + " has "
+                        + partition.isr().size() + " of " + partition.replicas().size() + " replicas in sync";
+                OptionalInt minIsr = state.minIsr().of(topic.name(), partition.leader());
+                if (minIsr.isEmpty()) {
+                    doubts.add(seen);
+                } else if (partition.isUnderMinIsr(minIsr.getAsInt())) {
+                    failures.add(seen + ", below min.insync.replicas=" + minIsr.getAsInt());
+                }
+            }
+        }
+        if (!failures.isEmpty()) {
+            down.add(first(failures));
+        } else if (!doubts.isEmpty()) {
+            unknown.add(first(doubts) + ", and min.insync.replicas is unknown: " + whyNoMinIsr(topic.name()));
+        }
+    }
+
+    private String whyNoMinIsr(String name) {
+        return state.minIsr()
+                .unreported(name)
+                .or(() -> gap(state.topicConfigs(), Gap.topicConfigsSubject(name)))
+                .map(Gap::cause)
+                .orElse("the topic's configs were not read");
+    }
+
+    /** The gap of one topic, or of the section if nothing of it was read. */
+    private static Optional<Gap> gap(Observed<?> section, String subject) {
+        return section.gaps().stream()
+                .filter(gap -> section.value().isEmpty() || gap.subject().equals(subject))
+                .findFirst();
+    }
+
+    private static String first(List<String> ofPartitions) {
+        return ofPartitions.get(0)
+                + (ofPartitions.size() == 1 ? "" : " (" + ofPartitions.size() + " partitions are affected)");
+    }
+
+    private static String some(List<String> ofTopics) {
+        return String.join("; ", ofTopics.subList(0, Math.min(SHOWN, ofTopics.size())))
+                + (ofTopics.size() > SHOWN ? "; and " + (ofTopics.size() - SHOWN) + " more" : "");
+    }
+}
