@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.cluster.Gap;
 import io.quorate.error.OperationInterruptedException;
+import io.quorate.observe.ClusterObservationException;
+import io.quorate.observe.ClusterObserver;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -24,6 +26,7 @@ import org.apache.kafka.common.internals.KafkaFutureImpl;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -130,6 +133,60 @@ class AdminCallsTest {
                 .asString()
                 .contains("3601 s", "controller_mutation_rate");
         assertThat(sent).containsExactly(List.of("a", "b"), List.of("b"));
+    }
+
+    @Test
+    void nothingIsSentOrRecheckedAfterTheOverallLimit() {
+        AdminCalls late =
+                calls.within(Duration.ZERO).within(Duration.ofHours(1)).withQuotaWait(Duration.ofHours(1));
+
+        assertThatThrownBy(late.read(List.of("a"), failing())::all).isInstanceOf(TimeoutException.class);
+        assertThat(AdminCalls.writeAndRecheck(
+                                List.of("a"), keys -> late.write(keys, failing()), keys -> key -> Recheck.APPLIED)
+                        .values())
+                .singleElement()
+                .isInstanceOf(TimeoutException.class);
+        assertThat(sent).isEmpty();
+    }
+
+    @Test
+    @Timeout(60)
+    void theOverallLimitEndsACallThatOutlastsItsOwnTimeout() {
+        List<Integer> timeouts = new ArrayList<>();
+        Reply<String> never = new AdminCalls(calls.admin(), Duration.ofHours(1))
+                .within(Duration.ofMillis(300))
+                .read(Call.single("DescribeTopics", timeoutMs -> {
+                    timeouts.add(timeoutMs);
+                    return new KafkaFutureImpl<>();
+                }));
+
+        assertThatThrownBy(never::get).isInstanceOf(TimeoutException.class).hasMessageContaining("300 ms");
+        assertThat(timeouts).hasSizeLessThan(2).allMatch(timeoutMs -> timeoutMs <= 300);
+    }
+
+    @Test
+    @Timeout(60)
+    void aQuotaIsNotAwaitedBeyondTheOverallLimit() {
+        var call = failing(new ThrottlingQuotaExceededException(120_000, "Quota."));
+
+        assertThat(calls.within(Duration.ofSeconds(100))
+                        .write(List.of("b"), call)
+                        .values())
+                .singleElement()
+                .isInstanceOf(ThrottlingQuotaExceededException.class);
+    }
+
+    @Test
+    @Timeout(60)
+    void eachObservationEndsAtItsTimeout() {
+        ClusterObserver observer = ClusterObserver.builder(calls.admin())
+                .callTimeout(Duration.ofHours(1))
+                .timeout(Duration.ofMillis(200))
+                .build();
+
+        assertThatThrownBy(observer::observe).isInstanceOf(ClusterObservationException.class);
+        assertThatThrownBy(() -> ClusterObserver.builder(calls.admin()).timeout(Duration.ofMillis(-1)))
+                .isInstanceOf(IllegalArgumentException.class);
     }
 
     @Test
