@@ -70,7 +70,10 @@ final class FakeSource implements ClusterSource {
         answer();
         ClusterState.Builder state = ClusterState.builder("c", time.now()).brokers(Clusters.brokers(brokers));
         Map<String, ConfigSet> topicConfigs = new HashMap<>();
-        topics.stream().map(Topic::name).filter(wanted).forEach(name -> topicConfigs.put(name, Clusters.minIsr(minIsr)));
+        topics.stream()
+                .map(Topic::name)
+                .filter(wanted)
+                .forEach(name -> topicConfigs.put(name, Clusters.minIsr(minIsr)));
         Map<Integer, ConfigSet> brokerConfigs = new HashMap<>();
         for (int nodeId = 1; nodeId <= brokers; nodeId++) {
             brokerConfigs.put(nodeId, Clusters.minIsr(1));

@@ -1,0 +1,141 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.health.monitor;
+
+import static io.quorate.cluster.Clusters.partition;
+import static io.quorate.cluster.Clusters.topic;
+import static io.quorate.health.TopicReadiness.Status.DOWN;
+import static io.quorate.health.TopicReadiness.Status.UNKNOWN;
+import static io.quorate.health.TopicReadiness.Status.UP;
+import static org.apache.kafka.common.acl.AclOperation.DESCRIBE;
+import static org.apache.kafka.common.acl.AclOperation.READ;
+import static org.apache.kafka.common.acl.AclOperation.WRITE;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.cluster.Clusters;
+import io.quorate.health.HealthPolicy;
+import io.quorate.health.TopicReadiness;
+import io.quorate.time.ManualTime;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.apache.kafka.common.acl.AclOperation;
+import org.junit.jupiter.api.Test;
+
+class OwnTopicsTest {
+    private static final Duration INTERVAL = Duration.ofSeconds(10);
+    private static final List<Integer> ALL = List.of(1, 2, 3);
+
+    private final ManualTime time = ManualTime.startingAt(Clusters.NOW);
+    private final FakeSource source = new FakeSource(time);
+    private final HealthMonitor monitor;
+
+    OwnTopicsTest() {
+        source.ownTopics = Optional.of(Set.of("orders"));
+        source.topics = List.of(topic("orders", partition(0, ALL, ALL)));
+        monitor = monitor();
+    }
+
+    @Test
+    void aMonitorOfTheWholeClusterHasNoneAndAsksForNoPermissions() {
+        source.ownTopics = Optional.empty();
+        HealthMonitor whole = monitor();
+        assertThat(whole.topicReadiness()).isEmpty();
+
+        whole.look();
+
+        assertThat(whole.topicReadiness()).isEmpty();
+        assertThat(source.calls).doesNotContain("authorized operations");
+    }
+
+    @Test
+    void aSnapshotThatIsMissingStaleOrUnansweredIsNotUp() {
+        expect(UNKNOWN, "not been read yet");
+        poll(UP, "permissions were not checked");
+        time.advance(INTERVAL.multipliedBy(4));
+        expect(DOWN, "40 s old");
+        source.silent = true;
+        poll(DOWN, "the cluster is unreachable");
+        monitor.close();
+        expect(DOWN, "closed");
+    }
+
+    @Test
+    void aMissingTopicMakesTheMonitorNotReady() {
+        source.topics = List.of();
+        poll(DOWN, "topic orders was not found");
+
+        assertThat(monitor.readiness()).isEqualTo(ProbeAnswer.no("topic orders was not found"));
+    }
+
+    @Test
+    void minIsrIsCurrentWhileAReplicaIsOutOfSync() {
+        source.topics = List.of(topic("orders", partition(0, ALL, List.of(1, 2))));
+        poll(UP, "min.insync.replicas is met");
+        source.minIsr = 3;
+        poll(DOWN, "below min.insync.replicas=3");
+    }
+
+    @Test
+    void permissionsAreComparedWithEarlierPolls() {
+        grant();
+        poll(UP, "permissions were not checked");
+        grant(DESCRIBE);
+        poll(UNKNOWN, "neither READ nor WRITE on topic orders");
+        grant(DESCRIBE, WRITE);
+        poll(UP, "the principal has WRITE on every topic");
+        grant(DESCRIBE);
+        poll(DOWN, "lost WRITE on topic orders");
+        grant(DESCRIBE, READ, WRITE);
+        poll(UP, "has READ and WRITE");
+        grant(DESCRIBE, WRITE);
+        poll(UNKNOWN, "lost READ on topic orders");
+        assertThat(monitor.readiness().ok()).isTrue();
+        grant(DESCRIBE);
+        poll(DOWN, "lost READ and WRITE");
+        source.authorized = Map.of();
+        poll(DOWN, "lost READ and WRITE");
+    }
+
+    @Test
+    void pausesAreShortUntilTheTopicsAreThereButNotForever() {
+        OwnTopics found = new OwnTopics(Set.of("orders"), source, INTERVAL);
+        OwnTopics missing = new OwnTopics(Set.of("typo"), source, INTERVAL);
+        monitor.look();
+        HealthSnapshot snapshot = monitor.latest().orElseThrow();
+
+        found.check(snapshot);
+        assertThat(found.nextPause(INTERVAL)).isEqualTo(INTERVAL);
+        for (int poll = 0; poll < OwnTopics.EARLY_POLLS; poll++) {
+            missing.check(snapshot);
+            assertThat(missing.nextPause(INTERVAL)).isEqualTo(Duration.ofSeconds(1));
+        }
+        assertThat(missing.nextPause(INTERVAL)).isEqualTo(INTERVAL);
+    }
+
+    private HealthMonitor monitor() {
+        Duration hour = Duration.ofHours(1);
+        return new HealthMonitor(
+                source,
+                new MonitorSettings(INTERVAL, INTERVAL, hour, hour, HealthPolicy.defaults(), false, 1, time),
+                new Listeners(),
+                health -> true);
+    }
+
+    private void grant(AclOperation... operations) {
+        source.authorized = Map.of("orders", Set.of(operations));
+    }
+
+    private void poll(TopicReadiness.Status status, String reason) {
+        time.advance(INTERVAL);
+        monitor.look();
+        expect(status, reason);
+    }
+
+    private void expect(TopicReadiness.Status status, String reason) {
+        TopicReadiness readiness = monitor.topicReadiness().orElseThrow();
+        assertThat(readiness.reason()).contains(reason);
+        assertThat(readiness.status()).as(readiness.reason()).isEqualTo(status);
+    }
+}
