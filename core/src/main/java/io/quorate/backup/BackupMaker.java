@@ -8,12 +8,13 @@ import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
-import io.quorate.cluster.OngoingReassignment;
+import io.quorate.cluster.Partition;
 import io.quorate.cluster.Topic;
 import io.quorate.group.ConsumerGroup;
 import io.quorate.group.GroupPartition;
 import io.quorate.internal.ByPartition;
-import java.util.HashMap;
+import io.quorate.internal.ReplicaLists;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -28,12 +29,12 @@ final class BackupMaker {
     static ClusterBackup.Builder backup(ClusterState state, Observed<Map<String, ConsumerGroup>> groups) {
         Optional<Gap> hidden = state.topicVisibility().gap();
 
-        var savedTopics = Sections.map(state.topics(), topics -> userTopics(topics, leadingTo(state)));
+        var savedTopics = Sections.map(state.topics(), BackupMaker::userTopics);
         var savedConfigs = Sections.map(state.topicConfigs(), configs -> setOnTopics(configs, state));
         return ClusterBackup.builder(state.clusterId(), state.observedAt())
                 .features(Sections.map(state.features(), seen -> new ClusterFeatures(seen.finalized())))
                 .racks(Sections.map(state.brokers(), BackupMaker::racks))
-                .topics(withGap(withGap(savedTopics, state.replicaGap()), hidden))
+                .topics(withGap(withGap(withGaps(savedTopics, unconfirmed(state)), state.replicaGap()), hidden))
                 .configs(ConfigScope.TOPIC, withGap(savedConfigs, hidden))
                 .groups(Sections.map(groups, all -> Sections.values(all, BackupMaker::group)));
     }
@@ -44,27 +45,34 @@ final class BackupMaker {
         return racks;
     }
 
-    private static Map<TopicPartition, List<Integer>> leadingTo(ClusterState state) {
-        Map<TopicPartition, List<Integer>> targets = new HashMap<>();
-        for (OngoingReassignment reassignment : state.reassignments().orElse(List.of())) {
-            targets.put(reassignment.partition(), reassignment.target());
-        }
-        return targets;
-    }
-
-    private static Map<String, TopicBackup> userTopics(
-            Map<String, Topic> topics, Map<TopicPartition, List<Integer>> leadingTo) {
+    private static Map<String, TopicBackup> userTopics(Map<String, Topic> topics) {
         Map<String, TopicBackup> users = new TreeMap<>();
         topics.forEach((name, topic) -> {
             if (!topic.isInternal()) {
                 List<List<Integer>> replicas = topic.partitions().stream()
-                        .map(partition ->
-                                leadingTo.getOrDefault(topic.topicPartition(partition.index()), partition.replicas()))
+                        .map(Partition::targetReplicas)
                         .toList();
                 users.put(name, new TopicBackup(topic.id(), replicas));
             }
         });
         return users;
+    }
+
+    /** The topics that may have been saved with the old and new replicas of a reassignment that could not be listed. */
+    private static List<Gap> unconfirmed(ClusterState state) {
+        List<Gap> gaps = new ArrayList<>();
+        for (Gap unlisted : state.reassignments().gaps()) {
+            for (Topic topic : state.topics().orElse(Map.of()).values()) {
+                if (unlisted.kind() != Gap.Kind.NOT_ASKED && !topic.isInternal()) {
+                    ReplicaLists.suspects(topic).stream()
+                            .findFirst()
+                            .map(index -> ReplicaLists.doubt(topic, index, state.reassignments()))
+                            .ifPresent(doubt ->
+                                    gaps.add(new Gap(ReplicaLists.subject(topic.name()), unlisted.kind(), doubt)));
+                }
+            }
+        }
+        return gaps;
     }
 
     private static Map<String, ConfigBackup> setOnTopics(Map<String, ConfigSet> configs, ClusterState state) {
@@ -97,6 +105,11 @@ final class BackupMaker {
         partitions.forEach((partition, seen) ->
                 seen.commit().ifPresent(commit -> commits.put(partition, OffsetBackup.of(commit))));
         return commits;
+    }
+
+    private static <T> Observed<T> withGaps(Observed<T> section, List<Gap> more) {
+        List<Gap> all = Stream.concat(section.gaps().stream(), more.stream()).toList();
+        return section.value().map(value -> Observed.of(value, all)).orElse(section);
     }
 
     /** An empty listing with a gap becomes unavailable, so that it is not taken for an empty cluster. */

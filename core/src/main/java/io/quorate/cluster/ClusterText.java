@@ -111,7 +111,7 @@ final class ClusterText {
                         < Math.min(
                                 factor, state.minIsr().of(topic.name(), leader).orElse(0))) {
                     underMinIsr.add(topic.topicPartition(index));
-                } else if (inSync < factor) {
+                } else if (inSync < topic.targetReplicationFactor(index)) {
                     underReplicated.add(topic.topicPartition(index));
                 }
             }

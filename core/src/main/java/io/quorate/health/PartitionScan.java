@@ -70,8 +70,8 @@ final class PartitionScan {
         int smallest = Integer.MAX_VALUE;
         for (int index = 0; index < topic.partitionCount(); index++) {
             int replicas = topic.replicationFactor(index);
-            smallest = Math.min(smallest, replicas);
-            addPlacement(topic, index, !moving.isEmpty() && moving.containsKey(index));
+            smallest = Math.min(smallest, topic.targetReplicationFactor(index));
+            addPlacement(topic, index);
             if (topic.leader(index) == Partition.NO_LEADER) {
                 offline.add(topic, index);
             } else if (replicas > 0) {
@@ -87,7 +87,7 @@ final class PartitionScan {
         }
     }
 
-    private void addPlacement(Topic topic, int index, boolean moving) {
+    private void addPlacement(Topic topic, int index) {
         int replicas = topic.replicationFactor(index);
         int distinct = replicas;
         for (int position = 0; position < replicas; position++) {
@@ -102,10 +102,10 @@ final class PartitionScan {
                 distinct--;
             }
         }
-        if (roster.racks() > 1 && !moving && distinct < Math.min(replicas, roster.racks())) {
+        if (roster.racks() > 1 && !topic.isReassigning(index) && distinct < Math.min(replicas, roster.racks())) {
             rackUnsafe.add(topic.topicPartition(index));
         }
-        if (replicas == 1) {
+        if (topic.targetReplicationFactor(index) == 1) {
             (topic.isInternal() ? singleInternal : single).add(topic.topicPartition(index));
         }
     }

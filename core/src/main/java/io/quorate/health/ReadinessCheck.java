@@ -62,7 +62,8 @@ final class ReadinessCheck {
         Optional<Gap> gap = gap(state.topics(), Gap.topicSubject(name));
         if (gap.isPresent()) {
             (gap.get().kind() == Gap.Kind.DENIED ? down : unknown)
-                    .add("topic " + name + " could not be described: " + gap.get().cause());
+                    .add("topic " + name + " could not be described: "
+                            + gap.get().cause());
             return;
         }
         // A listing silently omits topics that the principal may not describe.

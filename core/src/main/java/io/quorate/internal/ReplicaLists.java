@@ -21,6 +21,11 @@ import java.util.stream.IntStream;
 public final class ReplicaLists {
     private ReplicaLists() {}
 
+    /** The subject of the gap that a backup has for a topic with unconfirmed partitions. */
+    public static String subject(String topic) {
+        return "replication factor of " + Gap.topicSubject(topic);
+    }
+
     /**
      * The partitions whose target replication factor may be too high, because reassignments could not be listed, or because one may have
      * completed after the topic was described and before they were listed.
@@ -82,9 +87,10 @@ public final class ReplicaLists {
     }
 
     /** Partitions that are not fully in sync, and whose length no partition with a known replication factor confirms. */
-    private static List<Integer> suspects(Topic topic) {
+    public static List<Integer> suspects(Topic topic) {
         Set<Integer> known = IntStream.range(0, topic.partitionCount())
-                .filter(index -> topic.isReassigning(index) || topic.inSyncCount(index) >= topic.replicationFactor(index))
+                .filter(index ->
+                        topic.isReassigning(index) || topic.inSyncCount(index) >= topic.replicationFactor(index))
                 .mapToObj(topic::targetReplicationFactor)
                 .collect(Collectors.toSet());
         return IntStream.range(0, topic.partitionCount())

@@ -49,8 +49,9 @@ final class Observation {
 
         // Admin has one request in flight to each broker. A broker that waits for a controller which is not there
         // would hold up what it knows by itself, so that comes first.
-        Observed<Set<String>> listed =
-                topics.listing() && readsTopics() ? calls.topics().names().observed("topics") : Observed.present(Set.of());
+        Observed<Set<String>> listed = topics.listing() && readsTopics()
+                ? calls.topics().names().observed("topics")
+                : Observed.present(Set.of());
         askBrokers(registered.brokers(), online, listed, state).forEach(Runnable::run);
         TopicVisibility visibility = visibility(listed, state);
         state.topicVisibility(request.assumeVisible() ? visibility.acknowledged() : visibility);
@@ -99,8 +100,7 @@ final class Observation {
         return answers;
     }
 
-    private List<Runnable> askTopics(
-            Set<Integer> online, Observed<Set<String>> listed, ClusterState.Builder state) {
+    private List<Runnable> askTopics(Set<Integer> online, Observed<Set<String>> listed, ClusterState.Builder state) {
         TopicReader topicReader = new TopicReader(calls, online);
 
         if (listed.value().isEmpty()) {

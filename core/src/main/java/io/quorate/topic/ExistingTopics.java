@@ -7,6 +7,7 @@ import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Topic;
+import io.quorate.internal.ReplicaLists;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -19,6 +20,9 @@ import java.util.function.UnaryOperator;
 /**
  * Turns the topics of a cluster into policies: the first version of a file of declared topics. Only what was set on a
  * topic is declared, not what it has from its brokers, so applying the policies to the same cluster changes nothing.
+ *
+ * <p>During a reassignment the replication factor is that of the target. It is left out where a replica is out of sync and a
+ * reassignment cannot be ruled out, for example without DESCRIBE on the cluster.
  *
  * <pre>{@code
  * ExistingTopics existing = ExistingTopics.of(ClusterObserver.using(admin).observe());
@@ -50,7 +54,7 @@ public record ExistingTopics(TopicPolicies policies, List<String> leftOut) {
     /**
      * Writes the topics down.
      *
-     * @param state the cluster; sections needed: topics, topic configs, brokers
+     * @param state the cluster; sections needed: topics, topic configs, brokers, reassignments
      * @return their policies
      */
     public static ExistingTopics of(ClusterState state) {
@@ -60,7 +64,7 @@ public record ExistingTopics(TopicPolicies policies, List<String> leftOut) {
     /**
      * Writes the topics down, with their owners.
      *
-     * @param state the cluster; sections needed: topics, topic configs, brokers
+     * @param state the cluster; sections needed: topics, topic configs, brokers, reassignments
      * @param owners by how the names of their topics begin; the longest beginning counts
      * @return their policies
      */
@@ -100,13 +104,17 @@ public record ExistingTopics(TopicPolicies policies, List<String> leftOut) {
     private static TopicPolicy policy(
             ClusterState state, Topic topic, Map<String, String> owners, List<String> leftOut) {
         TopicPolicy.Builder policy = TopicPolicy.named(topic.name()).partitions(topic.partitionCount());
-        int replicas = topic.replicationFactor(0);
+        int replicas = topic.targetReplicationFactor(0);
         boolean even = true;
         for (int index = 1; index < topic.partitionCount(); index++) {
-            even &= topic.replicationFactor(index) == replicas;
+            even &= topic.targetReplicationFactor(index) == replicas;
         }
+        Optional<String> doubt = doubt(state, topic);
         if (topic.replicaGap().isPresent()) {
             leftOut.add(topic.name() + ": its replication factor, because the cluster does not report replica lists");
+        } else if (doubt.isPresent()) {
+            leftOut.add(topic.name() + ": its replication factor, because " + doubt.get()
+                    + "; export again when all replicas are in sync");
         } else if (even) {
             policy.replicationFactor(replicas);
         } else {
@@ -129,6 +137,17 @@ public record ExistingTopics(TopicPolicies policies, List<String> leftOut) {
         return policy.build();
     }
 
+    /** Why the topic's replica lists may be longer than its replication factor. */
+    private static Optional<String> doubt(ClusterState state, Topic topic) {
+        return ReplicaLists.unconfirmed(state, topic).stream()
+                .findFirst()
+                .map(index -> ReplicaLists.doubt(topic, index, state.reassignments()))
+                .or(() -> state.topics().gaps().stream()
+                        .filter(gap -> gap.subject().equals(ReplicaLists.subject(topic.name())))
+                        .findFirst()
+                        .map(gap -> "the backup could not confirm it"));
+    }
+
     /** Declares a config, or returns why that cannot be. */
     private static Optional<String> config(TopicPolicy.Builder policy, String key, String value, int replicas) {
         if (key.equals(MIN_ISR) && replicas > 1 && Integer.parseInt(value.strip()) >= replicas) {
@@ -149,10 +168,14 @@ public record ExistingTopics(TopicPolicies policies, List<String> leftOut) {
             return policies(all, TopicRules.none());
         }
         TopicRules.Builder kept = TopicRules.builder();
-        List<UnaryOperator<TopicRules.Builder>> rules = List.of(
-                rule -> rule.minReplicationFactor(3).minInSyncReplicas(2),
-                TopicRules.Builder::noUncleanLeaderElection,
-                TopicRules.Builder::racksSpanned);
+        List<UnaryOperator<TopicRules.Builder>> rules = new ArrayList<>();
+        rules.add(TopicRules.Builder::noUncleanLeaderElection);
+        // A list of old and new replicas could meet these rules although the target does not.
+        if (state.topics().orElse(Map.of()).values().stream()
+                .allMatch(topic -> doubt(state, topic).isEmpty())) {
+            rules.add(rule -> rule.minReplicationFactor(3).minInSyncReplicas(2));
+            rules.add(TopicRules.Builder::racksSpanned);
+        }
         for (UnaryOperator<TopicRules.Builder> rule : rules) {
             if (isKept(state, all, rule.apply(TopicRules.builder()).build())) {
                 kept = rule.apply(kept);

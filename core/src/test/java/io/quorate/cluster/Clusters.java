@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 
 /** Clusters built by hand, for tests. */
@@ -90,6 +91,20 @@ public final class Clusters {
                 .quorum(Observed.present(quorum(nodes)))
                 .topics(topics(topics))
                 .topicConfigs(Observed.present(configs))
+                .build();
+    }
+
+    /** The state in which one partition, whose replica list already holds the old and the new replicas, moves to a target. */
+    public static ClusterState reassigning(ClusterState state, String topic, int index, List<Integer> target) {
+        Partition seen = state.topic(topic).orElseThrow().partition(index);
+        return state.toBuilder()
+                .reassignments(Observed.present(List.of(new OngoingReassignment(
+                        new TopicPartition(topic, index),
+                        seen.replicas(),
+                        target.stream().filter(id -> !seen.isr().contains(id)).toList(),
+                        seen.replicas().stream()
+                                .filter(id -> !target.contains(id))
+                                .toList()))))
                 .build();
     }
 

@@ -9,9 +9,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.backup.ClusterBackup;
 import io.quorate.cluster.ClusterState;
+import io.quorate.cluster.Clusters;
 import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.ConfigValue;
+import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
+import io.quorate.cluster.OngoingReassignment;
 import io.quorate.cluster.Topic;
 import io.quorate.topic.yaml.TopicPolicyFile;
 import java.util.List;
@@ -24,6 +27,9 @@ class ExistingTopicsTest {
             "orders.placed",
             partition(0, List.of(1, 2, 3), List.of(1, 2, 3)),
             partition(1, List.of(2, 3, 1), List.of(2, 3, 1)));
+
+    private static final ClusterState MOVING =
+            state(topic("orders", partition(0, List.of(1, 3, 2), List.of(1, 2))), Map.of("min.insync.replicas", "1"));
 
     private static ClusterState state(Topic topic, Map<String, String> configs) {
         Map<String, ConfigValue> values = new java.util.TreeMap<>();
@@ -77,6 +83,43 @@ class ExistingTopicsTest {
         assertThat(existing.policies().policies())
                 .singleElement()
                 .satisfies(policy -> assertThat(policy.replicationFactor()).isEmpty());
+    }
+
+    @Test
+    void theFactorOfATopicThatMovesIsThatOfItsTarget() {
+        ExistingTopics existing = ExistingTopics.of(Clusters.reassigning(MOVING, "orders", 0, List.of(1, 3)));
+
+        assertThat(existing.policies().policies().iterator().next().replicationFactor())
+                .hasValue(2);
+        assertThat(existing.leftOut()).isEmpty();
+    }
+
+    @Test
+    void aFactorThatMayBeThatOfAMoveIsLeftOut() {
+        ClusterState denied = listing(Observed.unavailable(new Gap("reassignments", Gap.Kind.DENIED, "no ACL")));
+        ClusterBackup backup = ClusterBackup.of(denied, Observed.present(Map.of()));
+
+        assertNoFactor(ExistingTopics.of(denied), "could not be checked (no ACL)");
+        assertNoFactor(ExistingTopics.of(backup, Map.of()), "the backup could not confirm it");
+        assertNoFactor(ExistingTopics.of(listing(Observed.present(List.of()))), "at the end of a reassignment");
+    }
+
+    @Test
+    void aStoppedBrokerLeavesTheFactorKnown() {
+        ClusterState state = listing(Observed.present(List.of())).toBuilder()
+                .brokers(Clusters.brokers(2))
+                .build();
+
+        assertThat(TopicPolicyFile.format(ExistingTopics.of(state).policies())).contains("replicationFactor: 3");
+    }
+
+    private static ClusterState listing(Observed<List<OngoingReassignment>> reassignments) {
+        return MOVING.toBuilder().reassignments(reassignments).build();
+    }
+
+    private static void assertNoFactor(ExistingTopics existing, String reason) {
+        assertThat(TopicPolicyFile.format(existing.policies())).doesNotContainIgnoringCase("replicationFactor");
+        assertThat(existing.leftOut()).anyMatch(text -> text.contains(reason));
     }
 
     @Test

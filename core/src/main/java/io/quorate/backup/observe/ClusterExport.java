@@ -81,7 +81,7 @@ public final class ClusterExport {
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
     public ClusterBackup observe() {
-        ClusterState state = observer().build().observe();
+        ClusterState state = EndedReassignments.resolve(observer().build().observe(), calls);
         ClusterBackup backup = backup(state);
         LeaderCalls leaders = calls.leaders(state.topics().orElse(Map.of()).values());
         return recordTimes.isZero()

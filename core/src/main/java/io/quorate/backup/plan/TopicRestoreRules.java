@@ -8,6 +8,7 @@ import io.quorate.backup.TopicBackup;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.Topic;
+import io.quorate.internal.ReplicaLists;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -97,7 +98,10 @@ final class TopicRestoreRules {
         int wanted = topic.replicas().size();
         int now = there.partitionCount();
         if (wanted > now && options.addsPartitions()) {
-            steps.add(new RestoreStep.AddPartitions(there.name(), now, wanted));
+            ReplicaLists.growthObjection(there, target.state().reassignments())
+                    .ifPresentOrElse(
+                            reason -> steps.refuse(item, reason, "then plan again"),
+                            () -> steps.add(new RestoreStep.AddPartitions(there.name(), now, wanted)));
         } else if (wanted > now) {
             steps.refuse(
                     item,
@@ -119,7 +123,7 @@ final class TopicRestoreRules {
                 .map(partition -> partition.index())
                 .filter(index -> index < wanted
                         && there.replicationFactor(index) > 0
-                        && there.replicationFactor(index)
+                        && there.targetReplicationFactor(index)
                                 < topic.replicas().get(index).size())
                 .toList();
         if (!thinner.isEmpty()) {
@@ -127,16 +131,17 @@ final class TopicRestoreRules {
             steps.refuse(
                     new RestoreItem.Other(SECTION, item.subject() + " replicas"),
                     "partitions " + thinner + " have fewer replicas than in the backup (partition " + first + " "
-                            + there.replicationFactor(first) + " instead of "
+                            + there.targetReplicationFactor(first) + " instead of "
                             + topic.replicas().get(first).size() + ")",
                     "raise the replication factor by reassignment");
         }
     }
 
-    /** Neither the denial of another topic nor unreported replica lists say anything about whether this topic exists. */
+    /** Neither the denial of another topic nor unreported or unconfirmed replica lists say anything about whether this topic exists. */
     private List<Gap> gapsThatMayHide(String name) {
         return target.cluster().topics().gaps().stream()
                 .filter(gap -> !replicaGap.equals(Optional.of(gap)))
+                .filter(gap -> !gap.subject().startsWith(ReplicaLists.subject("")))
                 .filter(gap -> gap.kind() != Gap.Kind.DENIED
                         || !gap.subject().startsWith(Gap.topicSubject(""))
                         || gap.subject().equals(Gap.topicSubject(name)))

@@ -119,13 +119,14 @@ final class ClusterSamples {
                 int replicas = topic.replicationFactor(index);
                 int isr = inSync(topic, index, replicas);
                 count(offline, topic, topic.leader(index) < 0);
-                count(underReplicated, topic, isr < replicas);
+                boolean lacking = isr < topic.targetReplicationFactor(index);
+                count(underReplicated, topic, lacking);
                 if (minIsr >= 0 && isr < replicas) {
                     int leader = topic.leader(index);
                     int needed =
                             Math.min(state.minIsr().of(topic.name(), leader).orElse(minIsr), replicas);
                     count(underMinIsr, topic, isr < needed);
-                    count(atMinIsr, topic, isr == needed);
+                    count(atMinIsr, topic, lacking && isr == needed);
                 }
             }
         }

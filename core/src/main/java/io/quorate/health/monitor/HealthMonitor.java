@@ -263,7 +263,8 @@ public final class HealthMonitor implements AutoCloseable {
                 // A listener may have taken the interruption for its own.
                 if (!closed) {
                     Duration usual = left.compareTo(settings.pause()) < 0 ? settings.pause() : left;
-                    Poller.pause(time, ownTopics.map(own -> own.nextPause(usual)).orElse(usual), "the next poll");
+                    Poller.pause(
+                            time, ownTopics.map(own -> own.nextPause(usual)).orElse(usual), "the next poll");
                 }
             }
         } catch (OperationInterruptedException e) {

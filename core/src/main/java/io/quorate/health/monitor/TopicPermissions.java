@@ -32,7 +32,8 @@ final class TopicPermissions {
     /** A topic without a report keeps its last one, so that a lost request does not end a failure. */
     void update(Map<String, Set<AclOperation>> authorized) {
         authorized.forEach((topic, operations) -> {
-            // The topic was just described, so a set without DESCRIBE is the placeholder of a service that reports none.
+            // The topic was just described, so a set without DESCRIBE is the placeholder of a service that reports
+            // none.
             if (operations.contains(AclOperation.DESCRIBE)) {
                 Set<AclOperation> uses = EnumSet.copyOf(USES);
                 uses.retainAll(operations);

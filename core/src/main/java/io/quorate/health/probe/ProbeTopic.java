@@ -4,6 +4,7 @@ package io.quorate.health.probe;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Partition;
 import io.quorate.cluster.Topic;
+import io.quorate.internal.ReplicaLists;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.Recheck;
@@ -56,6 +57,11 @@ final class ProbeTopic {
         List<List<Integer>> missing = missing(brokers, seen, replicas);
         if (missing.isEmpty()) {
             return "Topic " + name + " has a partition for each of the brokers " + brokers + ".";
+        }
+        Optional<String> objection = seen.flatMap(topic -> ReplicaLists.growthObjection(
+                topic, new AdminCalls(admin, timeout).replicas().ongoing(List.of(topic))));
+        if (objection.isPresent()) {
+            return "Did not add partitions to topic " + name + ": " + objection.get() + ".";
         }
         try {
             if (seen.isEmpty()) {

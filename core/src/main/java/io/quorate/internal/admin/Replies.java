@@ -163,7 +163,9 @@ public final class Replies<K, V> {
 
     /** Twice the timeout: describeTopics makes two requests, each with the whole of it. */
     private Duration patience() {
-        return clientIsDead ? Duration.ZERO : deadline.cap(timeout.multipliedBy(2).plus(GRACE));
+        return clientIsDead
+                ? Duration.ZERO
+                : deadline.cap(timeout.multipliedBy(2).plus(GRACE));
     }
 
     private List<K> keys(List<Slot> some) {

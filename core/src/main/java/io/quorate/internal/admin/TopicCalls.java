@@ -60,7 +60,8 @@ public final class TopicCalls {
                 new Call<String, T>(
                                 "DescribeTopics",
                                 (batch, timeoutMs) -> Call.converted(
-                                        admin.describeTopics(batch, options.get().timeoutMs(timeoutMs))
+                                        admin.describeTopics(
+                                                        batch, options.get().timeoutMs(timeoutMs))
                                                 .topicNameValues()::get,
                                         convert))
                         .needs(name -> RequiredAcl.topic(AclOperation.DESCRIBE, name)));

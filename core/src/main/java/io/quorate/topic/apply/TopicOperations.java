@@ -5,6 +5,7 @@ import io.quorate.availability.ElrImpact;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.Gap;
+import io.quorate.cluster.Partition;
 import io.quorate.cluster.Topic;
 import io.quorate.internal.RecordTime;
 import io.quorate.internal.admin.AdminCalls;
@@ -37,6 +38,8 @@ import org.apache.kafka.common.config.ConfigResource;
 /**
  * Operations on single topics: list, read, set configs, add partitions, delete. To keep a set of topics as declared, use
  * {@link TopicReconciler}.
+ *
+ * <p>Topics that are returned know the targets of their reassignments if the principal has DESCRIBE on the cluster.
  *
  * <p>Thread-safe. The caller owns {@code Admin} and closes it.
  */
@@ -78,7 +81,7 @@ public final class TopicOperations {
     public SortedMap<String, Topic> list() {
         ClusterState state = observer(Set.of(), true).observe();
         complete(state.topics().gaps(), "list topics");
-        return new TreeMap<>(state.topics().orElse(Map.of()));
+        return new TreeMap<>(withTargets(state).topics().orElse(Map.of()));
     }
 
     /**
@@ -104,9 +107,27 @@ public final class TopicOperations {
      * @throws io.quorate.observe.ClusterObservationException if no broker answers
      */
     public Optional<Topic> observe(String topic) {
+        return withTargets(read(topic)).topic(topic);
+    }
+
+    private Optional<Topic> find(String topic) {
+        return read(topic).topic(topic);
+    }
+
+    private ClusterState read(String topic) {
         ClusterState state = observer(Set.of(topic), false).observe();
         complete(state.topics().gaps(), "describe topic " + topic);
-        return state.topic(topic);
+        return state;
+    }
+
+    /** Only a topic with a replica out of sync can be in a reassignment, so the controller is usually not asked. */
+    private ClusterState withTargets(ClusterState state) {
+        List<Topic> outOfSync = state.topics().orElse(Map.of()).values().stream()
+                .filter(topic -> !topic.partitions().stream().allMatch(Partition::isFullyInSync))
+                .toList();
+        return state.toBuilder()
+                .reassignments(calls.replicas().ongoing(outOfSync))
+                .build();
     }
 
     /**
@@ -137,7 +158,7 @@ public final class TopicOperations {
      * @throws TopicOperationException if it has another number, a reassignment interferes, or the brokers refuse
      */
     public void addPartitions(String topic, int from, int to) {
-        Topic seen = observe(topic).orElseThrow(() -> absent("add partitions to", topic));
+        Topic seen = find(topic).orElseThrow(() -> absent("add partitions to", topic));
         if (seen.partitionCount() != from) {
             throw new TopicOperationException(
                     "Did not add partitions to topic " + topic + ": it has " + seen.partitionCount() + ", not " + from
@@ -151,7 +172,7 @@ public final class TopicOperations {
                 "add partitions to topic " + topic,
                 () -> AdminErrors.throwFirst(
                         calls.topics().addPartitions(Map.of(topic, NewPartitions.increaseTo(to)), WriteMode.APPLY)),
-                () -> observe(topic)
+                () -> find(topic)
                         .filter(now -> now.id().equals(seen.id()))
                         .map(now -> Recheck.of(now.partitionCount() == to, now.partitionCount() == from))
                         .orElse(Recheck.UNKNOWN));
@@ -200,7 +221,7 @@ public final class TopicOperations {
      *     deleted then
      */
     public void delete(String topic, Uuid id) {
-        Topic seen = observe(topic).orElseThrow(() -> absent("delete", topic));
+        Topic seen = find(topic).orElseThrow(() -> absent("delete", topic));
         if (seen.id().equals(Uuid.ZERO_UUID)) {
             throw new TopicOperationException(
                     "Did not delete topic " + topic
@@ -217,7 +238,7 @@ public final class TopicOperations {
                 "delete topic " + topic,
                 () -> calls.topics().delete(topic, id),
                 () -> Recheck.appliedIf(
-                        observe(topic).filter(now -> now.id().equals(id)).isEmpty()));
+                        find(topic).filter(now -> now.id().equals(id)).isEmpty()));
     }
 
     /**
@@ -259,7 +280,7 @@ public final class TopicOperations {
     }
 
     private SortedMap<Integer, Long> offsets(String topic, OffsetQuery query) {
-        Topic seen = observe(topic).orElseThrow(() -> absent("read offsets of", topic));
+        Topic seen = find(topic).orElseThrow(() -> absent("read offsets of", topic));
         SortedMap<Integer, Long> offsets = new TreeMap<>();
         calls.leaders(List.of(seen))
                 .offsets(query, LeaderCalls.partitions(List.of(seen)))

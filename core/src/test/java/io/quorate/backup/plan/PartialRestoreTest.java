@@ -53,6 +53,37 @@ class PartialRestoreTest {
         }
     }
 
+    @Test
+    void aTopicThatMovesGetsNoPartitionsAndIsComparedByItsTarget() {
+        List<Integer> three = List.of(1, 2, 3);
+        ClusterState source = Clusters.healthy(
+                3,
+                1,
+                Clusters.topic("orders", Clusters.partition(0, three, three), Clusters.partition(1, three, three)));
+        ClusterState target = Clusters.reassigning(behind("orders"), "orders", 0, List.of(1, 3));
+
+        RestorePlan plan = plan(source, target);
+
+        assertThat(plan.writes()).isEmpty();
+        assertThat(plan.describe()).contains("is being reassigned", "partition 0 2 instead of 3");
+    }
+
+    @Test
+    void anUnconfirmedFactorIsRecordedAndKeepsNoTopicFromBeingCreated() {
+        ClusterState unlisted = behind("other").toBuilder()
+                .reassignments(Observed.unavailable(new Gap("reassignments", Gap.Kind.DENIED, "no")))
+                .build();
+
+        assertThat(backup(unlisted).topics().gaps())
+                .extracting(Gap::subject)
+                .containsExactly("replication factor of topic other");
+        assertThat(plan(whole, unlisted).writes()).hasSize(1);
+    }
+
+    private static ClusterState behind(String topic) {
+        return Clusters.healthy(3, 1, Clusters.topic(topic, Clusters.partition(0, List.of(1, 3, 2), List.of(1, 2))));
+    }
+
     private ClusterState denying(String topic) {
         return empty.toBuilder()
                 .topics(Observed.of(Map.of(), List.of(new Gap(Gap.topicSubject(topic), Gap.Kind.DENIED, "no"))))
@@ -63,7 +94,10 @@ class PartialRestoreTest {
         return RestorePlanner.plan(
                 backup(source),
                 new RestoreTarget(target, backup(target), Map.of(), Map.of()),
-                RestoreOptions.builder().sections(Set.of(RestoreSection.TOPICS)).build());
+                RestoreOptions.builder()
+                        .sections(Set.of(RestoreSection.TOPICS))
+                        .addPartitions()
+                        .build());
     }
 
     private static ClusterBackup backup(ClusterState state) {

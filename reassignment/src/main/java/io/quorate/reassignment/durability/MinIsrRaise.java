@@ -69,7 +69,7 @@ record MinIsrRaise(List<DurabilityStep> steps, List<DurabilityAdvice> advice) {
         int harmless = capped ? 1 : 0;
         return inherited
                 && topic.partitions().stream()
-                        .anyMatch(partition -> partition.replicas().size() > harmless
-                                && partition.replicas().size() <= policy.minInSyncReplicas());
+                        .anyMatch(partition -> partition.targetReplicationFactor() > harmless
+                                && partition.targetReplicationFactor() <= policy.minInSyncReplicas());
     }
 }

@@ -16,6 +16,7 @@ import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.MetadataQuorum;
 import io.quorate.cluster.Observed;
+import io.quorate.cluster.OngoingReassignment;
 import io.quorate.cluster.Partition;
 import io.quorate.reassignment.plan.States;
 import java.util.List;
@@ -42,6 +43,18 @@ class DurabilityChecklistTest {
         assertThat(DurabilityChecklist.of(POLICY, withTopic(met(), "other", List.of(1)))
                         .isMet())
                 .isTrue();
+    }
+
+    @Test
+    void aMoveCountsByItsTargetAndItsIsrIsNotFull() {
+        ClusterState moving =
+                edit(met(), ORDERS_0, found -> found.replicas(List.of(1, 3, 2)).isr(List.of(1, 2))).toBuilder()
+                        .reassignments(Observed.present(
+                                List.of(new OngoingReassignment(ORDERS_0, List.of(1, 3, 2), List.of(3), List.of(2)))))
+                        .build();
+
+        assertFails(moving, "replication factor 3 everywhere");
+        assertFails(moving, "every ISR full");
     }
 
     @Test
