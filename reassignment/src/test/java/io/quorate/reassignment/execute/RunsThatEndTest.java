@@ -227,7 +227,7 @@ class RunsThatEndTest {
         assertThatThrownBy(() -> rig.run(cluster, Plans.of(cluster, Map.of(ORDERS_0, List.of(1, 2)))))
                 .isInstanceOf(CallFault.Killed.class);
         DurabilityPlan noSteps = DurabilityPlanner.targeting(
-                        DurabilityPolicy.builder().build())
+                        DurabilityPolicy.builder().topics(name -> false).build())
                 .plan(ClusterState.builder(ControllerModel.CLUSTER, States.NOW).build());
         ReassignmentExecutor executor = ReassignmentExecutor.builder(cluster, cluster.throttles)
                 .journal(rig.journal)
