@@ -26,6 +26,7 @@ final class ChangePlanning {
     private final Map<String, TopicStep.ChangeReplicationFactor> reassigned = new TreeMap<>();
     private final Set<String> recreated;
     private final Set<String> colliding;
+    private final Set<String> breakingRules;
 
     private ChangePlanning(TopicReport report, Mode mode, Set<TopicConsent> consents) {
         this.report = report;
@@ -33,6 +34,7 @@ final class ChangePlanning {
         this.consents = Set.copyOf(consents);
         this.recreated = topicsWith(TopicDrift.Recreated.class);
         this.colliding = topicsWith(TopicDrift.NameCollision.class);
+        this.breakingRules = topicsWith(TopicDrift.RuleBroken.class);
     }
 
     private Set<String> topicsWith(Class<? extends TopicDrift> kind) {
@@ -92,6 +94,9 @@ final class ChangePlanning {
         if (drift instanceof TopicDrift.Missing && colliding.contains(drift.topic())) {
             return Optional.of("another topic has its name but for '.' and '_'");
         }
+        if (drift instanceof TopicDrift.Missing && breakingRules.contains(drift.topic())) {
+            return Optional.of("it would not be co-partitioned as declared");
+        }
         if (drift instanceof TopicDrift.UndeclaredOverride override) {
             Optional<String> objection = ElrImpact.objection(
                     report.state(),
@@ -125,7 +130,11 @@ final class ChangePlanning {
             steps.add(new TopicStep.Create(
                     drift.topic(),
                     policy.partitions().orElseThrow().minimum(),
-                    policy.replicationFactor().orElseThrow(),
+                    policy.replicationFactor()
+                            .orElse(
+                                    policy.usesDefaultReplicationFactor()
+                                            ? TopicStep.Create.CLUSTER_DEFAULT
+                                            : TopicStep.Create.CHOSEN),
                     policy.configs()));
         } else if (drift instanceof TopicDrift.TooFewPartitions few) {
             Topic topic = seen(drift.topic());

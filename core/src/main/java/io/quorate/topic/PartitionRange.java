@@ -5,7 +5,7 @@ package io.quorate.topic;
  * How many partitions a topic may have.
  *
  * @param minimum the fewest, at least 1; also how many a topic is created with
- * @param maximum the most
+ * @param maximum the most; {@link Integer#MAX_VALUE} for no limit
  */
 public record PartitionRange(int minimum, int maximum) {
     /**
@@ -25,6 +25,9 @@ public record PartitionRange(int minimum, int maximum) {
 
     @Override
     public String toString() {
+        if (maximum == Integer.MAX_VALUE) {
+            return "at least " + minimum;
+        }
         return minimum == maximum ? String.valueOf(minimum) : minimum + " to " + maximum;
     }
 }

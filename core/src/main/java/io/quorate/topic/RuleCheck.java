@@ -61,10 +61,15 @@ final class RuleCheck {
                 .ifPresent(name ->
                         problems.add("topic " + name + " does not match the rule for names, /" + pattern + "/")));
         rules.partitions().ifPresent(range -> policy.partitions()
-                .filter(declared -> declared.minimum() < range.minimum() || declared.maximum() > range.maximum())
+                .filter(declared -> declared.minimum() < range.minimum() || mostRequired(declared) > range.maximum())
                 .ifPresent(declared -> problems.add(
                         policy.subject() + " declares " + declared + " partitions, the rule requires " + range)));
         return problems;
+    }
+
+    /** An open range leaves the upper limit to the rule. */
+    private static int mostRequired(PartitionRange declared) {
+        return declared.maximum() == Integer.MAX_VALUE ? declared.minimum() : declared.maximum();
     }
 
     List<TopicDrift> check(Topic topic, Optional<ConfigSet> configs) {
@@ -104,13 +109,18 @@ final class RuleCheck {
             drifts.add(new TopicDrift.RuleBroken(
                     topic.name(),
                     "the rule requires replicas in as many racks as there can be, and partition " + unspread + " is on "
-                            + topic.partition(unspread).replicas(),
+                            + topic.targetReplicas(unspread),
                     "spread them: ReassignmentGoal.RepairRacks of the reassignment module"));
         }
     }
 
     /** A partition whose brokers have no rack is not judged: there is nothing to span. Makes no object per partition. */
     private boolean spansRacks(Topic topic, int index) {
+        if (topic.isReassigning(index)) {
+            List<Integer> target = topic.targetReplicas(index);
+            return !racks.keySet().containsAll(target)
+                    || target.stream().map(racks::get).distinct().count() >= Math.min(target.size(), rackCount);
+        }
         int replicas = topic.replicationFactor(index);
         int spanned = 0;
         for (int position = 0; position < replicas; position++) {
@@ -130,7 +140,7 @@ final class RuleCheck {
     private static int fewestReplicas(Topic topic) {
         int fewest = Integer.MAX_VALUE;
         for (int index = 0; index < topic.partitionCount(); index++) {
-            fewest = Math.min(fewest, topic.replicationFactor(index));
+            fewest = Math.min(fewest, topic.targetReplicationFactor(index));
         }
         return fewest;
     }

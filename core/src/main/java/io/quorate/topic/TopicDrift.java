@@ -74,7 +74,7 @@ public sealed interface TopicDrift {
         public String remedy() {
             return canBeCreated()
                     ? "create it, for example with mode create-missing"
-                    : "declare partitions and replicationFactor so that it can be created, or create it by hand";
+                    : "declare its partitions so that it can be created, or create it by hand";
         }
 
         @Override
@@ -83,7 +83,7 @@ public sealed interface TopicDrift {
         }
 
         boolean canBeCreated() {
-            return policy.partitions().isPresent() && policy.replicationFactor().isPresent();
+            return policy.partitions().isPresent();
         }
     }
 
@@ -101,13 +101,16 @@ public sealed interface TopicDrift {
 
         @Override
         public String describe() {
-            return "not known: " + gap.describe();
+            return "not verified: " + gap.describe();
         }
 
         @Override
         public String remedy() {
             return switch (gap.kind()) {
-                case DENIED -> "allow this principal Describe and DescribeConfigs on the topic (ACLs)";
+                case DENIED ->
+                    gap.subject().equals(TopicValidation.REASSIGNMENTS)
+                            ? "allow this principal Describe on the cluster (ACL), or check again when all replicas are in sync"
+                            : "allow this principal Describe and DescribeConfigs on the topic (ACLs)";
                 case UNREACHABLE -> "check that brokers run and can be reached, and try again";
                 case VANISHED -> "it is being created or deleted: try again";
                 case UNSUPPORTED ->
@@ -375,7 +378,7 @@ public sealed interface TopicDrift {
     }
 
     /**
-     * The topic breaks a rule for all topics.
+     * The topic breaks a rule for all topics, or is not co-partitioned as declared.
      *
      * @param topic its name
      * @param describe what the rule requires and what was seen

@@ -8,9 +8,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,6 +32,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TopicPolicies {
     private final List<TopicPolicy> policies;
+    private final Map<String, TopicPolicy> byName = new TreeMap<>();
+    private final List<TopicPolicy> coPartitioned;
     private final Set<String> foldedNames;
     private final List<PolicyScope> scopes;
     private final Ownership owned;
@@ -40,9 +44,13 @@ public final class TopicPolicies {
         this.policies = List.copyOf(builder.policies);
         this.scopes = List.copyOf(scopes);
         this.foldedNames = policies.stream()
-                .flatMap(policy -> policy.topic().stream())
+                .flatMap(policy -> Stream.concat(policy.topic().stream(), policy.coPartitionedWith().stream()))
                 .map(TopicNames::folded)
                 .collect(Collectors.toSet());
+        policies.forEach(policy -> policy.topic().ifPresent(name -> byName.put(name, policy)));
+        this.coPartitioned = policies.stream()
+                .filter(policy -> !policy.coPartitionedWith().isEmpty())
+                .toList();
         this.owned = builder.owned;
         this.undeclared = builder.undeclared;
         this.clusterId = builder.clusterId;
@@ -176,9 +184,59 @@ public final class TopicPolicies {
      * @return the names, in alphabetical order
      */
     public Set<String> topics() {
-        return policies.stream()
-                .flatMap(policy -> policy.topic().stream())
-                .collect(Collectors.toCollection(TreeSet::new));
+        return new TreeSet<>(byName.keySet());
+    }
+
+    /** The policies of single topics, in alphabetical order. */
+    Map<String, TopicPolicy> byName() {
+        return byName;
+    }
+
+    /** A topic's own policy, or else the patterns that match it. */
+    List<TopicPolicy> applyingTo(String topic) {
+        TopicPolicy own = byName.get(topic);
+        return own != null
+                ? List.of(own)
+                : scopes.stream()
+                        .flatMap(scope -> scope.patternsFor(topic).stream())
+                        .toList();
+    }
+
+    List<TopicPolicy> coPartitioned() {
+        return coPartitioned;
+    }
+
+    List<TopicRules> rulesFor(String topic) {
+        return scopes.stream()
+                .filter(scope -> scope.hasRulesFor(topic))
+                .map(PolicyScope::rules)
+                .toList();
+    }
+
+    /**
+     * Tells whether the configs of a topic must be read to validate it, which needs the ACL DESCRIBE_CONFIGS.
+     *
+     * @param topic its name
+     * @return {@code true} if a policy or a rule is about its configs
+     */
+    public boolean needsConfigs(String topic) {
+        return applyingTo(topic).stream()
+                        .anyMatch(
+                                policy -> policy.isExact() || !policy.configs().isEmpty())
+                || rulesFor(topic).stream().anyMatch(TopicRules::needConfigs);
+    }
+
+    /**
+     * Tells whether a drift would harm an application that relies on these policies. Less than declared does: a missing topic, fewer
+     * partitions or replicas, a shorter retention. More than declared does not, nor does a tuning config or a value that may not be
+     * read. Every violation of an {@linkplain TopicPolicy#isExact() exact} policy or of a rule counts as harmful.
+     *
+     * @param drift one of a report of these policies
+     * @return {@code true} if the application should not start
+     */
+    public boolean isHarmful(TopicDrift drift) {
+        return drift.severity() == TopicDrift.Severity.VIOLATION
+                && (applyingTo(drift.topic()).stream().anyMatch(TopicPolicy::isExact) || Harm.of(drift));
     }
 
     /**
@@ -298,6 +356,7 @@ public final class TopicPolicies {
                                 + " differ only in '.' and '_', which Kafka refuses; rename one");
                     }
                 });
+                problems.addAll(CoPartitioning.declared(policy, policies));
                 scopes.stream()
                         .filter(scope -> policy.topic()
                                 .map(scope::hasRulesFor)

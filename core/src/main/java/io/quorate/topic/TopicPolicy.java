@@ -2,18 +2,16 @@
 package io.quorate.topic;
 
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
@@ -32,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Immutable and thread-safe. {@link TopicPolicies} puts several together.
  */
 public final class TopicPolicy {
-    private static final String MIN_INSYNC_REPLICAS = "min.insync.replicas";
+    static final String MIN_INSYNC_REPLICAS = "min.insync.replicas";
 
     private final TopicNames names;
     private final @Nullable PartitionRange partitions;
@@ -41,6 +39,7 @@ public final class TopicPolicy {
     private final Set<Trait> traits;
     private final @Nullable Uuid id;
     private final String owner;
+    private final Set<String> coPartitionedWith;
 
     private TopicPolicy(Builder builder) {
         this.names = builder.names;
@@ -50,13 +49,15 @@ public final class TopicPolicy {
         this.traits = Collections.unmodifiableSet(builder.traits.clone());
         this.id = builder.id;
         this.owner = builder.owner;
+        this.coPartitionedWith = Collections.unmodifiableSet(new TreeSet<>(builder.coPartitionedWith));
     }
 
     /** What else a policy can say about a topic. */
     enum Trait {
         KEYED,
         EXACT,
-        PINNED
+        PINNED,
+        DEFAULT_FACTOR
     }
 
     /**
@@ -101,57 +102,33 @@ public final class TopicPolicy {
         return names.toString();
     }
 
-    /**
-     * Returns how many partitions there should be.
-     *
-     * @return the range; empty if any number will do
-     */
+    /** {@return the allowed partition counts; empty if any will do} */
     public Optional<PartitionRange> partitions() {
         return Optional.ofNullable(partitions);
     }
 
-    /**
-     * Returns how many replicas each partition should have.
-     *
-     * @return the replication factor; empty if any will do
-     */
+    /** {@return the declared replication factor; empty if any will do} */
     public OptionalInt replicationFactor() {
         return replicationFactor == null ? OptionalInt.empty() : OptionalInt.of(replicationFactor);
     }
 
-    /**
-     * Returns the configs that are declared, {@code min.insync.replicas} too.
-     *
-     * @return by key, spelled as Kafka spells it
-     */
+    /** {@return the declared configs by Kafka's names, including {@code min.insync.replicas}} */
     public Map<String, String> configs() {
         return configs;
     }
 
-    /**
-     * Tells whether records have keys whose order matters: adding partitions breaks it.
-     *
-     * @return {@code true} if it was declared, or the declared {@code cleanup.policy} has {@code compact}
-     */
+    /** {@return whether the topic is declared keyed or compacted: adding partitions then breaks the order of a key} */
     public boolean isKeyed() {
         return traits.contains(Trait.KEYED)
                 || configs.getOrDefault("cleanup.policy", "").contains("compact");
     }
 
-    /**
-     * Tells whether a config that is set on the topic and not declared is a drift, not only a remark.
-     *
-     * @return {@code true} if nothing else may be set
-     */
+    /** {@return whether undeclared configs are violations, and every violation fails a start-up check} */
     public boolean isExact() {
         return traits.contains(Trait.EXACT);
     }
 
-    /**
-     * Tells whether declared values must be set on the topic itself, also where the brokers' defaults are the same.
-     *
-     * @return {@code true} if defaults are pinned
-     */
+    /** {@return whether declared values must be set on the topic itself, even if the brokers' defaults are the same} */
     public boolean pinsDefaults() {
         return traits.contains(Trait.PINNED);
     }
@@ -161,13 +138,31 @@ public final class TopicPolicy {
         return Optional.ofNullable(id);
     }
 
-    /**
-     * Returns who is to be asked about the topic.
-     *
-     * @return the note; empty text if none was given
-     */
+    /** {@return who to ask about the topic; empty text if not declared} */
     public String owner() {
         return owner;
+    }
+
+    /** {@return whether a new topic gets the cluster's default replication factor} */
+    public boolean usesDefaultReplicationFactor() {
+        return traits.contains(Trait.DEFAULT_FACTOR);
+    }
+
+    /** {@return the topics that must have as many partitions as this one} */
+    public Set<String> coPartitionedWith() {
+        return coPartitionedWith;
+    }
+
+    /** {@return a builder with everything that this policy declares} */
+    public Builder toBuilder() {
+        Builder builder = new Builder(names).owner(owner);
+        builder.partitions = partitions;
+        builder.replicationFactor = replicationFactor;
+        builder.id = id;
+        builder.configs.putAll(configs);
+        builder.traits.addAll(traits);
+        builder.coPartitionedWith.addAll(coPartitionedWith);
+        return builder;
     }
 
     @Override
@@ -180,6 +175,7 @@ public final class TopicPolicy {
         private final TopicNames names;
         private final Map<String, String> configs = new TreeMap<>();
         private final EnumSet<Trait> traits = EnumSet.noneOf(Trait.class);
+        private final Set<String> coPartitionedWith = new TreeSet<>();
         private @Nullable PartitionRange partitions;
         private @Nullable Integer replicationFactor;
         private @Nullable Uuid id;
@@ -203,7 +199,7 @@ public final class TopicPolicy {
          * Sets how many partitions there may be. If not set, any number will do, and the topic cannot be created.
          *
          * @param minimum the fewest, at least 1; a topic is created with as many
-         * @param maximum the most
+         * @param maximum the most; {@link Integer#MAX_VALUE} for no limit
          * @return this builder
          */
         public Builder partitionsBetween(int minimum, int maximum) {
@@ -212,7 +208,7 @@ public final class TopicPolicy {
         }
 
         /**
-         * Sets how many replicas each partition has. If not set, any number will do, and the topic cannot be created.
+         * Sets how many replicas each partition has. If not set, any number will do, and one is chosen for a new topic.
          *
          * @param replicas at least 1
          * @return this builder
@@ -224,6 +220,30 @@ public final class TopicPolicy {
                         "replicationFactor of " + names + " must be at least 1, not " + replicas);
             }
             this.replicationFactor = replicas;
+            traits.remove(Trait.DEFAULT_FACTOR);
+            return this;
+        }
+
+        /**
+         * Leaves the replication factor of a new topic to the cluster; an existing topic may have any. Needs Kafka 2.4.
+         *
+         * @return this builder
+         */
+        public Builder defaultReplicationFactor() {
+            this.replicationFactor = null;
+            traits.add(Trait.DEFAULT_FACTOR);
+            return this;
+        }
+
+        /**
+         * Requires as many partitions as another topic has, as a join by key does. A new topic gets that topic's count.
+         *
+         * @param topic the other topic, which need not be declared
+         * @return this builder
+         * @throws IllegalArgumentException if it is not a valid topic name
+         */
+        public Builder coPartitionedWith(String topic) {
+            coPartitionedWith.add(TopicNames.exactly(topic).toString());
             return this;
         }
 
@@ -368,30 +388,9 @@ public final class TopicPolicy {
          *     message lists every reason
          */
         public TopicPolicy build() {
-            List<String> problems = problems();
-            if (!problems.isEmpty()) {
-                throw new IllegalArgumentException("Did not declare topic " + names + ": "
-                        + problems.stream().collect(Collectors.joining("; ")) + ".");
-            }
-            return new TopicPolicy(this);
-        }
-
-        private List<String> problems() {
-            List<String> problems = new ArrayList<>();
-            String declared = configs.get(MIN_INSYNC_REPLICAS);
-            if (declared != null && Integer.parseInt(declared.trim()) < 1) {
-                problems.add(MIN_INSYNC_REPLICAS + " must be at least 1, not " + declared);
-            }
-            Integer replicas = replicationFactor;
-            if (declared != null && replicas != null && replicas > 1 && Integer.parseInt(declared.trim()) >= replicas) {
-                problems.add(MIN_INSYNC_REPLICAS + " " + declared + " is not below the replication factor " + replicas
-                        + ": the loss of one broker would stop writes. Declare at most " + (replicas - 1)
-                        + ", or more replicas");
-            }
-            if (names.name().isEmpty() && id != null) {
-                problems.add("an id belongs to one topic, not to the pattern " + names);
-            }
-            return problems;
+            TopicPolicy policy = new TopicPolicy(this);
+            PolicyChecks.requireConsistent(policy);
+            return policy;
         }
     }
 }

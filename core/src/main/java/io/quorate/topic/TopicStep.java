@@ -23,15 +23,22 @@ public sealed interface TopicStep {
     String describe();
 
     /**
-     * The topic is created.
+     * The topic is created. With three or more replicas and no declared {@code min.insync.replicas}, it also gets the value 2 if the
+     * cluster's default is lower.
      *
      * @param topic its name
      * @param partitions how many partitions
-     * @param replicationFactor how many replicas of each
+     * @param replicationFactor how many replicas of each, or {@link #CHOSEN} or {@link #CLUSTER_DEFAULT}
      * @param configs what is set on it
      */
     record Create(String topic, int partitions, int replicationFactor, Map<String, String> configs)
             implements TopicStep {
+        /** The factor is chosen at creation: three, fewer on a smaller cluster, and more if the cluster's default is higher. */
+        public static final int CHOSEN = 0;
+
+        /** The factor is left to the cluster. */
+        public static final int CLUSTER_DEFAULT = -1;
+
         /**
          * Copies the configs.
          *
@@ -46,8 +53,14 @@ public sealed interface TopicStep {
 
         @Override
         public String describe() {
-            return "create topic " + topic + " with " + partitions + " partitions, replication factor "
-                    + replicationFactor + (configs.isEmpty() ? "" : ", " + new TreeMap<>(configs));
+            String factor =
+                    switch (replicationFactor) {
+                        case CHOSEN -> "a replication factor that fits the cluster";
+                        case CLUSTER_DEFAULT -> "the cluster's default replication factor";
+                        default -> "replication factor " + replicationFactor;
+                    };
+            return "create topic " + topic + " with " + partitions + " partitions, " + factor
+                    + (configs.isEmpty() ? "" : ", " + new TreeMap<>(configs));
         }
     }
 

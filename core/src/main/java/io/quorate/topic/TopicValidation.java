@@ -29,6 +29,8 @@ final class TopicValidation {
     /** How names begin that nobody can declare. */
     private static final String KAFKAS_OWN = "__";
 
+    static final String REASSIGNMENTS = "ongoing reassignments";
+
     private final TopicPolicies policies;
     private final ClusterState state;
     private final Map<String, Topic> seen;
@@ -55,8 +57,7 @@ final class TopicValidation {
                     "(all topics)", state.topics().gaps().get(0)));
             return new TopicReport(state, List.copyOf(drifts), 0);
         }
-        Map<String, TopicPolicy> byName = new TreeMap<>();
-        policies.policies().forEach(policy -> policy.topic().ifPresent(name -> byName.put(name, policy)));
+        Map<String, TopicPolicy> byName = policies.byName();
         Map<String, List<String>> byFoldedName =
                 seen.keySet().stream().collect(Collectors.groupingBy(TopicNames::folded));
         byName.forEach(
@@ -85,9 +86,7 @@ final class TopicValidation {
     }
 
     private void patterns(Topic topic) {
-        List<TopicPolicy> applying = policies.scopes().stream()
-                .flatMap(scope -> scope.patternsFor(topic.name()).stream())
-                .toList();
+        List<TopicPolicy> applying = policies.applyingTo(topic.name());
         applying.forEach(policy -> compare(policy, topic));
         if (applying.isEmpty()
                 && policies.owned().owns(topic.name())
@@ -115,7 +114,9 @@ final class TopicValidation {
             drifts.add(new TopicDrift.NotReadable(name, gap));
             return;
         }
-        drifts.add(new TopicDrift.Missing(policy));
+        TopicPolicy toCreate = NewTopicPolicy.of(policy, policies, state);
+        drifts.add(new TopicDrift.Missing(toCreate));
+        drifts.addAll(CoPartitioning.checkNew(toCreate, policies, state));
         sameInMetrics.forEach(existing -> drifts.add(new TopicDrift.NameCollision(name, existing)));
     }
 
@@ -129,6 +130,7 @@ final class TopicValidation {
                 .filter(id -> !id.equals(topic.id()))
                 .ifPresent(id -> drifts.add(new TopicDrift.Recreated(topic.name(), id, topic.id())));
         policy.partitions().ifPresent(range -> partitions(policy, range, topic));
+        drifts.addAll(CoPartitioning.check(policy, topic, policies, state));
         policy.replicationFactor().ifPresent(declared -> replicationFactor(declared, topic));
         Optional<ConfigSet> configs = configs(topic);
         if (configs.isPresent()) {
@@ -158,7 +160,8 @@ final class TopicValidation {
                 .flatMap(configs -> configs.value("cleanup.policy"))
                 .filter(value -> value.contains("compact"))
                 .isPresent();
-        return policy.isKeyed() || compacted ? Risk.DATA_LOSS : Risk.ORDERING;
+        boolean joined = !CoPartitioning.partners(topic.name(), policies).isEmpty();
+        return policy.isKeyed() || compacted || joined ? Risk.DATA_LOSS : Risk.ORDERING;
     }
 
     private void replicationFactor(int declared, Topic topic) {
@@ -167,13 +170,35 @@ final class TopicValidation {
             drifts.add(new TopicDrift.NotReadable(topic.name(), unreported.get()));
             return;
         }
+        // Without the list of reassignments, a replica that is being added looks like one too many.
+        Optional<Gap> unlisted = state.reassignments().gaps().stream()
+                .filter(gap -> gap.kind() == Gap.Kind.DENIED || gap.kind() == Gap.Kind.UNREACHABLE)
+                .findFirst();
+        boolean mayBeMoving = unlisted.isPresent();
         TreeMap<Integer, Integer> counts = new TreeMap<>();
         for (int index = 0; index < topic.partitionCount(); index++) {
-            counts.merge(topic.replicationFactor(index), 1, Integer::sum);
+            int factor = topic.targetReplicationFactor(index);
+            counts.merge(factor, 1, Integer::sum);
+            mayBeMoving &= factor == declared || (factor > declared && topic.inSyncCount(index) < factor);
         }
-        if (counts.size() > 1 || !counts.containsKey(declared)) {
-            drifts.add(new TopicDrift.ReplicationFactor(topic.name(), declared, counts));
+        if (counts.size() == 1 && counts.containsKey(declared)) {
+            return;
         }
+        drifts.add(
+                mayBeMoving
+                        ? new TopicDrift.NotReadable(
+                                topic.name(),
+                                new Gap(
+                                        REASSIGNMENTS,
+                                        unlisted.orElseThrow().kind(),
+                                        "expected replication factor " + declared + ", found " + counts.lastKey()
+                                                + " replicas, which a reassignment would explain; "
+                                                + unlisted.orElseThrow().cause()))
+                        : new TopicDrift.ReplicationFactor(topic.name(), declared, counts));
+    }
+
+    static String keySubject(String key, String topic) {
+        return key + " of topic " + topic;
     }
 
     private void config(TopicPolicy policy, Topic topic, String key, @Nullable ConfigValue value) {
@@ -185,7 +210,7 @@ final class TopicValidation {
             drifts.add(new TopicDrift.NotReadable(
                     topic.name(),
                     new Gap(
-                            key + " of topic " + topic.name(),
+                            keySubject(key, topic.name()),
                             Gap.Kind.UNSUPPORTED,
                             "the brokers know no such config"
                                     + TopicKeys.nearest(key)
@@ -213,9 +238,17 @@ final class TopicValidation {
         configs.values().entrySet().stream()
                 .filter(entry -> entry.getValue().source() == ConfigValue.Source.DYNAMIC_TOPIC)
                 .filter(entry -> !declared.containsKey(entry.getKey()) && !NEVER_OURS.contains(entry.getKey()))
+                .filter(entry -> !isChosenAtCreation(topic, entry.getKey(), entry.getValue()))
                 .sorted(Map.Entry.comparingByKey())
                 .forEach(entry -> drifts.add(new TopicDrift.UndeclaredOverride(
                         topic.name(), entry.getKey(), entry.getValue().value(), severity(policy.isExact()))));
+    }
+
+    /** Quorate sets this itself when it creates a topic, so it is no drift, and must not be removed as one. */
+    private static boolean isChosenAtCreation(Topic topic, String key, ConfigValue value) {
+        return key.equals(TopicPolicy.MIN_INSYNC_REPLICAS)
+                && ConfigType.same(key, value.value(), String.valueOf(NewTopicPolicy.USUAL_MIN_ISR))
+                && topic.targetReplicationFactor(0) >= NewTopicPolicy.USUAL_REPLICAS;
     }
 
     private static TopicDrift.Severity severity(boolean violation) {

@@ -82,15 +82,18 @@ class TopicValidationTest {
 
     @Test
     void aMissingTopicCanBeCreatedIfItsSizeIsDeclared() {
-        TopicDrift sized = only(
-                report(new Seen().state(), TopicPolicy.named("a").partitions(1).replicationFactor(1)), "a");
+        TopicDrift sized =
+                only(report(new Seen().state(), TopicPolicy.named("a").partitions(1)), "a");
         TopicDrift unsized = only(
-                report(new Seen().state(), TopicPolicy.named("a").partitions(1).owner("us")), "a");
+                report(
+                        new Seen().state(),
+                        TopicPolicy.named("a").replicationFactor(1).owner("us")),
+                "a");
 
         assertThat(sized.isFixableOnline()).isTrue();
         assertThat(sized.remedy()).contains("create it");
         assertThat(unsized.isFixableOnline()).isFalse();
-        assertThat(unsized.remedy()).contains("declare partitions and replicationFactor");
+        assertThat(unsized.remedy()).contains("declare its partitions");
         assertThat(unsized.describe()).contains("its owner is us");
     }
 

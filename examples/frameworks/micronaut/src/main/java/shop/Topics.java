@@ -5,7 +5,6 @@ import io.micronaut.context.annotation.Context;
 import io.quorate.topic.Mode;
 import io.quorate.topic.TopicPolicies;
 import io.quorate.topic.TopicPolicy;
-import io.quorate.topic.apply.StartUpPolicy;
 import io.quorate.topic.apply.TopicReconciler;
 import java.time.Duration;
 import java.util.Properties;
@@ -25,13 +24,9 @@ public class Topics {
     Topics(KafkaDefaultConfiguration kafka) {
         Properties configs = new Properties();
         configs.putAll(kafka.getConfig());
-        configs.putIfAbsent("request.timeout.ms", "5000"); // leaves time to try another broker if one hangs
+        configs.put("request.timeout.ms", "5000"); // leaves time to try another broker if one hangs
         try (Admin admin = Admin.create(configs)) {
-            TopicReconciler.using(admin)
-                    .start(DECLARED, Mode.CREATE_MISSING, StartUpPolicy.waitUpTo(Duration.ofSeconds(30)))
-                    .result()
-                    .orElseThrow()
-                    .throwIfViolated();
+            TopicReconciler.using(admin).require(DECLARED, Mode.CREATE_MISSING, Duration.ofSeconds(30));
         }
     }
 }

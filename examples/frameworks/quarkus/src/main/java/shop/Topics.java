@@ -4,7 +4,6 @@ import io.quarkus.runtime.StartupEvent;
 import io.quorate.topic.Mode;
 import io.quorate.topic.TopicPolicies;
 import io.quorate.topic.TopicPolicy;
-import io.quorate.topic.apply.StartUpPolicy;
 import io.quorate.topic.apply.TopicReconciler;
 import io.smallrye.common.annotation.Identifier;
 import jakarta.annotation.Priority;
@@ -29,13 +28,9 @@ public class Topics {
     void check(
             @Observes @Priority(1) StartupEvent start, @Identifier("default-kafka-broker") Map<String, Object> kafka) {
         Map<String, Object> configs = new HashMap<>(kafka);
-        configs.putIfAbsent("request.timeout.ms", "5000"); // leaves time to try another broker if one hangs
+        configs.put("request.timeout.ms", "5000"); // leaves time to try another broker if one hangs
         try (Admin admin = Admin.create(configs)) {
-            TopicReconciler.using(admin)
-                    .start(DECLARED, Mode.CREATE_MISSING, StartUpPolicy.waitUpTo(Duration.ofSeconds(30)))
-                    .result()
-                    .orElseThrow()
-                    .throwIfViolated();
+            TopicReconciler.using(admin).require(DECLARED, Mode.CREATE_MISSING, Duration.ofSeconds(30));
         }
     }
 }

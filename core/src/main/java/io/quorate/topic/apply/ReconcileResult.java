@@ -47,7 +47,10 @@ public record ReconcileResult(TopicReport before, TopicChanges changes, List<Ste
      */
     public boolean isAsDeclared() {
         return after.isAsDeclared()
-                && results.stream().noneMatch(result -> result.outcome() == StepResult.Outcome.NOT_USABLE_YET);
+                && results.stream()
+                        .map(StepResult::outcome)
+                        .noneMatch(outcome -> outcome == StepResult.Outcome.NOT_USABLE_YET
+                                || outcome == StepResult.Outcome.REASSIGNING);
     }
 
     /**
@@ -88,6 +91,17 @@ public record ReconcileResult(TopicReport before, TopicChanges changes, List<Ste
             case REASSIGNING -> Status.PLANNED;
             default -> Status.FAILED;
         };
+    }
+
+    /** Without the steps that a later attempt plans again. */
+    ReconcileResult doneOnly() {
+        List<StepResult> done = results.stream().filter(StepResult::isSuccess).toList();
+        return new ReconcileResult(
+                before,
+                new TopicChanges(
+                        changes.clusterId(), done.stream().map(StepResult::step).toList(), List.of()),
+                done,
+                after);
     }
 
     /** Both in one, where the second could do what had to wait for the first. */

@@ -80,6 +80,10 @@ final class ReplicaSteps {
         return Optional.ofNullable(engine);
     }
 
+    Duration within() {
+        return within;
+    }
+
     synchronized Optional<TopicReassignment> running() {
         return Optional.ofNullable(running);
     }

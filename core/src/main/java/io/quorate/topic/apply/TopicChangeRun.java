@@ -13,7 +13,6 @@ import io.quorate.internal.admin.ConfigCalls;
 import io.quorate.internal.admin.Recheck;
 import io.quorate.internal.poll.Poller;
 import io.quorate.observe.ClusterObservationException;
-import io.quorate.observe.ClusterObserver;
 import io.quorate.time.Time;
 import io.quorate.topic.TopicChanges;
 import io.quorate.topic.TopicStep;
@@ -26,10 +25,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
-import java.util.function.Function;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.Uuid;
 import org.slf4j.Logger;
@@ -41,33 +38,21 @@ final class TopicChangeRun {
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
-    private final AdminCalls calls;
+    private final TopicReads reads;
     private final TopicChanges changes;
     private final ClusterState now;
-    private final Function<Set<String>, ClusterState> look;
     private final Map<TopicStep, StepResult> results = new HashMap<>();
     private final List<TopicStep.ChangeReplicationFactor> toReassign = new ArrayList<>();
 
-    /** {@code look} reads topics by name, right before they are changed. */
-    TopicChangeRun(AdminCalls calls, TopicChanges changes, ClusterState now, Function<Set<String>, ClusterState> look) {
-        this.calls = calls;
+    /** Reads the topics of the plan. */
+    TopicChangeRun(TopicReads reads, TopicChanges changes) {
+        this.reads = reads;
         this.changes = changes;
-        this.now = now;
-        this.look = look;
-    }
-
-    static Set<String> topics(TopicChanges changes) {
-        return changes.steps().stream().map(TopicStep::topic).collect(Collectors.toCollection(TreeSet::new));
-    }
-
-    static Set<String> configKeys(TopicChanges changes) {
-        return changes.steps().stream()
-                .flatMap(step -> step instanceof TopicStep.Create creation
-                        ? creation.configs().keySet().stream()
-                        : step instanceof TopicStep.AlterConfigs alteration
-                                ? alteration.before().keySet().stream()
-                                : Stream.empty())
-                .collect(Collectors.toCollection(TreeSet::new));
+        this.now = reads.state(changes.steps());
+        if (!now.clusterId().equals(changes.clusterId())) {
+            throw new IllegalArgumentException("Did not change topics: the changes were planned for cluster "
+                    + changes.clusterId() + ", and this is cluster " + now.clusterId() + ". Check bootstrap.servers.");
+        }
     }
 
     void change() {
@@ -78,7 +63,7 @@ final class TopicChangeRun {
                 end(step, outcome(unread.get()), unread.get().describe());
                 continue;
             }
-            Optional<String> stale = stale(step, now);
+            Optional<String> stale = stale(step, now).or(() -> growthObjection(step));
             stale.ifPresent(reason -> end(step, Outcome.REFUSED_STALE, reason));
             if (stale.isEmpty() && step instanceof TopicStep.ChangeReplicationFactor replicas) {
                 toReassign.add(replicas);
@@ -87,6 +72,13 @@ final class TopicChangeRun {
             }
         }
         write(keepElr(fresh));
+    }
+
+    private Optional<String> growthObjection(TopicStep step) {
+        return now.topic(step.topic())
+                .filter(topic -> step instanceof TopicStep.GrowPartitions)
+                .flatMap(topic -> PartitionGrowth.objection(
+                        topic, reads.calls().replicas().ongoing(List.of(topic))));
     }
 
     /** Comes last, so that partitions that were just added are there. Returns whether there was something to do. */
@@ -99,24 +91,26 @@ final class TopicChangeRun {
      * Waits until every change is seen and every topic that was changed, or that another application has just created, can
      * be used. Returns the last look: brokers lag behind the controller, so the next one might ask a broker that knows less.
      */
-    ClusterState awaitUsable(ClusterObserver observer, Time time, Duration timeout) {
+    ClusterState awaitUsable(
+            Supplier<ClusterState> observer, Predicate<String> withConfigs, Time time, Duration timeout) {
         List<StepResult> done = results().stream()
                 .filter(result -> result.outcome() == Outcome.DONE || result.outcome() == Outcome.DONE_BY_ANOTHER)
                 .toList();
         // If the cluster stops responding, the results of the writes must still reach the caller.
         Poller.Result<ClusterState> wait = Poller.every(POLL_INTERVAL, time)
-                .timeout(timeout)
+                .timeout(reads.waitAtMost(timeout))
                 .until("topics to become usable", () -> observe(observer), state -> done.stream()
                         .allMatch(result ->
-                                Usability.missing(state, result).isEmpty() || isDenied(result.step(), state)));
-        done.forEach(result -> Usability.missing(wait.last(), result)
+                                Usability.missing(state, result, withConfigs).isEmpty()
+                                        || isDenied(result.step(), state)));
+        done.forEach(result -> Usability.missing(wait.last(), result, withConfigs)
                 .ifPresent(missing -> end(result.step(), Outcome.NOT_USABLE_YET, missing)));
         return wait.last();
     }
 
-    private ClusterState observe(ClusterObserver observer) {
+    private ClusterState observe(Supplier<ClusterState> observer) {
         try {
-            return observer.observe();
+            return observer.get();
         } catch (ClusterObservationException e) {
             return now.toBuilder()
                     .topics(Observed.unavailable(e.gap()))
@@ -136,10 +130,14 @@ final class TopicChangeRun {
         for (StepResult result : results()) {
             if (result.outcome() == Outcome.DONE_BY_ANOTHER && result.step() instanceof TopicStep.Create step) {
                 Topic found = state.topic(step.topic()).orElseThrow();
-                String expected = shape(step.partitions(), step.replicationFactor(), step.configs());
+                int factor = found.replicationFactor(0);
+                String expected = shape(
+                        step.partitions(),
+                        step.replicationFactor() > 0 ? step.replicationFactor() : factor,
+                        step.configs());
                 String actual = shape(
                         found.partitionCount(),
-                        found.replicationFactor(0),
+                        factor,
                         values(state, step.topic(), step.configs().keySet()));
                 end(
                         step,
@@ -198,15 +196,14 @@ final class TopicChangeRun {
 
     /** Leaves out what would cost a partition its eligible leader replicas; a broker may have gone since the plan was made. */
     private List<TopicStep> keepElr(List<TopicStep> steps) {
-        Set<String> altered = steps.stream()
+        List<TopicStep> altered = steps.stream()
                 .filter(step -> step instanceof TopicStep.AlterConfigs alteration
                         && alteration.before().containsKey(ElrImpact.CONFIG))
-                .map(TopicStep::topic)
-                .collect(Collectors.toSet());
+                .toList();
         if (altered.isEmpty()) {
             return steps;
         }
-        ClusterState fresh = look.apply(altered);
+        ClusterState fresh = reads.state(altered);
         List<TopicStep> good = new ArrayList<>();
         for (TopicStep step : steps) {
             elrObjection(step, fresh)
@@ -252,10 +249,11 @@ final class TopicChangeRun {
     }
 
     private void write(List<TopicStep> steps) {
+        AdminCalls calls = reads.calls();
+        TopicCreation creation = new TopicCreation(calls, now);
         Map<TopicStep, KafkaException> failures =
-                AdminCalls.writeAndRecheck(steps, some -> TopicWrites.write(calls, some), unsure -> {
-                    ClusterState state =
-                            look.apply(unsure.stream().map(TopicStep::topic).collect(Collectors.toSet()));
+                AdminCalls.writeAndRecheck(steps, some -> TopicWrites.write(calls, creation, some), unsure -> {
+                    ClusterState state = reads.state(unsure);
                     return step -> Recheck.of(
                             isApplied(step, state),
                             unread(step, state).isEmpty()
@@ -266,7 +264,7 @@ final class TopicChangeRun {
             KafkaException error = failures.get(step);
             if (error == null) {
                 LOG.info("Changed a topic: {}", step.describe());
-                end(step, Outcome.DONE, "");
+                end(step, Outcome.DONE, creation.detail(step));
             } else {
                 end(step, outcome(error), AdminErrors.reason(error));
             }

@@ -1,11 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.topic.apply;
 
-import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Gap;
+import io.quorate.internal.Durations;
 import io.quorate.internal.admin.AdminCalls;
-import io.quorate.observe.ClusterObserver;
-import io.quorate.observe.Section;
 import io.quorate.result.OperationResult;
 import io.quorate.time.Time;
 import io.quorate.topic.Mode;
@@ -13,19 +11,17 @@ import io.quorate.topic.TopicChanges;
 import io.quorate.topic.TopicConsent;
 import io.quorate.topic.TopicPolicies;
 import io.quorate.topic.TopicReport;
-import io.quorate.topic.TopicStep;
 import io.quorate.topic.apply.ReplicaSteps.Occasion;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.function.Predicate;
 import org.apache.kafka.clients.admin.Admin;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /**
  * Compares topics with their declarations, and creates or repairs them as far as you allow.
@@ -98,7 +94,7 @@ public final class TopicReconciler {
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
     public TopicReport observe(TopicPolicies policies) {
-        return policies.validate(observer(policies).observe());
+        return TopicReads.complete(calls(), time).report(policies);
     }
 
     /**
@@ -114,7 +110,7 @@ public final class TopicReconciler {
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
     public TopicChanges plan(TopicPolicies policies, Mode mode, TopicConsent... consents) {
-        return plan(observe(policies), mode, Set.of(consents), Occasion.ANY_TIME);
+        return plan(observe(policies), mode, consents);
     }
 
     /**
@@ -126,11 +122,7 @@ public final class TopicReconciler {
      * @return the changes; {@link TopicChanges#explain(TopicReport)} says why each is made
      */
     public TopicChanges plan(TopicReport report, Mode mode, TopicConsent... consents) {
-        return plan(report, mode, Set.of(consents), Occasion.ANY_TIME);
-    }
-
-    private TopicChanges plan(TopicReport report, Mode mode, Set<TopicConsent> consents, Occasion occasion) {
-        return replicas.possible(report, report.plan(mode, consents), occasion);
+        return replicas.possible(report, report.plan(mode, Set.of(consents)), Occasion.ANY_TIME);
     }
 
     /**
@@ -147,35 +139,7 @@ public final class TopicReconciler {
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
     public ReconcileResult apply(TopicPolicies policies, Mode mode, TopicConsent... consents) {
-        return apply(policies, mode, Set.of(consents), Occasion.ANY_TIME, calls());
-    }
-
-    private ReconcileResult apply(
-            TopicPolicies policies, Mode mode, Set<TopicConsent> consents, Occasion occasion, AdminCalls calls) {
-        ReconcileResult first = applyOnce(policies, mode, consents, occasion, calls);
-        boolean hasNewReplicas = first.results().stream()
-                .anyMatch(result -> result.step() instanceof TopicStep.ChangeReplicationFactor
-                        && result.outcome() == StepResult.Outcome.DONE);
-        // A higher min.insync.replicas waits for the replicas that it needs.
-        return hasNewReplicas ? first.then(applyOnce(policies, mode, consents, occasion, calls)) : first;
-    }
-
-    private ReconcileResult applyOnce(
-            TopicPolicies policies, Mode mode, Set<TopicConsent> consents, Occasion occasion, AdminCalls calls) {
-        TopicReport before = observe(policies);
-        TopicChanges changes = plan(before, mode, consents, occasion);
-        if (changes.steps().isEmpty()) {
-            return new ReconcileResult(before, changes, List.of(), before);
-        }
-        TopicChangeRun run = change(changes, calls);
-        ClusterState after = finish(run, observer(policies));
-        return new ReconcileResult(before, changes, run.results(), policies.validate(after));
-    }
-
-    private ClusterState finish(TopicChangeRun run, ClusterObserver observer) {
-        ClusterState after = run.awaitUsable(observer, time, usableWithin);
-        run.compareTopicsOfOthers(after);
-        return run.reassign(replicas) ? run.awaitUsable(observer, time, usableWithin) : after;
+        return run(TopicReads.complete(calls(), time)).apply(policies, mode, Set.of(consents), Occasion.ANY_TIME);
     }
 
     /**
@@ -197,9 +161,7 @@ public final class TopicReconciler {
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
     public List<StepResult> apply(TopicChanges changes) {
-        TopicChangeRun run = change(changes, calls());
-        finish(run, observer(changes));
-        return run.results();
+        return run(TopicReads.complete(calls(), time)).apply(changes);
     }
 
     /**
@@ -222,22 +184,84 @@ public final class TopicReconciler {
         return new AdminCalls(admin, callTimeout);
     }
 
-    private TopicChangeRun change(TopicChanges changes, AdminCalls calls) {
-        ClusterState now = observer(changes).observe();
-        if (!now.clusterId().equals(changes.clusterId())) {
-            throw new IllegalArgumentException("Did not change topics: the changes were planned for cluster "
-                    + changes.clusterId() + ", and this is cluster " + now.clusterId() + ". Check bootstrap.servers.");
+    private ReconcileRun run(TopicReads reads) {
+        return new ReconcileRun(reads, replicas, time, usableWithin);
+    }
+
+    /**
+     * Checks the topics of an application that is starting, and logs the warnings. Changes nothing in the cluster. See {@link #ensure}.
+     *
+     * @param policies what the application needs
+     * @param timeout the limit for the whole check
+     * @return the result, which may have warnings
+     * @throws io.quorate.topic.TopicsViolatedException if a difference would harm the application
+     */
+    public StartUpResult require(TopicPolicies policies, Duration timeout) {
+        return require(policies, Mode.VALIDATE, timeout);
+    }
+
+    /**
+     * Like {@link #require(TopicPolicies, Duration)}, and changes what the mode allows without a consent.
+     *
+     * @param policies what the application needs
+     * @param mode how much may be changed
+     * @param timeout the limit for the whole check
+     * @return the result, which may have warnings
+     */
+    public StartUpResult require(TopicPolicies policies, Mode mode, Duration timeout) {
+        StartUpResult result = ensure(policies, mode, timeout).throwIfFailed();
+        if (result.hasWarnings()) {
+            LoggerFactory.getLogger(TopicReconciler.class).warn(result.describe());
         }
-        TopicChangeRun run = new TopicChangeRun(
-                calls, changes, now, topics -> observer(topics::contains, topics, TopicChangeRun.configKeys(changes))
-                        .observe());
-        run.change();
-        return run;
+        return result;
+    }
+
+    /**
+     * Checks the topics of an application that is starting, and changes what the mode allows. It reads only what is declared, so a
+     * producer's or consumer's ACLs are enough. Transient errors are retried within the timeout. To get past a frozen broker, the
+     * client needs a {@code request.timeout.ms} of about a sixth of it.
+     *
+     * @param policies what the application needs
+     * @param mode how much may be changed
+     * @param timeout the limit for the whole check, apart from {@link Builder#reassignWithin}
+     * @param consents the accepted risks, topic by topic
+     * @return the result, to be checked by the caller
+     * @throws io.quorate.observe.ClusterObservationException if no broker responds in time, or the login fails
+     * @throws IllegalArgumentException if the policies are for another cluster; nothing was changed then
+     */
+    public StartUpResult ensure(TopicPolicies policies, Mode mode, Duration timeout, TopicConsent... consents) {
+        TopicReads reads = startUpReads(mode, timeout);
+        ReconcileResult result = TopicStartUp.start(
+                        () -> run(reads).apply(policies, mode, Set.of(consents), Occasion.START_UP),
+                        StartUpRetry.confirming(policies, mode),
+                        StartUpPolicy.waitUpTo(reads.waitAtMost(timeout).plusMillis(1)),
+                        time)
+                .result()
+                .orElseThrow();
+        return new StartUpResult(policies, result, policies::isHarmful, reads.nearestNames(result.after()));
+    }
+
+    /**
+     * Looks for mistakes around the topics that an application uses without declaring them. Changes nothing in the cluster.
+     *
+     * @param usage what the application uses
+     * @param timeout the limit for all calls together
+     * @return warnings, and policies that would declare the topics
+     * @throws io.quorate.observe.ClusterObservationException if no broker responds in time, or the login fails
+     */
+    public TopicInspection inspect(TopicUsage usage, Duration timeout) {
+        return new TopicInspector(usage, startUpReads(Mode.VALIDATE, timeout)).inspect();
+    }
+
+    private TopicReads startUpReads(Mode mode, Duration timeout) {
+        return TopicReads.atStartUp(calls(), time)
+                .within(Durations.positive("timeout", timeout)
+                        .plus(mode == Mode.REASSIGN ? replicas.within() : Duration.ZERO));
     }
 
     /**
      * Applies policies when an application starts, and deals with a cluster that cannot be reached as the start-up policy
-     * says. Replicas are copied only if {@link Builder#reassignWithin} is set: else an application would wait for hours.
+     * says. Its result is strict; {@link #require} tolerates harmless differences. Replicas are copied only if {@link Builder#reassignWithin} is set: else an application would wait for hours.
      *
      * @param policies what is declared
      * @param mode how much may be changed
@@ -250,39 +274,19 @@ public final class TopicReconciler {
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
     public TopicStartUp start(TopicPolicies policies, Mode mode, StartUpPolicy startUp, TopicConsent... consents) {
-        AdminCalls calls = startUp instanceof StartUpPolicy.ContinueAndRetry
-                ? calls()
-                : calls().withQuotaWait(startUp instanceof StartUpPolicy.WaitUpTo wait ? wait.timeout() : usableWithin);
+        TopicReads reads = startUp instanceof StartUpPolicy.WaitUpTo wait
+                ? startUpReads(mode, wait.timeout())
+                : TopicReads.atStartUp(
+                        startUp instanceof StartUpPolicy.FailFast ? calls().withQuotaWait(usableWithin) : calls(),
+                        time);
         return TopicStartUp.start(
-                () -> apply(policies, mode, Set.of(consents), Occasion.START_UP, calls), mode, startUp, time);
-    }
-
-    private ClusterObserver observer(TopicPolicies policies) {
-        ClusterObserver.Builder observer = observing(policies::concerns, policies.topics(), policies.configKeys());
-        // Rules for the whole cluster, which concern any name, and patterns may apply to hidden topics.
-        boolean openEnded = policies.concerns("")
-                || policies.policies().stream()
-                        .anyMatch(policy -> policy.topic().isEmpty());
-        return (openEnded ? observer : observer.withoutVisibilityCheck()).build();
-    }
-
-    private ClusterObserver observer(TopicChanges changes) {
-        Set<String> topics = TopicChangeRun.topics(changes);
-        return observer(topics::contains, topics, TopicChangeRun.configKeys(changes));
-    }
-
-    private ClusterObserver observer(Predicate<String> wanted, Set<String> topics, Set<String> configKeys) {
-        return observing(wanted, topics, configKeys).withoutVisibilityCheck().build();
-    }
-
-    private ClusterObserver.Builder observing(Predicate<String> wanted, Set<String> topics, Set<String> configKeys) {
-        return ClusterObserver.builder(admin)
-                .callTimeout(callTimeout)
-                .time(time)
-                .sections(EnumSet.of(Section.TOPICS, Section.TOPIC_CONFIGS, Section.FEATURES))
-                .topics(wanted)
-                .topicsByName(topics)
-                .topicConfigKeys(configKeys);
+                () -> run(reads).apply(policies, mode, Set.of(consents), Occasion.START_UP),
+                StartUpRetry.waitingForTopics(mode),
+                startUp instanceof StartUpPolicy.WaitUpTo wait
+                        ? StartUpPolicy.waitUpTo(
+                                reads.waitAtMost(wait.timeout()).plusMillis(1))
+                        : startUp,
+                time);
     }
 
     /** Builds a {@link TopicReconciler}. Not thread-safe. */

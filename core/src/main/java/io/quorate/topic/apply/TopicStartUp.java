@@ -2,17 +2,12 @@
 package io.quorate.topic.apply;
 
 import io.github.resilience4j.core.IntervalFunction;
-import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Gap;
 import io.quorate.internal.poll.Poller;
 import io.quorate.observe.ClusterObservationException;
 import io.quorate.time.Time;
-import io.quorate.topic.Mode;
-import io.quorate.topic.TopicDrift;
-import io.quorate.topic.TopicPolicy;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -33,26 +28,23 @@ public final class TopicStartUp implements AutoCloseable {
     private static final IntervalFunction PAUSE =
             IntervalFunction.ofExponentialRandomBackoff(Duration.ofMillis(200), 2.0, 0.5, Duration.ofSeconds(10));
 
-    /** A plan may be stale because one of its two looks met a broker that lags: another attempt plans again. */
-    private static final Set<StepResult.Outcome> PASSING =
-            Set.of(StepResult.Outcome.UNREACHABLE, StepResult.Outcome.NOT_USABLE_YET, StepResult.Outcome.REFUSED_STALE);
-
     private final Supplier<ReconcileResult> attempt;
-    private final Mode mode;
+    private final StartUpRetry retry;
     private final Time time;
     private final CompletableFuture<ReconcileResult> completion = new CompletableFuture<>();
     private @Nullable Thread background;
+    private @Nullable ReconcileResult latest;
 
-    private TopicStartUp(Supplier<ReconcileResult> attempt, Mode mode, Time time) {
+    private TopicStartUp(Supplier<ReconcileResult> attempt, StartUpRetry retry, Time time) {
         this.attempt = attempt;
-        this.mode = mode;
+        this.retry = retry;
         this.time = time;
     }
 
-    static TopicStartUp start(Supplier<ReconcileResult> attempt, Mode mode, StartUpPolicy policy, Time time) {
-        TopicStartUp startUp = new TopicStartUp(attempt, mode, time);
-        if (policy instanceof StartUpPolicy.ContinueAndRetry retry) {
-            Thread thread = new Thread(() -> startUp.tryInBackground(retry.listener()), "quorate-topics-at-start");
+    static TopicStartUp start(Supplier<ReconcileResult> attempt, StartUpRetry retry, StartUpPolicy policy, Time time) {
+        TopicStartUp startUp = new TopicStartUp(attempt, retry, time);
+        if (policy instanceof StartUpPolicy.ContinueAndRetry background) {
+            Thread thread = new Thread(() -> startUp.tryInBackground(background.listener()), "quorate-topics-at-start");
             thread.setDaemon(true);
             startUp.background = thread;
             thread.start();
@@ -132,42 +124,20 @@ public final class TopicStartUp implements AutoCloseable {
     private Attempt tryOnce() {
         try {
             ReconcileResult result = attempt.get();
-            return new Attempt(() -> result, mayPass(result));
+            ReconcileResult whole =
+                    latest == null || latest.doneOnly().results().isEmpty()
+                            ? result
+                            : latest.doneOnly().then(result);
+            latest = whole;
+            return new Attempt(() -> whole, retry.reason(result));
         } catch (ClusterObservationException e) {
+            boolean unreachable = e.gap().kind() == Gap.Kind.UNREACHABLE;
+            // If time runs out during the last attempt, the one before says more.
+            Optional<ReconcileResult> earlier = Optional.ofNullable(latest).filter(result -> unreachable);
             return new Attempt(
-                    () -> {
-                        throw e;
-                    },
-                    Optional.of(e.gap())
-                            .filter(gap -> gap.kind() == Gap.Kind.UNREACHABLE)
-                            .map(Gap::describe));
+                    () -> earlier.orElseThrow(() -> e),
+                    unreachable ? Optional.of(e.gap().describe()) : Optional.empty());
         }
-    }
-
-    /** What of a result may be gone by itself soon; nothing if another attempt would find the same. */
-    private Optional<String> mayPass(ReconcileResult result) {
-        Optional<String> unreached = result.results().stream()
-                .filter(step -> PASSING.contains(step.outcome()))
-                .map(StepResult::describe)
-                .findFirst();
-        return unreached.or(() -> result.after().violations().stream()
-                .filter(drift -> mayPass(drift, result.after().state()))
-                .map(drift -> drift.topic() + ": " + drift.describe())
-                .findFirst());
-    }
-
-    private boolean mayPass(TopicDrift drift, ClusterState state) {
-        if (drift instanceof TopicDrift.NotReadable unread) {
-            return unread.gap().kind() == Gap.Kind.UNREACHABLE || unread.gap().kind() == Gap.Kind.VANISHED;
-        }
-        // Who only validates relies on somebody else to create.
-        return drift instanceof TopicDrift.Missing missing
-                && (mode == Mode.VALIDATE || needsMoreBrokers(missing.policy(), state));
-    }
-
-    /** Brokers refuse to create a topic with more replicas than there are brokers; when all start at once, some come later. */
-    private static boolean needsMoreBrokers(TopicPolicy policy, ClusterState state) {
-        return policy.replicationFactor().orElse(0) > state.onlineBrokers().size();
     }
 
     private static void tell(Runnable call) {

@@ -16,7 +16,6 @@ import java.util.Optional;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewPartitions;
-import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.ConfigResource;
 
@@ -25,7 +24,7 @@ final class TopicWrites {
     private TopicWrites() {}
 
     /** Returns the failures. Nothing is validated first: brokers accept or reject each topic separately, and validation spends mutation quota. */
-    static Map<TopicStep, KafkaException> write(AdminCalls calls, List<TopicStep> steps) {
+    static Map<TopicStep, KafkaException> write(AdminCalls calls, TopicCreation creation, List<TopicStep> steps) {
         Map<TopicStep, KafkaException> failures = new HashMap<>();
         // Configs first: the others may wait for a quota, and the checks before a config change must be recent.
         List<TopicStep.AlterConfigs> alterations = only(TopicStep.AlterConfigs.class, steps);
@@ -42,12 +41,7 @@ final class TopicWrites {
         failures.putAll(
                 AdminCalls.byKey(growths, TopicStep::topic, calls.topics().addPartitions(partitions, WriteMode.APPLY)));
 
-        List<TopicStep.Create> creations = only(TopicStep.Create.class, steps);
-        failures.putAll(AdminCalls.byKey(
-                creations,
-                TopicStep::topic,
-                calls.topics()
-                        .create(creations.stream().map(TopicWrites::newTopic).toList(), WriteMode.APPLY)));
+        failures.putAll(creation.create(only(TopicStep.Create.class, steps)));
         return failures;
     }
 
@@ -62,10 +56,6 @@ final class TopicWrites {
                     ? own.isEmpty()
                     : own.equals(Optional.of(operation.configEntry().value()));
         });
-    }
-
-    private static NewTopic newTopic(TopicStep.Create step) {
-        return new NewTopic(step.topic(), step.partitions(), (short) step.replicationFactor()).configs(step.configs());
     }
 
     static List<AlterConfigOp> operations(TopicStep.AlterConfigs step) {

@@ -9,6 +9,7 @@ import io.quorate.cluster.Topic;
 import io.quorate.topic.TopicStep;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class Usability {
     private Usability() {}
 
-    static Optional<String> missing(ClusterState state, StepResult result) {
+    static Optional<String> missing(ClusterState state, StepResult result, Predicate<String> withConfigs) {
         String name = result.step().topic();
         Optional<Topic> topic = state.topic(name);
         if (topic.isEmpty()) {
@@ -27,7 +28,9 @@ final class Usability {
                             .map(gap -> ", " + gap.describe())
                             .collect(Collectors.joining()));
         }
-        if (!state.topicConfigs().orElse(Map.of()).containsKey(name) && !areConfigsWithheld(state, name)) {
+        if (withConfigs.test(name)
+                && !state.topicConfigs().orElse(Map.of()).containsKey(name)
+                && !areConfigsWithheld(state, name)) {
             // The broker that was asked for the configs is not the one that knows the topic, and has not heard of it
             // yet.
             return Optional.of("the configs of topic " + name + " are not seen");

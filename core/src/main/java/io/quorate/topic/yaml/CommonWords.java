@@ -10,7 +10,7 @@ import java.util.Set;
 
 /** Finds what most topics have in common, so that a file says it once. */
 final class CommonWords {
-    private static final Set<String> OF_ONE_TOPIC = Set.of("name", "id");
+    private static final Set<String> OF_ONE_TOPIC = Set.of("name", "id", "coPartitionedWith");
     private static final String CONFIGS = "configs";
 
     private CommonWords() {}

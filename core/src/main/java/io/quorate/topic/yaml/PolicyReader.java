@@ -26,7 +26,7 @@ final class PolicyReader {
             "namePattern",
             "partitions");
     /** What names a topic, and what can be said of one alone. */
-    static final Set<String> NAME_KEYS = Set.of("name", "matching", "id");
+    static final Set<String> NAME_KEYS = Set.of("name", "matching", "id", "coPartitionedWith");
 
     static final Set<String> DEFAULT_KEYS = Set.of(
             "partitions",
@@ -219,8 +219,8 @@ final class PolicyReader {
     private void declare(TopicPolicy.Builder policy, String key, Declared value) {
         switch (key) {
             case "partitions" -> range(value, key, policy::partitionsBetween);
-            case "replicationFactor" ->
-                values.number(value, key).ifPresent(number -> values.checked(value, number, policy::replicationFactor));
+            case "replicationFactor" -> replicationFactor(policy, value);
+            case "coPartitionedWith" -> coPartitionedWith(policy, value);
             case "minInSyncReplicas" ->
                 values.number(value, key).ifPresent(number -> values.checked(value, number, policy::minInSyncReplicas));
             case "retention" -> retention(policy, value);
@@ -239,6 +239,27 @@ final class PolicyReader {
             default -> {
                 // name and matching have opened the policy
             }
+        }
+    }
+
+    /** -1 is Kafka's own way to ask for the default. */
+    private void replicationFactor(TopicPolicy.Builder policy, Declared value) {
+        if (value.text()
+                .map(String::trim)
+                .filter(Set.of("default", "-1")::contains)
+                .isPresent()) {
+            policy.defaultReplicationFactor();
+        } else {
+            values.number(value, "replicationFactor")
+                    .ifPresent(number -> values.checked(value, number, policy::replicationFactor));
+        }
+    }
+
+    private void coPartitionedWith(TopicPolicy.Builder policy, Declared value) {
+        for (Declared item : value.items().orElse(List.of(value))) {
+            values.text(item, "coPartitionedWith").stream()
+                    .flatMap(names -> Stream.of(names.split(",", -1)))
+                    .forEach(name -> values.checked(item, name.trim(), policy::coPartitionedWith));
         }
     }
 
@@ -274,10 +295,12 @@ final class PolicyReader {
                     throw new NumberFormatException("more than two ends");
                 }
                 int minimum = Integer.parseInt(ends[0].trim());
-                int maximum = ends.length > 1 ? Integer.parseInt(ends[1].trim()) : minimum;
+                String last = ends[ends.length - 1].trim();
+                int maximum = last.isEmpty() ? Integer.MAX_VALUE : Integer.parseInt(last);
                 values.checked(value, minimum, least -> range.set(least, maximum));
             } catch (NumberFormatException e) {
-                values.problem(value, key + " must be a number like 12 or a range like 12..24, not '" + text + "'");
+                values.problem(
+                        value, key + " must be a number like 12 or a range like 12..24 or 12.., not '" + text + "'");
             }
         });
     }

@@ -73,6 +73,12 @@ final class PolicyWriter {
                         () -> words.put("matching", policy.subject().replaceAll("^/|/$", "")));
         policy.partitions().ifPresent(range -> words.put("partitions", partitions(range)));
         policy.replicationFactor().ifPresent(replicas -> words.put("replicationFactor", replicas));
+        if (policy.usesDefaultReplicationFactor()) {
+            words.put("replicationFactor", "default");
+        }
+        if (!policy.coPartitionedWith().isEmpty()) {
+            words.put("coPartitionedWith", List.copyOf(policy.coPartitionedWith()));
+        }
         Map<String, String> configs = new TreeMap<>(policy.configs());
         move(configs, "min.insync.replicas", words, "minInSyncReplicas");
         if ("-1".equals(configs.get("retention.ms")) && "-1".equals(configs.get("retention.bytes"))) {
@@ -115,6 +121,9 @@ final class PolicyWriter {
 
     /** As it is read: people are told "12 to 24". */
     private static Object partitions(PartitionRange range) {
+        if (range.maximum() == Integer.MAX_VALUE) {
+            return range.minimum() + "..";
+        }
         return range.minimum() == range.maximum() ? (Object) range.minimum() : range.minimum() + ".." + range.maximum();
     }
 

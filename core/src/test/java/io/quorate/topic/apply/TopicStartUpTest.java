@@ -80,7 +80,10 @@ class TopicStartUpTest {
         };
 
         try (TopicStartUp startUp = TopicStartUp.start(
-                validation, Mode.VALIDATE, StartUpPolicy.waitUpTo(Duration.ofMinutes(1)), ManualTime.startingAt(NOW))) {
+                validation,
+                StartUpRetry.waitingForTopics(Mode.VALIDATE),
+                StartUpPolicy.waitUpTo(Duration.ofMinutes(1)),
+                ManualTime.startingAt(NOW))) {
             assertThat(startUp.result().orElseThrow().isAsDeclared()).isTrue();
         }
         assertThat(attempts).isEqualTo(2);
@@ -89,7 +92,10 @@ class TopicStartUpTest {
     private ReconcileResult start() {
         ManualTime time = ManualTime.startingAt(NOW);
         try (TopicStartUp startUp = TopicStartUp.start(
-                this::attempt, Mode.CREATE_MISSING, StartUpPolicy.waitUpTo(Duration.ofMinutes(1)), time)) {
+                this::attempt,
+                StartUpRetry.waitingForTopics(Mode.CREATE_MISSING),
+                StartUpPolicy.waitUpTo(Duration.ofMinutes(1)),
+                time)) {
             return startUp.result().orElseThrow();
         }
     }

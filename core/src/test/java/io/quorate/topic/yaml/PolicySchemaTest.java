@@ -116,6 +116,7 @@ class PolicySchemaTest {
             strings = {
                 "rules: highly-available",
                 "rules: {uncleanLeaderElection: FALSE, partitions: 1..9, racksSpanned: 'true'}",
+                "topics: {a: {partitions: 3.., replicationFactor: default, coPartitionedWith: [b]}}",
                 "topics: {a: {partitions: 12}, b: , c: {matching: 'c.*'}, d: {name: e}}",
                 "topics: [{name: a, retention: 7 d, retentionBytes: 1.5 GiB, replicationFactor: '3', keyed: True}]",
                 "topics: [{name: a, retention: forever, configs: {segment.bytes: 100 MB, segment.ms: PT1H, flush.ms: 7}}]",
@@ -143,7 +144,7 @@ class PolicySchemaTest {
                 "topics: [{name: a, matching: b}]",
                 "topics: {a: {name: b, matching: c}}",
                 "topics: [{name: a, partitons: 3}]",
-                "topics: [{name: a, partitions: 3..}]",
+                "topics: [{name: a, partitions: ..3}]",
                 "topics: [{name: a, partitions: 0}]",
                 "topics: [{name: a, replicationFactor: three}]",
                 "topics: [{name: a, retention: 7}]",

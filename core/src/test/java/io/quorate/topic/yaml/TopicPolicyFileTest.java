@@ -210,7 +210,7 @@ class TopicPolicyFileTest {
     void numbersThatCannotBeMeantAreRefusedWithTheirLine() {
         for (String wrong : List.of(
                 "partitions: 3..6..9",
-                "partitions: 3..",
+                "partitions: ..3",
                 "partitions: 99999999999",
                 "retention: 99999999999999d",
                 "retention: 7 weeks",

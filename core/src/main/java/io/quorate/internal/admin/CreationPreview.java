@@ -1,0 +1,68 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.internal.admin;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.atomic.AtomicReference;
+import org.apache.kafka.clients.admin.Config;
+import org.apache.kafka.clients.admin.CreateTopicsOptions;
+import org.apache.kafka.clients.admin.CreateTopicsResult;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.KafkaFuture;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.errors.InvalidReplicationFactorException;
+
+/**
+ * Asks the controller what it would make of a new topic, by a CreateTopics request with {@code validateOnly}. That needs only CREATE on
+ * the topic, and spends one unit of mutation quota.
+ *
+ * @param error why the controller would not create the topic
+ * @param replicationFactor empty without DESCRIBE_CONFIGS on the topic, and before Kafka 2.4
+ * @param configs the effective configs, under the same conditions
+ */
+public record CreationPreview(Optional<KafkaException> error, OptionalInt replicationFactor, Optional<Config> configs) {
+    /** A topic with one partition; a factor of -1 asks for the cluster's default. */
+    public static CreationPreview of(AdminCalls calls, String topic, int replicationFactor) {
+        AtomicReference<CreateTopicsResult> sent = new AtomicReference<>();
+        Call<String, Void> call = Call.single("CreateTopics", timeoutMs -> {
+                    CreateTopicsResult result = calls.admin()
+                            .createTopics(
+                                    List.of(new NewTopic(topic, 1, (short) replicationFactor)),
+                                    new CreateTopicsOptions()
+                                            .timeoutMs(timeoutMs)
+                                            .retryOnQuotaViolation(false)
+                                            .validateOnly(true));
+                    sent.set(result);
+                    return result.all();
+                })
+                .needs(key -> RequiredAcl.topic(AclOperation.CREATE, topic));
+        Optional<KafkaException> error =
+                calls.write(List.of(topic), call).values().stream().findFirst();
+        CreateTopicsResult result = sent.get();
+        if (error.isPresent() || result == null) {
+            return new CreationPreview(error, OptionalInt.empty(), Optional.empty());
+        }
+        return new CreationPreview(
+                error,
+                value(result.replicationFactor(topic)).stream()
+                        .mapToInt(Integer::intValue)
+                        .filter(factor -> factor > 0)
+                        .findFirst(),
+                value(result.config(topic)));
+    }
+
+    /** Whether the controller knows fewer brokers than the topic would have replicas. */
+    public boolean hasTooFewBrokers() {
+        return error.filter(InvalidReplicationFactorException.class::isInstance).isPresent();
+    }
+
+    /** The future is complete: it derives from the one that was awaited. */
+    private static <T> Optional<T> value(KafkaFuture<T> future) {
+        return future.toCompletionStage()
+                .handle((value, failure) -> Optional.ofNullable(value))
+                .toCompletableFuture()
+                .join();
+    }
+}

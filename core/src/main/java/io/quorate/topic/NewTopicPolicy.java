@@ -1,0 +1,59 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.topic;
+
+import io.quorate.cluster.ClusterState;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.function.Function;
+
+/** Completes the policy of a missing topic, so that creating it does not break a rule or a co-partitioning. */
+final class NewTopicPolicy {
+    /** What a new topic gets anyway, if the cluster is large enough. */
+    static final int USUAL_REPLICAS = 3;
+
+    static final int USUAL_MIN_ISR = 2;
+
+    private NewTopicPolicy() {}
+
+    static TopicPolicy of(TopicPolicy declared, TopicPolicies policies, ClusterState state) {
+        String name = declared.subject();
+        OptionalInt partitions =
+                declared.partitions().isEmpty() && declared.coPartitionedWith().isEmpty()
+                        ? OptionalInt.empty()
+                        : CoPartitioning.countFor(name, policies, state);
+        int replicas = required(policies, name, TopicRules::minReplicationFactor);
+        int minIsr = required(policies, name, TopicRules::minInSyncReplicas);
+        boolean needsReplicas = declared.replicationFactor().isEmpty()
+                && !declared.usesDefaultReplicationFactor()
+                && replicas
+                        > Math.min(
+                                USUAL_REPLICAS,
+                                state.brokers().orElse(List.of()).size());
+        boolean needsMinIsr =
+                !declared.configs().containsKey(TopicPolicy.MIN_INSYNC_REPLICAS) && minIsr > USUAL_MIN_ISR;
+        if (partitions.isEmpty() && !needsReplicas && !needsMinIsr) {
+            return declared;
+        }
+        TopicPolicy.Builder policy = declared.toBuilder();
+        int minimum = declared.partitions().map(PartitionRange::minimum).orElse(1);
+        partitions.ifPresent(count -> policy.partitions(Math.max(count, minimum)));
+        if (needsReplicas) {
+            policy.replicationFactor(replicas);
+        }
+        if (needsMinIsr) {
+            policy.minInSyncReplicas(minIsr);
+        }
+        try {
+            return policy.build();
+        } catch (IllegalArgumentException e) {
+            return declared; // the rule contradicts the policy, and is reported once the topic exists
+        }
+    }
+
+    private static int required(TopicPolicies policies, String topic, Function<TopicRules, OptionalInt> rule) {
+        return policies.rulesFor(topic).stream()
+                .mapToInt(rules -> rule.apply(rules).orElse(0))
+                .max()
+                .orElse(0);
+    }
+}

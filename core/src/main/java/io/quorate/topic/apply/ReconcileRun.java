@@ -1,0 +1,54 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.topic.apply;
+
+import io.quorate.cluster.ClusterState;
+import io.quorate.time.Time;
+import io.quorate.topic.Mode;
+import io.quorate.topic.TopicChanges;
+import io.quorate.topic.TopicConsent;
+import io.quorate.topic.TopicPolicies;
+import io.quorate.topic.TopicReport;
+import io.quorate.topic.TopicStep;
+import io.quorate.topic.apply.ReplicaSteps.Occasion;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/** One pass over a cluster: read, plan, write, wait until the changes are usable, and read again. */
+record ReconcileRun(TopicReads reads, ReplicaSteps replicas, Time time, Duration usableWithin) {
+    ReconcileResult apply(TopicPolicies policies, Mode mode, Set<TopicConsent> consents, Occasion occasion) {
+        ReconcileResult first = applyOnce(policies, mode, consents, occasion);
+        boolean hasNewReplicas = first.results().stream()
+                .anyMatch(result -> result.step() instanceof TopicStep.ChangeReplicationFactor
+                        && result.outcome() == StepResult.Outcome.DONE);
+        // A higher min.insync.replicas waits for the replicas that it needs.
+        return hasNewReplicas ? first.then(applyOnce(policies, mode, consents, occasion)) : first;
+    }
+
+    private ReconcileResult applyOnce(
+            TopicPolicies policies, Mode mode, Set<TopicConsent> consents, Occasion occasion) {
+        TopicReport before = reads.report(policies);
+        TopicChanges changes = replicas.possible(before, before.plan(mode, consents), occasion);
+        if (changes.steps().isEmpty()) {
+            return new ReconcileResult(before, changes, List.of(), before);
+        }
+        TopicChangeRun run = new TopicChangeRun(reads, changes);
+        ClusterState after = finish(run, () -> reads.state(policies), reads.configsOf(policies));
+        return new ReconcileResult(before, changes, run.results(), reads.validate(policies, after));
+    }
+
+    List<StepResult> apply(TopicChanges changes) {
+        TopicChangeRun run = new TopicChangeRun(reads, changes);
+        finish(run, () -> reads.state(changes.steps()), topic -> true);
+        return run.results();
+    }
+
+    private ClusterState finish(TopicChangeRun run, Supplier<ClusterState> observer, Predicate<String> withConfigs) {
+        run.change();
+        ClusterState after = run.awaitUsable(observer, withConfigs, time, usableWithin);
+        run.compareTopicsOfOthers(after);
+        return run.reassign(replicas) ? run.awaitUsable(observer, withConfigs, time, usableWithin) : after;
+    }
+}

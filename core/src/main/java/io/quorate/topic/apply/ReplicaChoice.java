@@ -1,0 +1,100 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.topic.apply;
+
+import io.quorate.topic.TopicStep.Create;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalInt;
+import org.apache.kafka.clients.admin.NewTopic;
+
+/**
+ * The one rule that chooses the replication factor and {@code min.insync.replicas} of a new topic where its policy does not: three and
+ * two, fewer replicas on a smaller cluster, and never less than the cluster's defaults. A default that cannot be read might be higher,
+ * so it is left alone.
+ *
+ * @param replicationFactor {@link Create#CLUSTER_DEFAULT} to leave it to the cluster
+ * @param minIsr empty if none is added to the declared configs
+ */
+record ReplicaChoice(int replicationFactor, OptionalInt minIsr) {
+    static final String MIN_ISR = "min.insync.replicas";
+    static final int REPLICAS = 3;
+    static final int IN_SYNC = 2;
+
+    /**
+     * What is known about the cluster.
+     *
+     * @param brokers registered brokers, including stopped ones; exact up to {@link #REPLICAS} + 1
+     */
+    record Defaults(OptionalInt replicationFactor, OptionalInt minIsr, int brokers) {
+        static final Defaults UNKNOWN = new Defaults(OptionalInt.empty(), OptionalInt.empty(), 0);
+    }
+
+    static boolean isNeeded(Create step) {
+        return step.replicationFactor() == Create.CHOSEN
+                || (!step.configs().containsKey(MIN_ISR)
+                        && (step.replicationFactor() == Create.CLUSTER_DEFAULT
+                                || step.replicationFactor() >= REPLICAS));
+    }
+
+    /** The best choice, and then what to try if the cluster rejects it: a value that nobody declared must not prevent the topic. */
+    static List<ReplicaChoice> inOrder(Create step, Defaults cluster) {
+        boolean open = step.replicationFactor() == Create.CHOSEN;
+        int factor = open ? factor(step, cluster) : step.replicationFactor();
+        int effective =
+                factor == Create.CLUSTER_DEFAULT ? cluster.replicationFactor().orElse(0) : factor;
+        List<ReplicaChoice> choices = new ArrayList<>();
+        if (!step.configs().containsKey(MIN_ISR)
+                && effective >= REPLICAS
+                && cluster.minIsr().orElse(IN_SYNC) < IN_SYNC) {
+            choices.add(new ReplicaChoice(factor, OptionalInt.of(IN_SYNC)));
+        }
+        choices.add(new ReplicaChoice(factor, OptionalInt.empty()));
+        if (open && factor != Create.CLUSTER_DEFAULT) {
+            choices.add(new ReplicaChoice(Create.CLUSTER_DEFAULT, OptionalInt.empty()));
+        } else if (open && cluster.replicationFactor().isEmpty()) {
+            // Brokers before 2.4 take no request for the default.
+            choices.add(new ReplicaChoice(REPLICAS, OptionalInt.empty()));
+        }
+        return choices;
+    }
+
+    private static int factor(Create step, Defaults cluster) {
+        String declared = step.configs().get(MIN_ISR);
+        int minIsr = declared == null ? cluster.minIsr().orElse(1) : Integer.parseInt(declared.trim());
+        int wanted = Math.max(1, Math.min(Math.max(REPLICAS, minIsr + 1), cluster.brokers()));
+        if (cluster.replicationFactor().isEmpty()) {
+            // A default above the number of brokers would not work.
+            return wanted >= cluster.brokers() ? wanted : Create.CLUSTER_DEFAULT;
+        }
+        int byDefault = cluster.replicationFactor().getAsInt();
+        return byDefault > cluster.brokers() ? Create.CLUSTER_DEFAULT : Math.max(wanted, byDefault);
+    }
+
+    NewTopic newTopic(Create step) {
+        Map<String, String> configs = new HashMap<>(step.configs());
+        minIsr.ifPresent(value -> configs.put(MIN_ISR, String.valueOf(value)));
+        return new NewTopic(step.topic(), step.partitions(), (short) replicationFactor).configs(configs);
+    }
+
+    /** What this adds to the step; empty text if nothing. */
+    String describe(Create step, Defaults cluster) {
+        List<String> parts = new ArrayList<>();
+        if (step.replicationFactor() == Create.CHOSEN) {
+            parts.add(
+                    replicationFactor == Create.CLUSTER_DEFAULT
+                            ? "the cluster's default replication factor"
+                            : "replication factor " + replicationFactor);
+        }
+        if (minIsr.isPresent()) {
+            parts.add(MIN_ISR + "=" + minIsr.getAsInt());
+        } else if (!step.configs().containsKey(MIN_ISR)
+                && cluster.minIsr().isEmpty()
+                && isNeeded(step)
+                && (replicationFactor >= REPLICAS || replicationFactor == Create.CLUSTER_DEFAULT)) {
+            parts.add("the cluster's default " + MIN_ISR + ", which could not be read and may be 1");
+        }
+        return parts.isEmpty() ? "" : "with " + String.join(" and ", parts);
+    }
+}

@@ -1,0 +1,180 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.topic.apply;
+
+import io.quorate.cluster.ClusterState;
+import io.quorate.cluster.Gap;
+import io.quorate.cluster.Topic;
+import io.quorate.result.OperationResult;
+import io.quorate.topic.TopicDrift;
+import io.quorate.topic.TopicPolicies;
+import io.quorate.topic.TopicsViolatedException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Whether an application may start with the topics that it found. Differences that {@linkplain TopicPolicies#isHarmful would harm it}
+ * are violations; the others are warnings, so that a rollback or an operator's change causes no outage. Immutable.
+ */
+public final class StartUpResult implements OperationResult {
+    private final TopicPolicies policies;
+    private final ReconcileResult details;
+    private final List<TopicDrift> violations;
+    private final List<TopicDrift> warnings;
+    private final Map<String, String> nearestNames;
+
+    StartUpResult(
+            TopicPolicies policies,
+            ReconcileResult details,
+            Predicate<TopicDrift> fails,
+            Map<String, String> nearestNames) {
+        this.policies = policies;
+        this.details = details;
+        this.violations = details.after().violations().stream().filter(fails).toList();
+        this.warnings =
+                details.after().violations().stream().filter(fails.negate()).toList();
+        this.nearestNames = Map.copyOf(nearestNames);
+    }
+
+    /**
+     * Judges the result of a check that ran in the background.
+     *
+     * @param policies what was checked
+     * @param result what a {@link StartUpListener} received
+     * @return the verdict
+     */
+    public static StartUpResult of(TopicPolicies policies, ReconcileResult result) {
+        return new StartUpResult(policies, result, policies::isHarmful, Map.of());
+    }
+
+    /**
+     * Judges the same findings by another rule.
+     *
+     * @param fails selects the violations among all differences; {@code drift -> true} is strict
+     * @return the new verdict
+     */
+    public StartUpResult failingOn(Predicate<TopicDrift> fails) {
+        return new StartUpResult(policies, details, fails, nearestNames);
+    }
+
+    /** {@return the differences that should stop the application} */
+    public List<TopicDrift> violations() {
+        return violations;
+    }
+
+    /** {@return the harmless differences, and what could not be verified} */
+    public List<TopicDrift> warnings() {
+        return warnings;
+    }
+
+    /** {@return everything that was read and changed} */
+    public ReconcileResult details() {
+        return details;
+    }
+
+    /** {@return whether there is more to say than that the topics are as declared} */
+    public boolean hasWarnings() {
+        return !warnings.isEmpty() || !notes().isEmpty();
+    }
+
+    @Override
+    public boolean isSuccess() {
+        return violations.isEmpty();
+    }
+
+    /**
+     * Throws if the application should not start.
+     *
+     * @return this result
+     * @throws TopicsViolatedException with every violation and its remedy
+     */
+    @Override
+    public StartUpResult throwIfFailed() {
+        if (!isSuccess()) {
+            throw new TopicsViolatedException(
+                    details.after(), "cluster " + details.after().state().clusterId() + findings());
+        }
+        return this;
+    }
+
+    @Override
+    public String describe() {
+        String cluster = " (cluster " + details.after().state().clusterId() + "):";
+        if (!isSuccess()) {
+            return "Kafka topics are not as declared" + cluster + findings();
+        }
+        if (hasWarnings()) {
+            return "Kafka topics were checked, with warnings" + cluster + findings();
+        }
+        return "Kafka topics are as declared (" + details.after().comparedTopics() + ")"
+                + steps(true).map(step -> "\n" + step).collect(Collectors.joining());
+    }
+
+    private String findings() {
+        Map<String, StringBuilder> byTopic = new TreeMap<>();
+        violations.forEach(drift -> byTopic.computeIfAbsent(drift.topic(), StringBuilder::new)
+                .append("\n    ")
+                .append(drift.describe())
+                .append("\n    -> ")
+                .append(remedy(drift)));
+        warnings.forEach(drift -> byTopic.computeIfAbsent(drift.topic(), StringBuilder::new)
+                .append("\n    warning: ")
+                .append(drift.describe())
+                .append(suggestion(drift).map(text -> "; " + text).orElse("")));
+        return Stream.of(byTopic.values().stream().map(StringBuilder::toString), notes().stream(), steps(true))
+                .flatMap(Function.identity())
+                .map(text -> "\n\n" + text)
+                .collect(Collectors.joining());
+    }
+
+    private Optional<String> suggestion(TopicDrift drift) {
+        return Optional.ofNullable(nearestNames.get(drift.topic())).map(name -> "did you mean " + name + "?");
+    }
+
+    private String remedy(TopicDrift drift) {
+        String remedy = details.after().tooFewBrokers(drift).orElseGet(() -> {
+            if (drift instanceof TopicDrift.ReplicationFactor) {
+                return "declare the factor that it has, or change it with a tool: a start-up check copies no replicas";
+            }
+            boolean tried = details.results().stream()
+                    .anyMatch(step -> !step.isSuccess() && step.step().topic().equals(drift.topic()));
+            return tried ? "remove the cause of the failed change below" : drift.remedy();
+        });
+        return suggestion(drift).map(text -> text + " If not, " + remedy).orElse(remedy);
+    }
+
+    private Stream<String> steps(boolean done) {
+        return details.results().stream()
+                .filter(step -> step.isSuccess() == done)
+                .map(StepResult::describe);
+    }
+
+    private List<String> notes() {
+        ClusterState state = details.after().state();
+        Stream<String> unchecked = state.topicVisibility().gap().stream()
+                .filter(gap -> gap.kind() != Gap.Kind.NOT_ASKED)
+                .map(gap -> "Rules and patterns were not verified for all topics: " + gap.cause() + ".");
+        return Stream.of(steps(false), unchecked, singleReplicas(state).stream())
+                .flatMap(Function.identity())
+                .toList();
+    }
+
+    private Optional<String> singleReplicas(ClusterState state) {
+        String topics = policies.policies().stream()
+                .filter(policy -> policy.replicationFactor().isEmpty())
+                .flatMap(policy -> policy.topic().flatMap(state::topic).stream())
+                .filter(topic -> topic.targetReplicationFactor(0) == 1)
+                .map(Topic::name)
+                .collect(Collectors.joining(", "));
+        return topics.isEmpty() || state.onlineBrokers().size() < 2
+                ? Optional.empty()
+                : Optional.of(
+                        "Topics with one replica although there are more brokers: " + topics
+                                + ". One disk failure loses their records. Add replicas, or declare replication factor 1 if that is intended.");
+    }
+}

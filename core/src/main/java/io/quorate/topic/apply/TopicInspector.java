@@ -1,0 +1,32 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.topic.apply;
+
+import io.quorate.cluster.ClusterState;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalInt;
+import org.apache.kafka.common.KafkaException;
+
+/** Reads what {@link UsageRules} need. */
+record TopicInspector(TopicUsage usage, TopicReads reads) {
+    TopicInspection inspect() {
+        ClusterState state = reads.state(UsageRules.topicsToRead(usage));
+        UsageRules rules = new UsageRules(usage, state);
+        List<String> warnings = new ArrayList<>(rules.topics(reads.nearestNames(rules.missing())));
+        usage.streams().forEach((application, factor) -> rules.streams(
+                        application, factor, () -> defaultFactor(application, state))
+                .ifPresent(warnings::add));
+        return new TopicInspection(warnings, rules.declarations());
+    }
+
+    /** A Streams application may create topics that begin with its id. */
+    private OptionalInt defaultFactor(String application, ClusterState state) {
+        try {
+            return new DefaultsReader(reads.calls(), state)
+                    .read(List.of(application + "-quorate-preview-changelog"))
+                    .replicationFactor();
+        } catch (KafkaException e) {
+            return OptionalInt.empty();
+        }
+    }
+}

@@ -1,0 +1,253 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.topic.apply;
+
+import io.quorate.cluster.ClusterState;
+import io.quorate.cluster.Observed;
+import io.quorate.cluster.OngoingReassignment;
+import io.quorate.cluster.Topic;
+import io.quorate.internal.NearestName;
+import io.quorate.internal.admin.AdminCalls;
+import io.quorate.observe.ClusterObserver;
+import io.quorate.observe.Section;
+import io.quorate.time.Time;
+import io.quorate.topic.TopicDrift;
+import io.quorate.topic.TopicPolicies;
+import io.quorate.topic.TopicReport;
+import io.quorate.topic.TopicStep;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.kafka.common.TopicPartition;
+
+/**
+ * The reads of one run, and its deadline.
+ *
+ * <p>A start-up check runs in every instance of every application, with its ACLs. It therefore asks only for what was declared, and
+ * lists topics only for rules and patterns.
+ */
+final class TopicReads {
+    private static final Duration MAX_RESERVE = Duration.ofSeconds(2);
+
+    private final AdminCalls calls;
+    private final Time time;
+    private final boolean declaredOnly;
+    private final Optional<Duration> timeout;
+    private final long start;
+
+    private TopicReads(AdminCalls calls, Time time, boolean declaredOnly, Optional<Duration> timeout) {
+        this.calls = calls;
+        this.time = time;
+        this.declaredOnly = declaredOnly;
+        this.timeout = timeout;
+        this.start = time.nanos();
+    }
+
+    /** For a tool, which also reports undeclared configs and colliding names. */
+    static TopicReads complete(AdminCalls calls, Time time) {
+        return new TopicReads(calls, time, false, Optional.empty());
+    }
+
+    static TopicReads atStartUp(AdminCalls calls, Time time) {
+        return new TopicReads(calls, time, true, Optional.empty());
+    }
+
+    /** Calls get a third of the timeout at most, so that several attempts fit. */
+    TopicReads within(Duration limit) {
+        Duration callTimeout =
+                Collections.min(List.of(calls.callTimeout(), limit.dividedBy(3).plusMillis(1)));
+        return new TopicReads(
+                new AdminCalls(calls.admin(), callTimeout).withQuotaWait(limit),
+                time,
+                declaredOnly,
+                Optional.of(limit));
+    }
+
+    AdminCalls calls() {
+        return remaining().map(calls::within).orElse(calls);
+    }
+
+    /** Shortens a wait so that its last poll still has time for a response. */
+    Duration waitAtMost(Duration wanted) {
+        return timeout.flatMap(limit ->
+                        remaining().map(left -> left.minus(Collections.min(List.of(limit.dividedBy(5), MAX_RESERVE)))))
+                .map(left -> left.isNegative() ? Duration.ZERO : Collections.min(List.of(left, wanted)))
+                .orElse(wanted);
+    }
+
+    private Optional<Duration> remaining() {
+        return timeout.map(limit -> limit.minusNanos(time.nanos() - start))
+                .map(left -> left.isNegative() ? Duration.ZERO : left);
+    }
+
+    TopicReport report(TopicPolicies policies) {
+        TopicReport report = validate(policies, state(policies));
+        Set<String> risky = report.violations().stream()
+                .filter(TopicReads::needsMoreToJudgeTheRisk)
+                .map(TopicDrift::topic)
+                .collect(Collectors.toSet());
+        return !declaredOnly || risky.isEmpty() ? report : validate(policies, state(policies, risky));
+    }
+
+    /** Adding partitions is worse for a compacted topic, and changing min ISR depends on the ELR feature. */
+    private static boolean needsMoreToJudgeTheRisk(TopicDrift drift) {
+        return drift instanceof TopicDrift.TooFewPartitions
+                || (drift instanceof TopicDrift.Config config && config.key().equals(ReplicaChoice.MIN_ISR));
+    }
+
+    /** Lists reassignments only if a replica is out of sync, as one that is being added is. */
+    TopicReport validate(TopicPolicies policies, ClusterState state) {
+        List<Topic> unsettled = unsettled(state);
+        if (unsettled.isEmpty() || !declaresReplicas(policies)) {
+            return policies.validate(state);
+        }
+        Observed<List<OngoingReassignment>> before = calls().replicas().ongoing(unsettled);
+        TopicReport report =
+                policies.validate(state.toBuilder().reassignments(before).build());
+        if (before.value().isEmpty() || report.drifts().stream().noneMatch(TopicReads::isAboutReplicas)) {
+            return report;
+        }
+        // A move may have ended between the two reads. This time the topics are read between two listings.
+        ClusterState again =
+                state(policies, state.topicConfigs().orElse(Map.of()).keySet());
+        Map<TopicPartition, OngoingReassignment> moves = new LinkedHashMap<>();
+        Stream.of(
+                        before,
+                        calls().replicas()
+                                .ongoing(again.topics().orElse(Map.of()).values()))
+                .flatMap(listing -> listing.orElse(List.of()).stream())
+                .forEach(move -> moves.put(move.partition(), move));
+        return policies.validate(again.toBuilder()
+                .reassignments(Observed.present(List.copyOf(moves.values())))
+                .build());
+    }
+
+    private static List<Topic> unsettled(ClusterState state) {
+        return state.topics().orElse(Map.of()).values().stream()
+                .filter(topic -> IntStream.range(0, topic.partitionCount())
+                        .anyMatch(index -> topic.inSyncCount(index) < topic.replicationFactor(index)))
+                .toList();
+    }
+
+    private static boolean declaresReplicas(TopicPolicies policies) {
+        return isOpenEnded(policies)
+                || policies.policies().stream()
+                        .anyMatch(policy -> policy.replicationFactor().isPresent() || policy.isExact());
+    }
+
+    private static boolean isAboutReplicas(TopicDrift drift) {
+        return drift instanceof TopicDrift.ReplicationFactor || drift instanceof TopicDrift.RuleBroken;
+    }
+
+    ClusterState state(TopicPolicies policies) {
+        return state(policies, Set.of());
+    }
+
+    /** {@code detailed} get their configs read, whatever is declared. */
+    private ClusterState state(TopicPolicies policies, Set<String> detailed) {
+        Set<String> names = new HashSet<>(policies.topics());
+        policies.policies().forEach(policy -> names.addAll(policy.coPartitionedWith()));
+        ClusterObserver.Builder observer = observer(names, !declaredOnly || !detailed.isEmpty())
+                .topics(policies::concerns)
+                .topicConfigs(configsOf(policies).or(detailed::contains))
+                .topicConfigKeys(policies.configKeys());
+        if (declaredOnly && !isOpenEnded(policies)) {
+            observer.withoutListing();
+        }
+        // Rules for the whole cluster, which concern any name, and patterns may apply to hidden topics.
+        return (policies.concerns("") || hasPatterns(policies) ? observer : observer.withoutVisibilityCheck())
+                .build()
+                .observe();
+    }
+
+    /** Reads the topics of these steps as they are now. */
+    ClusterState state(Collection<TopicStep> steps) {
+        Set<String> keys = new HashSet<>();
+        Set<String> withConfigs = new HashSet<>();
+        for (TopicStep step : steps) {
+            Set<String> own = step instanceof TopicStep.Create creation
+                    ? creation.configs().keySet()
+                    : step instanceof TopicStep.AlterConfigs alteration
+                            ? alteration.before().keySet()
+                            : Set.of();
+            keys.addAll(own);
+            if (!own.isEmpty() || !declaredOnly) {
+                withConfigs.add(step.topic());
+            }
+        }
+        return observer(
+                        steps.stream().map(TopicStep::topic).collect(Collectors.toSet()),
+                        keys.contains(ReplicaChoice.MIN_ISR))
+                .topicConfigs(withConfigs::contains)
+                .topicConfigKeys(keys)
+                .withoutListing()
+                .build()
+                .observe();
+    }
+
+    ClusterState state(Set<String> names) {
+        ClusterState state = observer(names, false).withoutListing().build().observe();
+        List<Topic> unsettled = unsettled(state);
+        return unsettled.isEmpty()
+                ? state
+                : state.toBuilder()
+                        .reassignments(calls().replicas().ongoing(unsettled))
+                        .build();
+    }
+
+    Predicate<String> configsOf(TopicPolicies policies) {
+        return topic -> !declaredOnly || policies.needsConfigs(topic);
+    }
+
+    /** For each missing topic, the existing one that was probably meant. This lists all topics. */
+    Map<String, String> nearestNames(TopicReport report) {
+        return nearestNames(report.drifts().stream()
+                .filter(TopicDrift.Missing.class::isInstance)
+                .map(TopicDrift::topic)
+                .toList());
+    }
+
+    Map<String, String> nearestNames(List<String> missing) {
+        if (missing.isEmpty()) {
+            return Map.of();
+        }
+        Set<String> existing = calls().topics().names().observed("topics").orElse(Set.of());
+        Map<String, String> nearest = new HashMap<>();
+        missing.forEach(name -> NearestName.of(name, existing).ifPresent(found -> nearest.put(name, found)));
+        return nearest;
+    }
+
+    private static boolean isOpenEnded(TopicPolicies policies) {
+        return policies.concerns("")
+                || hasPatterns(policies)
+                || !policies.owned().names().isEmpty();
+    }
+
+    private static boolean hasPatterns(TopicPolicies policies) {
+        return policies.policies().stream().anyMatch(policy -> policy.topic().isEmpty());
+    }
+
+    private ClusterObserver.Builder observer(Set<String> names, boolean features) {
+        Set<Section> sections = EnumSet.of(Section.TOPICS, Section.TOPIC_CONFIGS);
+        if (features) {
+            sections.add(Section.FEATURES);
+        }
+        ClusterObserver.Builder observer = ClusterObserver.builder(calls.admin())
+                .callTimeout(calls.callTimeout())
+                .time(time)
+                .sections(sections)
+                .topicsByName(names);
+        return remaining().map(observer::timeout).orElse(observer);
+    }
+}

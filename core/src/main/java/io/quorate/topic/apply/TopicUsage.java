@@ -1,0 +1,101 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.topic.apply;
+
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * The topics that an application uses, as its framework knows them.
+ *
+ * <pre>{@code
+ * TopicUsage usage = TopicUsage.builder().consumes("orders").retries("orders", "orders-again").build();
+ * quorate.topics().inspect(usage, Duration.ofSeconds(5)).warnings().forEach(LOGGER::warn);
+ * }</pre>
+ *
+ * <p>Immutable.
+ */
+public final class TopicUsage {
+    private final Set<String> consumed;
+    private final Map<String, String> mainTopics;
+    private final Map<String, Integer> streams;
+
+    private TopicUsage(Builder builder) {
+        this.consumed = Collections.unmodifiableSet(new TreeSet<>(builder.consumed));
+        this.mainTopics = Map.copyOf(builder.mainTopics);
+        this.streams = Collections.unmodifiableMap(new TreeMap<>(builder.streams));
+    }
+
+    /** {@return a builder} */
+    public static Builder builder() {
+        return new Builder();
+    }
+
+    Set<String> consumed() {
+        return consumed;
+    }
+
+    /** By the name of a retry or dead-letter topic. */
+    Map<String, String> mainTopics() {
+        return mainTopics;
+    }
+
+    /** Replication factors by application id. */
+    Map<String, Integer> streams() {
+        return streams;
+    }
+
+    /** Builds a {@link TopicUsage}. Not thread-safe. */
+    public static final class Builder {
+        private final Set<String> consumed = new TreeSet<>();
+        private final Map<String, String> mainTopics = new HashMap<>();
+        private final Map<String, Integer> streams = new HashMap<>();
+
+        private Builder() {}
+
+        /**
+         * Adds a topic that the application reads. Retry and dead-letter topics are recognised by suffixes such as {@code -retry-1000},
+         * {@code -dlt} and {@code .DLT}.
+         *
+         * @param topic its name
+         * @return this builder
+         */
+        public Builder consumes(String topic) {
+            consumed.add(Objects.requireNonNull(topic, "topic"));
+            return this;
+        }
+
+        /**
+         * Adds a retry or dead-letter topic with any name.
+         *
+         * @param mainTopic where its records come from
+         * @param retryTopic its name
+         * @return this builder
+         */
+        public Builder retries(String mainTopic, String retryTopic) {
+            mainTopics.put(retryTopic, mainTopic);
+            return consumes(mainTopic).consumes(retryTopic);
+        }
+
+        /**
+         * Adds a Kafka Streams application.
+         *
+         * @param applicationId its {@code application.id}
+         * @param replicationFactor its {@code replication.factor}; -1, the default, leaves it to the cluster
+         * @return this builder
+         */
+        public Builder streams(String applicationId, int replicationFactor) {
+            streams.put(Objects.requireNonNull(applicationId, "applicationId"), replicationFactor);
+            return this;
+        }
+
+        /** {@return the usage} */
+        public TopicUsage build() {
+            return new TopicUsage(this);
+        }
+    }
+}

@@ -1,0 +1,150 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.topic;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.cluster.ClusterState;
+import io.quorate.cluster.Clusters;
+import io.quorate.cluster.Gap;
+import io.quorate.cluster.Observed;
+import io.quorate.topic.yaml.TopicPolicyFile;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class HarmTest {
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "partitions: 2 | false",
+                "partitions: 4 | true",
+                "partitions: 1..2 | false",
+                "partitions: 4.. | true",
+                "replicationFactor: 2 | false",
+                "replicationFactor: 4 | true",
+                "partitions: 2, exact: true | true",
+                "id: AAAAAAAAAAAAAAAAAAAAAg | true"
+            })
+    void moreThanDeclaredIsHarmlessUnlessThePolicyIsExact(String declared, boolean harmful) {
+        assertHarm(declared, new Seen().topic("orders", 3, Map.of()).state(), harmful);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "retention.ms, 1000, 2000, false",
+        "retention.ms, 1000, -1, false",
+        "retention.ms, 1000, 999, true",
+        "retention.ms, -1, 2000, true",
+        "retention.bytes, 1000, huge, true",
+        "min.insync.replicas, 1, 2, false",
+        "min.insync.replicas, 2, 1, true",
+        "max.message.bytes, 2000, 1000, true",
+        "cleanup.policy, compact, delete, true",
+        "cleanup.policy, delete, compact, true",
+        "unclean.leader.election.enable, false, true, true",
+        "unclean.leader.election.enable, true, false, false",
+        "compression.type, lz4, producer, false",
+        "segment.ms, 1000, 10, false",
+        "vendor.validation, true, false, true"
+    })
+    void aConfigIsHarmfulIfItKeepsOrAcceptsLessOrIsUnknown(String key, String declared, String found, boolean harmful) {
+        assertHarm(
+                "configs: {" + key + ": '" + declared + "'}",
+                new Seen().topic("orders", 1, Map.of(key, Seen.set(found))).state(),
+                harmful);
+    }
+
+    @Test
+    void deniedConfigsAreNotVerifiedButADeniedOrMissingTopicIsHarmful() {
+        assertHarm(
+                "retention: 7d",
+                new Seen()
+                        .topic("orders", 1, Map.of())
+                        .unreadableConfigs("orders", Gap.Kind.DENIED)
+                        .state(),
+                false);
+        assertHarm(
+                "retention: 7d",
+                new Seen()
+                        .topic("orders", 1, Map.of())
+                        .unreadableConfigs("orders", Gap.Kind.UNREACHABLE)
+                        .state(),
+                true);
+        assertHarm(
+                "partitions: 1",
+                new Seen().unreadable("orders", Gap.Kind.DENIED).state(),
+                true);
+        assertHarm("partitions: 1", new Seen().state(), true);
+    }
+
+    @Test
+    void whatAServiceDoesNotReportIsHarmlessButAMisspeltKeyIsNot() {
+        ClusterState state = new Seen().topic("orders", 1, Map.of()).state();
+
+        assertHarm("minInSyncReplicas: 2", state, false);
+        assertHarm("configs: {vendor.validation: true}", state, false);
+        assertHarm("configs: {retention.mss: 5}", state, true);
+        assertHarm(
+                "replicationFactor: 3",
+                new Seen().topic(Clusters.withoutReplicas("orders"), Map.of()).state(),
+                false);
+    }
+
+    @Test
+    void theReplicationFactorOfAMovingPartitionIsThatOfItsTarget() {
+        ClusterState moving = Clusters.reassigning(oneOutOfSync(), "orders", 0, List.of(1, 3));
+
+        assertThat(declare("replicationFactor: 2").validate(moving).drifts()).isEmpty();
+        assertHarm("replicationFactor: 3", moving, true);
+        assertThat(TopicPolicyFile.parse("rules: {racksSpanned: true, minReplicationFactor: 3}", "test")
+                        .validate(moving)
+                        .violations())
+                .singleElement()
+                .satisfies(drift -> assertThat(drift.describe()).contains("a partition has 2"));
+    }
+
+    @Test
+    void anExtraReplicaThatMayBeMovingIsNotVerifiedWithoutTheListOfReassignments() {
+        ClusterState denied = oneOutOfSync().toBuilder()
+                .reassignments(Observed.unavailable(new Gap("reassignments", Gap.Kind.DENIED, "Missing ACL")))
+                .build();
+
+        assertHarm("replicationFactor: 2", denied, false);
+        assertThat(declare("replicationFactor: 2").validate(denied).describe())
+                .contains("not verified", "Describe on the cluster");
+        assertHarm("replicationFactor: 4", denied, true);
+    }
+
+    @Test
+    void configsAreNeededOnlyWhereSomethingAboutThemIsDeclared() {
+        assertThat(declare("partitions: 1, replicationFactor: 3").needsConfigs("orders"))
+                .isFalse();
+        assertThat(declare("retention: 7d").needsConfigs("other")).isFalse();
+        assertThat(declare("retention: 7d").needsConfigs("orders")).isTrue();
+        assertThat(declare("exact: true").needsConfigs("orders")).isTrue();
+        assertThat(TopicPolicyFile.parse("rules: highly-available", "test").needsConfigs("any"))
+                .isTrue();
+    }
+
+    private static ClusterState oneOutOfSync() {
+        return new Seen()
+                .topic(Clusters.topic("orders", Clusters.partition(0, List.of(1, 3, 2), List.of(1, 2))), Map.of())
+                .state();
+    }
+
+    private static TopicPolicies declare(String words) {
+        return TopicPolicyFile.parse("topics: {orders: {" + words + "}}", "test");
+    }
+
+    private static void assertHarm(String words, ClusterState state, boolean harmful) {
+        TopicPolicies policies = declare(words);
+        assertThat(policies.validate(state).violations())
+                .as(words)
+                .singleElement()
+                .extracting(policies::isHarmful)
+                .isEqualTo(harmful);
+    }
+}

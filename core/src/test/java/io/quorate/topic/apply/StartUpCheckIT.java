@@ -1,0 +1,189 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.topic.apply;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.observe.Live;
+import io.quorate.testkit.cluster.NodeSpec;
+import io.quorate.testkit.cluster.TestCluster;
+import io.quorate.testkit.security.Security;
+import io.quorate.topic.Mode;
+import io.quorate.topic.Risk;
+import io.quorate.topic.TopicConsent;
+import io.quorate.topic.TopicPolicies;
+import io.quorate.topic.TopicsViolatedException;
+import io.quorate.topic.yaml.TopicPolicyFile;
+import java.lang.reflect.Proxy;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewPartitionReassignment;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.acl.AccessControlEntry;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.PolicyViolationException;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourcePattern;
+import org.apache.kafka.common.resource.ResourceType;
+import org.junit.jupiter.api.Test;
+
+/** {@code require} and {@code ensure} on real brokers, judged by a plain {@code Admin}. */
+class StartUpCheckIT {
+    private static final String MIN_ISR = "min.insync.replicas";
+
+    @Test
+    void controllersAreNotBrokers() {
+        try (TestCluster cluster = TestCluster.builder()
+                .node(NodeSpec.combined(1))
+                .node(NodeSpec.controller(2))
+                .node(NodeSpec.controller(3))
+                .start()) {
+            ensure(cluster.admin(), "orders: {partitions: 1}").throwIfFailed();
+
+            assertDurability(cluster, "orders", 1, 1);
+        }
+    }
+
+    @Test
+    void strongerDefaultsWinEvenIfThePrincipalMayNotReadThem() {
+        try (TestCluster cluster = TestCluster.builder()
+                .node(NodeSpec.combined(1))
+                .node(NodeSpec.broker(2))
+                .node(NodeSpec.broker(3))
+                .node(NodeSpec.broker(4))
+                .property("default.replication.factor", "4")
+                .property(MIN_ISR, "3")
+                .security(Security.saslPlain().withAuthorizer())
+                .start()) {
+            ensure(cluster.admin(), "implicit: {partitions: 1}, explicit: {partitions: 1, replicationFactor: 4}")
+                    .throwIfFailed();
+            assertDurability(cluster, "implicit", 4, 3);
+            assertDurability(cluster, "explicit", 4, 3);
+
+            try (Admin producer = Admin.create(producerOf("shop.", cluster))) {
+                StartUpResult result = Live.until(
+                        () -> ensure(producer, "shop.orders: {partitions: 1, retention: 7d}"),
+                        StartUpResult::isSuccess);
+
+                assertThat(result.warnings()).singleElement().satisfies(warning -> assertThat(warning.describe())
+                        .contains("not verified", "DESCRIBE_CONFIGS"));
+                assertDurability(cluster, "shop.orders", 4, 3);
+            }
+        }
+    }
+
+    @Test
+    void aChosenValueNeverPreventsATopicAndAMoveIsNoDrift() {
+        try (TestCluster cluster = TestCluster.builder()
+                .node(NodeSpec.combined(1))
+                .node(NodeSpec.broker(2))
+                .node(NodeSpec.broker(3))
+                .property("default.replication.factor", "1")
+                .property(MIN_ISR, "1")
+                .start()) {
+            StartUpResult refused = ensure(rejectingMinIsr(cluster), "serverless: {partitions: 1}");
+            assertThat(refused.throwIfFailed().describe()).contains("rejected", "not editable");
+            assertDurability(cluster, "serverless", 3, 1);
+            assertThat(ensure(rejectingMinIsr(cluster), "declared: {partitions: 1, minInSyncReplicas: 2}")
+                            .isSuccess())
+                    .isFalse();
+
+            Live.get(cluster.admin()
+                    .createTopics(List.of(new NewTopic("moving", Map.of(0, List.of(1, 2)))))
+                    .all());
+            cluster.stop(3);
+            Live.get(cluster.admin()
+                    .alterPartitionReassignments(Map.of(
+                            new TopicPartition("moving", 0), Optional.of(new NewPartitionReassignment(List.of(1, 3)))))
+                    .all());
+            Live.until(() -> replicas(cluster, "moving"), count -> count == 3);
+            TopicReconciler topics = TopicReconciler.using(cluster.admin());
+            TopicPolicies moving = declare("moving: {partitions: 1, replicationFactor: 2, exact: true}");
+
+            assertThat(topics.require(moving, Live.LONG_ENOUGH).hasWarnings()).isFalse();
+            topics.observe(moving).throwIfViolated();
+            assertThat(topics.apply(
+                                    declare("moving: {partitions: 2}"),
+                                    Mode.RECONCILE,
+                                    new TopicConsent("moving", Risk.ORDERING))
+                            .describe())
+                    .contains("REFUSED_STALE", "reassign");
+            assertThatThrownBy(() -> topics.require(declare("movng: {partitions: 1}"), Live.LONG_ENOUGH))
+                    .isInstanceOf(TopicsViolatedException.class)
+                    .hasMessageContaining("did you mean moving?");
+        }
+    }
+
+    /** As MSK Serverless is reported to. */
+    private static Admin rejectingMinIsr(TestCluster cluster) {
+        return (Admin) Proxy.newProxyInstance(
+                Admin.class.getClassLoader(), new Class<?>[] {Admin.class}, (proxy, method, arguments) -> {
+                    if (method.getName().equals("createTopics")) {
+                        for (Object topic : (Collection<?>) arguments[0]) {
+                            Map<String, String> configs = ((NewTopic) topic).configs();
+                            if (configs != null && configs.containsKey(MIN_ISR)) {
+                                throw new PolicyViolationException(MIN_ISR + " is not editable");
+                            }
+                        }
+                    }
+                    return method.invoke(cluster.admin(), arguments);
+                });
+    }
+
+    private static Map<String, Object> producerOf(String prefix, TestCluster cluster) {
+        Live.get(cluster.admin()
+                .createAcls(Stream.of(AclOperation.WRITE, AclOperation.DESCRIBE, AclOperation.CREATE)
+                        .map(operation -> new AclBinding(
+                                new ResourcePattern(ResourceType.TOPIC, prefix, PatternType.PREFIXED),
+                                new AccessControlEntry("User:shop", "*", operation, AclPermissionType.ALLOW)))
+                        .toList())
+                .all());
+        return cluster.principal("shop");
+    }
+
+    private static TopicPolicies declare(String topics) {
+        return TopicPolicyFile.parse("topics: {" + topics + "}", "test");
+    }
+
+    private static StartUpResult ensure(Admin admin, String topics) {
+        return TopicReconciler.using(admin).ensure(declare(topics), Mode.CREATE_MISSING, Live.LONG_ENOUGH);
+    }
+
+    /** 0 while the broker that responds does not know the topic. */
+    private static int replicas(TestCluster cluster, String topic) {
+        return Live.get(cluster.admin()
+                .describeTopics(List.of(topic))
+                .allTopicNames()
+                .toCompletionStage()
+                .toCompletableFuture()
+                .handle((topics, error) -> error == null
+                        ? topics.get(topic).partitions().get(0).replicas().size()
+                        : 0));
+    }
+
+    private static void assertDurability(TestCluster cluster, String topic, int replicas, int minIsr) {
+        assertThat(Live.until(() -> replicas(cluster, topic), count -> count > 0))
+                .as("replicas of " + topic)
+                .isEqualTo(replicas);
+        ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
+        String found = Live.until(
+                () -> Live.get(cluster.admin()
+                        .describeConfigs(List.of(resource))
+                        .all()
+                        .toCompletionStage()
+                        .toCompletableFuture()
+                        .handle((configs, error) -> error == null
+                                ? configs.get(resource).get(MIN_ISR).value()
+                                : "")),
+                value -> !value.isEmpty());
+        assertThat(found).as("min ISR of " + topic).isEqualTo(String.valueOf(minIsr));
+    }
+}
