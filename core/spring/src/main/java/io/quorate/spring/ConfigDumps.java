@@ -12,7 +12,7 @@ final class ConfigDumps {
     private ConfigDumps() {}
 
     /** Does something without these lines; {@code config} is a class of Kafka's such as {@code ProducerConfig}. */
-    static <T> T without(Class<?> config, BeanFactory beans, Supplier<T> work) {
+    static synchronized <T> T without(Class<?> config, BeanFactory beans, Supplier<T> work) {
         LoggingSystem logging = beans.getBeanProvider(LoggingSystem.class).getIfAvailable();
         if (logging == null) {
             return work.get();

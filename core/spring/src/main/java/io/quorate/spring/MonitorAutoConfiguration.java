@@ -1,23 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.spring;
 
-import io.quorate.health.ClusterHealth;
-import io.quorate.health.HealthPolicy;
-import io.quorate.health.HealthSection;
-import io.quorate.health.PartitionFinding;
-import io.quorate.health.SightFinding;
 import io.quorate.health.metrics.ClusterMetrics;
 import io.quorate.health.monitor.HealthMonitor;
-import java.util.EnumSet;
-import java.util.HashSet;
 import java.util.Set;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.AnyNestedCondition;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
-import org.springframework.context.ApplicationContext;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Lazy;
@@ -37,6 +31,19 @@ import org.springframework.kafka.core.KafkaAdmin;
 @ConditionalOnBean(QuorateProperties.class)
 @ConditionalOnProperty(name = "quorate.health.enabled", matchIfMissing = true)
 final class MonitorAutoConfiguration {
+    /** With several {@code KafkaAdmin} beans and no primary one, there is no {@code HealthMonitor} bean. */
+    static final class HasSomethingToMonitor extends AnyNestedCondition {
+        HasSomethingToMonitor() {
+            super(ConfigurationPhase.REGISTER_BEAN);
+        }
+
+        @ConditionalOnBean(HealthMonitor.class)
+        static final class OneMonitor {}
+
+        @ConditionalOnBean(value = MonitorAutoConfiguration.class, type = "org.springframework.kafka.core.KafkaAdmin")
+        static final class SeveralClusters {}
+    }
+
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnSingleCandidate(KafkaAdmin.class)
     static class Monitor {
@@ -44,31 +51,20 @@ final class MonitorAutoConfiguration {
         @Bean(destroyMethod = "close")
         @Lazy
         @ConditionalOnMissingBean
-        HealthMonitor quorateHealthMonitor(KafkaAdmin kafka, QuorateProperties properties, ApplicationContext context) {
-            return HealthMonitor.builder(kafka.getConfigurationProperties())
-                    .pollInterval(properties.health().interval())
-                    .topics(topics(properties, context))
-                    .withoutGroups()
-                    .policy(ofTopics())
-                    .readyWhile(MonitorAutoConfiguration::canWork)
-                    .start();
+        HealthMonitor quorateHealthMonitor(
+                KafkaAdmin kafka, QuorateProperties properties, ConfigurableApplicationContext context) {
+            return TopicMonitors.start(
+                    kafka,
+                    primaryTopics(properties, context),
+                    properties.health().interval());
         }
 
-        private static Set<String> topics(QuorateProperties properties, ApplicationContext context) {
-            Set<String> topics = new HashSet<>(
-                    DeclaredTopics.of(properties, context.getEnvironment()).topics());
-            if (properties.startup().newTopics()) {
-                topics.addAll(new NewTopicBeans(context).early().topics());
+        private static Set<String> primaryTopics(QuorateProperties properties, ConfigurableApplicationContext context) {
+            try {
+                return ClusterTopics.of(properties, context).get(0).declaredTopics();
+            } catch (StartRefusedException e) {
+                return Set.of(); // the start-up check refuses; if that is off, the health endpoint has the reason
             }
-            return topics;
-        }
-
-        private static HealthPolicy ofTopics() {
-            EnumSet<HealthSection> others = EnumSet.complementOf(
-                    EnumSet.of(HealthSection.BROKERS, HealthSection.TOPICS, HealthSection.TOPIC_CONFIGS));
-            return HealthPolicy.builder()
-                    .notToBeSeen(others.toArray(HealthSection[]::new))
-                    .build();
         }
     }
 
@@ -83,15 +79,5 @@ final class MonitorAutoConfiguration {
         ClusterMetrics quorateClusterMetrics(HealthMonitor monitor) {
             return ClusterMetrics.builder(monitor).build();
         }
-    }
-
-    /**
-     * An application can work as long as it reaches the cluster and its topics can be read and written. A broker that is restarted is
-     * no reason to take every instance out of service.
-     */
-    static boolean canWork(ClusterHealth health) {
-        return health.finding(SightFinding.Unreachable.class).isEmpty()
-                && health.finding(PartitionFinding.Offline.class).isEmpty()
-                && health.finding(PartitionFinding.UnderMinIsr.class).isEmpty();
     }
 }

@@ -1,69 +1,68 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.spring;
 
-import io.quorate.topic.TopicPolicies;
 import io.quorate.topic.TopicPolicy;
+import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.NewTopic;
-import org.springframework.context.ApplicationContext;
+import org.springframework.beans.factory.BeanCreationException;
+import org.springframework.beans.factory.BeanCurrentlyInCreationException;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.kafka.core.KafkaAdmin;
 import org.springframework.kafka.support.TopicForRetryable;
 
-/**
- * {@link NewTopic} beans as declarations. Most are checked, and created, before there is a producer. The others are left to {@code
- * KafkaAdmin}, which creates them once all beans are there, and are checked after it: those that say where replicas go or leave the
- * number of partitions to the brokers, and those of a class that itself waits for a producer.
- */
+/** Finds {@link NewTopic} beans as {@code KafkaAdmin} does, and turns them into policies. */
 final class NewTopicBeans {
-    private final Finder finder;
-    private final Set<String> early = new HashSet<>();
+    private NewTopicBeans() {}
 
-    NewTopicBeans(ApplicationContext context) {
-        this.finder = new Finder(context);
-    }
-
-    /** Finds the beans as {@code KafkaAdmin} does: what {@code NewTopics} hold is to be had only by its subclasses. */
-    private static final class Finder extends KafkaAdmin {
-        Finder(ApplicationContext context) {
-            super(Map.of());
-            setApplicationContext(context);
-        }
-
-        /** Beans that wait for the one that asks are passed over. */
-        List<NewTopic> find() {
-            return newTopics().stream()
-                    .filter(topic -> !(topic instanceof TopicForRetryable))
-                    .toList();
-        }
-    }
-
-    TopicPolicies early() {
-        List<NewTopic> topics = finder.find().stream()
-                .filter(topic -> topic.replicasAssignments() == null && topic.numPartitions() > 0)
+    /** Leaves out those that wait for the bean that is being created. */
+    static List<NewTopic> find(ConfigurableListableBeanFactory beans) {
+        Stream<?> wrapped = available(beans, KafkaAdmin.NewTopics.class)
+                .flatMap(wrapper -> SpringAdmin.field(KafkaAdmin.NewTopics.class, "newTopics", wrapper).stream())
+                .flatMap(topics -> ((Collection<?>) topics).stream());
+        return Stream.concat(available(beans, NewTopic.class), wrapped.map(NewTopic.class::cast))
                 .toList();
-        topics.forEach(topic -> early.add(topic.name()));
-        return policies(topics);
     }
 
-    /** To be asked for once all beans are there. */
-    TopicPolicies late() {
-        return policies(finder.find().stream()
-                .filter(topic -> !early.contains(topic.name()))
-                .toList());
+    private static <T> Stream<T> available(ConfigurableListableBeanFactory beans, Class<T> type) {
+        List<T> found = new ArrayList<>();
+        for (String name : beans.getBeanNamesForType(type, false, false)) {
+            String owner = beans.containsBeanDefinition(name)
+                    ? beans.getBeanDefinition(name).getFactoryBeanName()
+                    : null;
+            // Where circular references are allowed, Spring would call the method before the owner's fields are
+            // injected.
+            if (!beans.containsSingleton(name) && owner != null && beans.isCurrentlyInCreation(owner)) {
+                continue;
+            }
+            try {
+                Object bean = beans.getBean(name);
+                if (type.isInstance(bean)) {
+                    found.add(type.cast(bean));
+                }
+            } catch (BeanCreationException e) {
+                if (!e.contains(BeanCurrentlyInCreationException.class)) {
+                    throw e;
+                }
+            }
+        }
+        return found.stream();
     }
 
-    private static TopicPolicies policies(Collection<NewTopic> topics) {
-        TopicPolicies.Builder policies = TopicPolicies.builder();
-        topics.forEach(topic -> policies.topic(policy(topic)));
-        return policies.build();
+    /** Registered by {@code @RetryableTopic}, with values that the user may not have chosen. */
+    static boolean isForRetries(NewTopic topic) {
+        return topic instanceof TopicForRetryable;
     }
 
-    private static TopicPolicy policy(NewTopic topic) {
-        TopicPolicy.Builder policy = TopicPolicy.named(topic.name()).owner("its NewTopic bean");
+    /** @throws IllegalArgumentException if Quorate accepts no such policy */
+    static TopicPolicy policy(NewTopic topic) {
+        TopicPolicy.Builder policy = TopicPolicy.named(topic.name());
+        if (isForRetries(topic)) {
+            return policy.build();
+        }
         Map<Integer, List<Integer>> assignments = topic.replicasAssignments();
         if (assignments != null) {
             policy.partitions(assignments.size());
@@ -75,8 +74,31 @@ final class NewTopicBeans {
         }
         Map<String, String> configs = topic.configs();
         if (configs != null) {
-            configs.forEach(policy::config);
+            configs.forEach((key, value) -> policy.config(key, String.valueOf(value)));
         }
-        return policy.build();
+        return policy.owner("its NewTopic bean").build();
+    }
+
+    /** The first policy, with what only the second declares. */
+    static TopicPolicy merge(TopicPolicy first, TopicPolicy second) {
+        TopicPolicy.Builder merged = first.toBuilder();
+        if (first.partitions().isEmpty()) {
+            second.partitions().ifPresent(range -> merged.partitionsBetween(range.minimum(), range.maximum()));
+        }
+        if (first.replicationFactor().isEmpty() && !first.usesDefaultReplicationFactor()) {
+            second.replicationFactor().ifPresent(merged::replicationFactor);
+        }
+        second.configs().forEach((key, value) -> {
+            if (!first.configs().containsKey(key)) {
+                merged.config(key, value);
+            }
+        });
+        if (second.isKeyed()) {
+            merged.keyed();
+        }
+        if (second.isExact()) {
+            merged.exact();
+        }
+        return merged.build();
     }
 }

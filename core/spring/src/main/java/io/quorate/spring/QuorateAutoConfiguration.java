@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.spring;
 
+import org.springframework.beans.factory.InitializingBean;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
@@ -34,13 +36,26 @@ public final class QuorateAutoConfiguration {
         /** Not lazy where all others are: there may be nobody who asks for it. */
         @Bean(TopicsBeforeClients.CHECK)
         @Lazy(false)
-        TopicsAtStart quorateTopics(QuorateProperties properties, ApplicationContext context) {
-            return new TopicsAtStart(properties, context);
+        TopicsAtStart quorateTopics(
+                QuorateProperties properties, ConfigurableApplicationContext context, Connections connections) {
+            return new TopicsAtStart(properties, context, connections);
+        }
+
+        /** Created after the application's own beans and before {@code KafkaAdmin} acts, however early the check itself was. */
+        @Bean
+        @Lazy(false)
+        InitializingBean quorateTopicsOfLaterBeans(TopicsAtStart topics) {
+            return topics::prepare;
         }
 
         @Bean
-        static TopicsBeforeClients quorateTopicsBeforeClients() {
-            return new TopicsBeforeClients();
+        Connections quorateConnections(QuorateProperties properties, ApplicationContext context) {
+            return new Connections(properties.startup().timeout(), context);
+        }
+
+        @Bean
+        static TopicsBeforeClients quorateTopicsBeforeClients(ConfigurableListableBeanFactory beans) {
+            return new TopicsBeforeClients(beans);
         }
     }
 

@@ -39,10 +39,20 @@ record QuorateProperties(
 
     /** What to do about topics that are not as declared. */
     enum OnDrift {
-        /** The application does not start. */
+        /** The application does not start with less than it declared. More than declared is a warning. */
+        FAIL_IF_HARMFUL,
+        /** The application does not start with any difference, nor if something could not be verified. */
         FAIL,
         /** The application starts, and the log says what is wrong. */
         WARN
+    }
+
+    /** What to do if the cluster does not respond within the timeout. */
+    enum OnUnreachable {
+        /** The application does not start. */
+        FAIL,
+        /** The application starts, and the check continues in the background. */
+        BACKGROUND
     }
 
     /**
@@ -50,8 +60,10 @@ record QuorateProperties(
      *
      * @param enabled Whether topics are checked when the application starts.
      * @param mode What may be changed in the cluster.
-     * @param timeout How long to wait for the cluster.
+     * @param timeout Time limit for the whole check.
      * @param onDrift What to do if topics are not as declared.
+     * @param onUnreachable What to do if the cluster does not respond within the timeout.
+     * @param inspect Whether the log warns about the undeclared topics of listeners and Kafka Streams.
      * @param newTopics Whether NewTopic beans count as declared topics.
      * @param consents Risks that you take in mode 'reconcile', by the name of the topic.
      */
@@ -59,7 +71,9 @@ record QuorateProperties(
             @DefaultValue("true") boolean enabled,
             @DefaultValue("validate") Mode mode,
             @DefaultValue("30s") Duration timeout,
-            @DefaultValue("fail") OnDrift onDrift,
+            @DefaultValue("fail-if-harmful") OnDrift onDrift,
+            @DefaultValue("fail") OnUnreachable onUnreachable,
+            @DefaultValue("true") boolean inspect,
             @DefaultValue("true") boolean newTopics,
             @DefaultValue Map<String, Set<Risk>> consents) {}
 

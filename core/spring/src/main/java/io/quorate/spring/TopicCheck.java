@@ -2,83 +2,267 @@
 package io.quorate.spring;
 
 import io.quorate.cluster.ClusterState;
-import io.quorate.observe.ClusterObserver;
-import io.quorate.observe.Section;
+import io.quorate.cluster.Gap;
+import io.quorate.cluster.Topic;
+import io.quorate.internal.NearestName;
+import io.quorate.observe.ClusterObservationException;
+import io.quorate.spring.QuorateProperties.OnDrift;
+import io.quorate.spring.QuorateProperties.OnUnreachable;
 import io.quorate.topic.Mode;
+import io.quorate.topic.Risk;
 import io.quorate.topic.TopicConsent;
+import io.quorate.topic.TopicDrift;
 import io.quorate.topic.TopicPolicies;
-import io.quorate.topic.TopicReport;
-import io.quorate.topic.apply.ReconcileResult;
-import io.quorate.topic.apply.StartUpPolicy;
+import io.quorate.topic.TopicPolicy;
+import io.quorate.topic.apply.StartUpResult;
 import io.quorate.topic.apply.StepResult;
 import io.quorate.topic.apply.TopicReconciler;
 import java.time.Duration;
-import java.util.EnumSet;
-import java.util.HashMap;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
-import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.AdminClientConfig;
+import java.util.function.BiFunction;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.common.KafkaException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.kafka.core.KafkaAdmin;
 
-/** Compares declared topics with the cluster, and changes what the properties allow. */
+/**
+ * The check of one cluster. Core decides what is harmful; this adds what Spring knows: a {@code NewTopic} bean asks for its topic to be
+ * created or to grow, as far as the settings of its {@code KafkaAdmin} say so.
+ */
 final class TopicCheck {
-    /** Half of the default call timeout of {@link TopicReconciler}. */
-    private static final int MAX_REQUEST_TIMEOUT_MS = 5_000;
+    private static final Logger LOGGER = LoggerFactory.getLogger(TopicsAtStart.class);
 
-    private final Admin admin;
+    /** With {@code autoCreate} off, plain Spring does not wait for the cluster at all. */
+    private static final Duration WITHOUT_AUTO_CREATE = Duration.ofSeconds(2);
+
+    private final ClusterTopics cluster;
     private final QuorateProperties.StartUp settings;
-    private final TopicConsent[] consents;
+    private final SpringAdmin admin;
+    private final Set<String> declared;
 
-    TopicCheck(Admin admin, QuorateProperties.StartUp settings) {
-        this.admin = admin;
+    TopicCheck(ClusterTopics cluster, QuorateProperties.StartUp settings) {
+        this.cluster = cluster;
         this.settings = settings;
-        this.consents = settings.consents().entrySet().stream()
-                .flatMap(entry -> entry.getValue().stream().map(risk -> new TopicConsent(entry.getKey(), risk)))
-                .toArray(TopicConsent[]::new);
+        this.admin = cluster.admin();
+        this.declared = cluster.declaredTopics();
     }
 
-    /** What was declared, what was found in the end, and what was done for it. */
-    record Found(TopicPolicies policies, TopicReport report, List<StepResult> steps) {}
+    /** The cluster did not respond in time, or refused the login. */
+    static final class UnreachableException extends RuntimeException {
+        private static final long serialVersionUID = 1L;
 
-    /**
-     * Looks once if everything is as declared. The admin client itself waits for a cluster that does not answer yet. Only what is to
-     * be created or changed is tried again.
-     */
-    Found check(TopicPolicies declared, Mode mode) {
-        TopicReport report = TopicReconciler.builder(admin)
-                .callTimeout(settings.timeout())
-                .build()
-                .observe(declared);
-        Set<String> open = ReplicaChoice.open(report);
-        TopicPolicies policies = declared;
-        if (!open.isEmpty()) {
-            policies = ReplicaChoice.decide(declared, open, ReplicaChoice.replicas(nodes()));
-            report = policies.validate(report.state());
+        UnreachableException(String reason, @Nullable Throwable cause) {
+            super(reason, cause);
         }
-        if (report.isAsDeclared() || mode == Mode.VALIDATE) {
-            return new Found(policies, report, List.of());
+    }
+
+    ClusterTopics cluster() {
+        return cluster;
+    }
+
+    /** An application that has only {@code NewTopic} beans starts without a cluster in plain Spring, too. */
+    boolean mayContinueInBackground() {
+        return settings.onUnreachable() == OnUnreachable.BACKGROUND
+                || (!cluster.hasProperties() && !isStrict() && !(admin.autoCreates() && admin.failsFast()));
+    }
+
+    /** Checks, and changes what is allowed. Returns whether {@code KafkaAdmin} has work left, after which {@link #verify} is due. */
+    boolean prepare(Connections connections) {
+        StartUpResult result = ensure(connections).failingOn(drift -> !isLeftToSpring(drift) && fails(drift));
+        Set<String> left = result.warnings().stream()
+                .filter(this::isLeftToSpring)
+                .map(TopicDrift::topic)
+                .collect(Collectors.toSet());
+        ClusterState state = result.details().after().state();
+        cluster.policies().topics().stream()
+                .filter(topic -> !declared.contains(topic) && admin.autoCreates())
+                .filter(topic -> state.topic(topic).map(Topic::partitionCount).orElse(0)
+                        < cluster.bean(topic).map(NewTopic::numPartitions).orElse(0))
+                .forEach(left::add);
+        if (left.isEmpty() || !result.isSuccess()) {
+            report(result);
         }
-        ReconcileResult result = TopicReconciler.using(admin)
-                .start(policies, mode, StartUpPolicy.waitUpTo(settings.timeout()), consents)
-                .result()
-                .orElseThrow();
-        return new Found(policies, result.after(), result.results());
+        result.warnings().stream()
+                .filter(drift -> drift instanceof TopicDrift.TooFewPartitions && isLeftToSpring(drift))
+                .forEach(drift -> LOGGER.warn(
+                        "KafkaAdmin will add partitions to topic {} for its NewTopic bean ({}). That changes the partition of most keys;"
+                                + " to forbid it, declare the topic as keyed.",
+                        drift.topic(),
+                        drift.describe()));
+        admin.withhold(topic -> cluster.bean(topic).isPresent() && !left.contains(topic));
+        if (admin.admin().getClusterId() == null) {
+            admin.admin().setClusterId(state.clusterId()); // saves it a client of its own for observations
+        }
+        return !left.isEmpty();
     }
 
-    private ClusterState nodes() {
-        return ClusterObserver.builder(admin)
-                .callTimeout(settings.timeout())
-                .sections(EnumSet.of(Section.QUORUM))
-                .build()
-                .observe();
+    /** Checks what {@code KafkaAdmin} has done. */
+    void verify(Connections connections) {
+        report(ensure(connections, cluster.policies(), Mode.VALIDATE).failingOn(this::fails));
     }
 
-    /** With Kafka's request timeout of 30 s, one frozen broker uses up the whole call. A value that the user has set stays. */
-    static Map<String, Object> adminConfigs(Map<String, Object> configured, Duration timeout) {
-        Map<String, Object> configs = new HashMap<>(configured);
-        configs.putIfAbsent(AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG, (int)
-                Math.min(MAX_REQUEST_TIMEOUT_MS, timeout.toMillis() / 2));
-        return configs;
+    /** One read is enough if all topics are as declared, whichever of them may be changed. */
+    private StartUpResult ensure(Connections connections) {
+        TopicPolicies all = cluster.policies();
+        Mode mode = settings.mode() == Mode.VALIDATE ? Mode.CREATE_MISSING : settings.mode();
+        Set<String> fixed = all.topics();
+        fixed.removeIf(this::mayChange);
+        if (fixed.isEmpty()) {
+            return ensure(connections, all, mode);
+        }
+        StartUpResult found = ensure(connections, all, Mode.VALIDATE);
+        List<TopicDrift> drifts = found.details().after().violations();
+        if (drifts.stream().allMatch(drift -> fixed.contains(drift.topic()))
+                || (settings.onDrift() != OnDrift.WARN
+                        && drifts.stream()
+                                .anyMatch(drift ->
+                                        fixed.contains(drift.topic()) && !isLeftToSpring(drift) && fails(drift)))) {
+            return found;
+        }
+        // A policy that is only a name leads to no change.
+        StartUpResult changed = ensure(
+                connections,
+                all.with(policy -> fixed.contains(policy.subject())
+                        ? TopicPolicy.named(policy.subject()).build()
+                        : policy),
+                mode);
+        return changed.details().results().stream().allMatch(StepResult::isSuccess)
+                        || settings.onDrift() == OnDrift.WARN
+                        || changed.violations().stream()
+                                .allMatch(drift -> fixed.contains(drift.topic()) || isLeftToSpring(drift))
+                ? ensure(connections, all, Mode.VALIDATE)
+                : changed;
+    }
+
+    private StartUpResult ensure(Connections connections, TopicPolicies policies, Mode mode) {
+        boolean brief = !admin.autoCreates() && !cluster.hasProperties() && !isStrict();
+        return ensure(
+                admin.admin(),
+                connections,
+                (topics, timeout) -> topics.ensure(
+                        policies,
+                        mode,
+                        brief ? Collections.min(List.of(timeout, WITHOUT_AUTO_CREATE)) : timeout,
+                        consents()));
+    }
+
+    static StartUpResult ensure(
+            KafkaAdmin admin, Connections connections, BiFunction<TopicReconciler, Duration, StartUpResult> call) {
+        StartUpResult result;
+        try {
+            result = connections.call(admin.getConfigurationProperties(), call);
+        } catch (ClusterObservationException e) {
+            throw new UnreachableException(e.gap().cause(), e);
+        } catch (KafkaException e) {
+            throw new UnreachableException(
+                    e.getMessage()
+                            + (e.getCause() == null ? "" : ": " + e.getCause().getMessage()),
+                    e);
+        } catch (IllegalArgumentException e) {
+            throw Refusals.notPossible(e);
+        }
+        Set<String> unanswered = result.details().results().stream()
+                .filter(step -> step.outcome() == StepResult.Outcome.UNREACHABLE)
+                .map(step -> step.step().topic())
+                .collect(Collectors.toSet());
+        if (!result.isSuccess()
+                && result.violations().stream()
+                        .allMatch(drift -> unanswered.contains(drift.topic())
+                                || (drift instanceof TopicDrift.NotReadable unread
+                                        && unread.gap().kind() == Gap.Kind.UNREACHABLE))) {
+            throw new UnreachableException(result.describe(), null);
+        }
+        return result;
+    }
+
+    /** The key of a consent may come from a variable, too. */
+    private TopicConsent[] consents() {
+        List<TopicConsent> consents = new ArrayList<>();
+        settings.consents().forEach((key, risks) -> {
+            List<String> meant = declared.stream()
+                    .filter(topic -> NearestName.uniform(topic).equals(key))
+                    .toList();
+            risks.forEach(risk -> consents.add(new TopicConsent(meant.size() == 1 ? meant.get(0) : key, risk)));
+        });
+        return consents.stream().distinct().toArray(TopicConsent[]::new);
+    }
+
+    private boolean mayChange(String topic) {
+        Optional<NewTopic> bean = cluster.bean(topic).filter(any -> admin.autoCreates());
+        if (bean.filter(placed -> placed.replicasAssignments() != null).isPresent()
+                || cluster.isNamedByVariable(topic)) {
+            return false;
+        }
+        return bean.isPresent() || (cluster.isInProperties(topic) && settings.mode() != Mode.VALIDATE);
+    }
+
+    /** Whether {@code KafkaAdmin} is about to remove the drift, as it would without Quorate. */
+    private boolean isLeftToSpring(TopicDrift drift) {
+        NewTopic bean =
+                cluster.bean(drift.topic()).filter(any -> admin.autoCreates()).orElse(null);
+        if (bean == null) {
+            return false;
+        }
+        if (drift instanceof TopicDrift.TooFewPartitions few) {
+            return !isStrict()
+                    && few.risk() == Risk.ORDERING
+                    && bean.numPartitions() >= few.declared().minimum();
+        }
+        if (drift instanceof TopicDrift.Config config) {
+            return admin.modifiesConfigs()
+                    && bean.configs() != null
+                    && config.declared().equals(bean.configs().get(config.key()));
+        }
+        return drift instanceof TopicDrift.Missing
+                ? bean.replicasAssignments() != null || !drift.isFixableOnline()
+                : isHiddenBean(drift);
+    }
+
+    private boolean fails(TopicDrift drift) {
+        boolean onlyBean = cluster.bean(drift.topic()).isPresent() && !cluster.isInProperties(drift.topic());
+        if (onlyBean && !declared.contains(drift.topic())) {
+            return false;
+        }
+        // The application may call initialize() itself.
+        boolean comesLater = onlyBean && drift instanceof TopicDrift.Missing && !admin.autoCreates();
+        return isStrict()
+                || (!comesLater && !isHiddenBean(drift) && cluster.policies().isHarmful(drift));
+    }
+
+    /** The clients may have another principal than {@code KafkaAdmin}, which would only log this. */
+    private boolean isHiddenBean(TopicDrift drift) {
+        return drift instanceof TopicDrift.NotReadable unread
+                && unread.gap().kind() == Gap.Kind.DENIED
+                && unread.gap().subject().equals(Gap.topicSubject(drift.topic()))
+                && cluster.bean(drift.topic()).isPresent()
+                && !cluster.isInProperties(drift.topic());
+    }
+
+    private boolean isStrict() {
+        return settings.onDrift() == OnDrift.FAIL;
+    }
+
+    private void report(StartUpResult result) {
+        if (!result.isSuccess() && settings.onDrift() != OnDrift.WARN) {
+            throw Refusals.drift(
+                    result.describe(),
+                    result.violations().stream()
+                            .filter(drift ->
+                                    drift instanceof TopicDrift.Missing && cluster.isNamedByVariable(drift.topic()))
+                            .map(TopicDrift::topic)
+                            .toList());
+        }
+        if (result.isSuccess() && !result.hasWarnings()) {
+            LOGGER.info(result.describe());
+        } else {
+            LOGGER.warn(result.describe());
+        }
     }
 }

@@ -2,6 +2,7 @@
 package io.quorate.spring;
 
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -10,16 +11,19 @@ import org.jspecify.annotations.Nullable;
  * setters, because that is what every IDE completes in the values of a map.
  */
 final class TopicSettings {
+    /** The one key that a policy file does not have. */
+    static final String KAFKA_ADMIN = "kafkaAdmin";
+
     /** Name of the topic, if it is not its key below quorate.topics. */
     private @Nullable String name;
 
     /** Regular expression in place of a name: the settings then hold for every topic that it matches. */
     private @Nullable String matching;
 
-    /** Number of partitions, or a range such as '12..24'. */
+    /** Number of partitions, or a range such as '12..24' or '12..'. */
     private @Nullable String partitions;
 
-    /** Number of replicas of each partition. Without it any will do, and a new topic gets three, or fewer on a smaller cluster. */
+    /** Number of replicas of each partition. Without it any will do, and one is chosen for a new topic; 'default' leaves it to the cluster. */
     private @Nullable String replicationFactor;
 
     /** Number of replicas that must have a record before it is acknowledged. */
@@ -52,6 +56,12 @@ final class TopicSettings {
     /** Who is to be asked about the topic. */
     private @Nullable String owner;
 
+    /** Topics that must have as many partitions as this one. */
+    private @Nullable List<String> coPartitionedWith;
+
+    /** Name of the KafkaAdmin bean of the topic's cluster, if that is not the primary one. */
+    private @Nullable String kafkaAdmin;
+
     /** Other configs of the topic, by Kafka's names. */
     private Map<String, String> configs = new LinkedHashMap<>();
 
@@ -80,13 +90,15 @@ final class TopicSettings {
         put(words, "pinDefaults", pinDefaults);
         put(words, "id", id);
         put(words, "owner", owner);
+        put(words, "coPartitionedWith", coPartitionedWith);
+        put(words, KAFKA_ADMIN, kafkaAdmin);
         if (!configs.isEmpty()) {
             words.put("configs", configs);
         }
         return words;
     }
 
-    static void put(Map<String, Object> words, String word, @Nullable String value) {
+    static void put(Map<String, Object> words, String word, @Nullable Object value) {
         if (value != null) {
             words.put(word, value);
         }
@@ -202,6 +214,22 @@ final class TopicSettings {
 
     public void setOwner(@Nullable String owner) {
         this.owner = owner;
+    }
+
+    public @Nullable List<String> getCoPartitionedWith() {
+        return coPartitionedWith;
+    }
+
+    public void setCoPartitionedWith(@Nullable List<String> coPartitionedWith) {
+        this.coPartitionedWith = coPartitionedWith;
+    }
+
+    public @Nullable String getKafkaAdmin() {
+        return kafkaAdmin;
+    }
+
+    public void setKafkaAdmin(@Nullable String kafkaAdmin) {
+        this.kafkaAdmin = kafkaAdmin;
     }
 
     public Map<String, String> getConfigs() {

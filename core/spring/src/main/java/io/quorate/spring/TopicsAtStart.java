@@ -1,117 +1,168 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.spring;
 
-import io.quorate.observe.ClusterObservationException;
-import io.quorate.spring.QuorateProperties.OnDrift;
-import io.quorate.topic.Mode;
-import io.quorate.topic.TopicPolicies;
-import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Supplier;
-import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.AdminClientConfig;
-import org.apache.kafka.common.KafkaException;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.BeanCreationException;
+import org.springframework.beans.factory.BeanCurrentlyInCreationException;
+import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.InitializingBean;
-import org.springframework.beans.factory.ObjectProvider;
-import org.springframework.beans.factory.SmartInitializingSingleton;
-import org.springframework.context.ApplicationContext;
-import org.springframework.kafka.core.KafkaAdmin;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.SmartLifecycle;
 
-/** Has the topics checked before there is a producer or a consumer, and those that come later when all beans are there. */
-final class TopicsAtStart implements InitializingBean, SmartInitializingSingleton {
+/**
+ * Runs the start-up check.
+ *
+ * <ol>
+ *   <li>When this bean is created: after the application's own beans, or earlier if one of them needs a client ({@link
+ *       TopicsBeforeClients}). In that case once more after them, if they declared further topics.
+ *   <li>{@code KafkaAdmin} then does what was left to it.
+ *   <li>Before listeners start, that work is verified, and the topics that nobody declared are inspected.
+ * </ol>
+ */
+final class TopicsAtStart implements InitializingBean, SmartLifecycle, DisposableBean {
     private static final Logger LOGGER = LoggerFactory.getLogger(TopicsAtStart.class);
 
     private final QuorateProperties properties;
-    private final ApplicationContext context;
-    private final ObjectProvider<KafkaAdmin> admins;
-    private final NewTopicBeans beans;
+    private final ConfigurableApplicationContext context;
+    private final Connections connections;
+    private final UsedTopics used;
+    private final Map<String, Set<String>> checkedBeans = new HashMap<>();
+    private final Set<String> unfinished = new HashSet<>();
+    private final Set<String> unreachable = new HashSet<>();
+    private final Set<String> logged = new HashSet<>();
+    private final List<BackgroundCheck> background = new CopyOnWriteArrayList<>();
+    private volatile boolean started;
+    private volatile boolean running;
 
-    TopicsAtStart(QuorateProperties properties, ApplicationContext context) {
+    TopicsAtStart(QuorateProperties properties, ConfigurableApplicationContext context, Connections connections) {
         this.properties = properties;
         this.context = context;
-        this.admins = context.getBeanProvider(KafkaAdmin.class);
-        this.beans = new NewTopicBeans(context);
-    }
-
-    /** One part of what is declared, and what may be done about it. */
-    private record Part(TopicPolicies policies, Mode mode) {
-        boolean isEmpty() {
-            // Rules concern every topic, whatever its name.
-            return policies.policies().isEmpty() && !policies.concerns("");
-        }
+        this.connections = connections;
+        this.used = new UsedTopics(context, connections);
     }
 
     @Override
     public void afterPropertiesSet() {
-        Part declared = new Part(
-                DeclaredTopics.of(properties, context.getEnvironment()),
-                properties.startup().mode());
-        KafkaAdmin kafka = admins.getIfUnique();
-        if (kafka == null) {
-            if (!declared.isEmpty()) {
-                throw Refusals.noAdmin(context.getBeanNamesForType(KafkaAdmin.class));
+        try {
+            prepare();
+        } catch (BeanCreationException e) {
+            // A KafkaAdmin waits for the bean that needs a client. The check then runs after the application's beans.
+            if (!e.contains(BeanCurrentlyInCreationException.class)) {
+                throw e;
             }
+        }
+    }
+
+    /** Checks the clusters whose topics have not been checked yet. */
+    void prepare() {
+        for (TopicCheck check : checks()) {
+            if (isNew(check)) {
+                run(check, () -> {
+                    if (check.prepare(connections)) {
+                        unfinished.add(check.cluster().admin().name());
+                    }
+                });
+            }
+        }
+    }
+
+    private List<TopicCheck> checks() {
+        List<ClusterTopics> clusters = ClusterTopics.of(properties, context);
+        List<String> unchecked = clusters.stream()
+                .flatMap(cluster -> cluster.unchecked().stream())
+                .toList();
+        if (!unchecked.isEmpty() && properties.startup().onDrift() == QuorateProperties.OnDrift.FAIL) {
+            throw Refusals.newTopics(String.join("\n", unchecked));
+        }
+        unchecked.stream().filter(logged::add).forEach(reason -> LOGGER.warn("Not checked at the start: {}", reason));
+        return clusters.stream()
+                .filter(cluster -> !DeclaredTopics.isEmpty(cluster.policies()))
+                .map(cluster -> new TopicCheck(cluster, properties.startup()))
+                .toList();
+    }
+
+    private boolean isNew(TopicCheck check) {
+        Set<String> beans = check.cluster().beanTopics();
+        return !beans.equals(checkedBeans.put(check.cluster().admin().name(), beans));
+    }
+
+    private void run(TopicCheck check, Runnable step) {
+        SpringAdmin admin = check.cluster().admin();
+        if (unreachable.contains(admin.name())) {
             return;
         }
-        check(kafka, declared, new Part(newTopics(beans::early), modeOfBeans()));
+        try {
+            step.run();
+        } catch (TopicCheck.UnreachableException e) {
+            StartRefusedException refusal = Refusals.unreachable(admin.admin(), e);
+            if (!check.mayContinueInBackground()) {
+                throw refusal;
+            }
+            LOGGER.warn("{} The application starts, and the check continues in the background.", refusal.wrong());
+            unreachable.add(admin.name());
+            admin.withhold(topic -> true);
+        }
+    }
+
+    /** Called again when a test resumes a paused context. */
+    @Override
+    public void start() {
+        running = true;
+        if (started) {
+            return;
+        }
+        started = true;
+        Set<String> declared = new HashSet<>();
+        for (TopicCheck check : checks()) {
+            SpringAdmin admin = check.cluster().admin();
+            declared.addAll(check.cluster().declaredTopics());
+            if (isNew(check) || unfinished.contains(admin.name())) {
+                run(check, () -> check.verify(connections));
+            }
+            if (unreachable.contains(admin.name())) {
+                background.add(new BackgroundCheck(check, properties, context));
+            } else {
+                admin.release();
+            }
+        }
+        background.forEach(BackgroundCheck::start);
+        if (properties.startup().inspect() && unreachable.isEmpty()) {
+            used.inspect(declared);
+        } else {
+            connections.close();
+        }
+    }
+
+    /** What the checks that continue in the background have to say. */
+    List<TopicsHealth> problems() {
+        return background.stream().flatMap(check -> check.problem().stream()).toList();
     }
 
     @Override
-    public void afterSingletonsInstantiated() {
-        KafkaAdmin kafka = admins.getIfUnique();
-        if (kafka != null) {
-            check(kafka, new Part(newTopics(beans::late), modeOfBeans()));
-        }
+    public int getPhase() {
+        return Integer.MIN_VALUE;
     }
 
-    private TopicPolicies newTopics(Supplier<TopicPolicies> found) {
-        try {
-            return properties.startup().newTopics()
-                    ? found.get()
-                    : TopicPolicies.builder().build();
-        } catch (IllegalArgumentException e) {
-            throw Refusals.newTopics(e);
-        }
+    @Override
+    public boolean isRunning() {
+        return running;
     }
 
-    /** A bean asks to be created, as ever, unless that was turned off in Spring. */
-    private Mode modeOfBeans() {
-        Mode mode = properties.startup().mode();
-        boolean creates = context.getEnvironment().getProperty("spring.kafka.admin.auto-create", Boolean.class, true);
-        return creates && mode == Mode.VALIDATE ? Mode.CREATE_MISSING : mode;
+    @Override
+    public void stop() {
+        running = false;
     }
 
-    private void check(KafkaAdmin kafka, Part... parts) {
-        List<Part> wanted =
-                List.of(parts).stream().filter(part -> !part.isEmpty()).toList();
-        if (wanted.isEmpty()) {
-            return;
-        }
-        Map<String, Object> configs = TopicCheck.adminConfigs(
-                kafka.getConfigurationProperties(), properties.startup().timeout());
-        List<TopicCheck.Found> found = new ArrayList<>();
-        try (Admin admin = ConfigDumps.without(AdminClientConfig.class, context, () -> Admin.create(configs))) {
-            TopicCheck check = new TopicCheck(admin, properties.startup());
-            wanted.forEach(part -> found.add(check.check(part.policies(), part.mode())));
-        } catch (ClusterObservationException | KafkaException e) {
-            throw Refusals.unreachable(configs.get(AdminClientConfig.BOOTSTRAP_SERVERS_CONFIG), e);
-        } catch (IllegalArgumentException e) {
-            throw Refusals.notPossible(e);
-        }
-        tell(new TopicFindings(found));
-    }
-
-    private void tell(TopicFindings findings) {
-        findings.warning().ifPresent(LOGGER::warn);
-        if (findings.areAsDeclared()) {
-            LOGGER.info(findings.summary());
-        } else if (properties.startup().onDrift() == OnDrift.WARN) {
-            LOGGER.warn(findings.drifts());
-        } else {
-            throw Refusals.drift(findings.drifts());
-        }
+    @Override
+    public void destroy() {
+        background.forEach(BackgroundCheck::close);
+        used.close();
     }
 }

@@ -1,33 +1,122 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.spring;
 
-import java.util.stream.Stream;
-import org.springframework.beans.factory.BeanFactoryUtils;
-import org.springframework.beans.factory.config.BeanDefinition;
-import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
+import io.quorate.topic.Mode;
+import io.quorate.topic.TopicPolicies;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Set;
+import org.springframework.beans.factory.BeanCreationException;
+import org.springframework.beans.factory.BeanCurrentlyInCreationException;
+import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
-import org.springframework.kafka.config.KafkaStreamsConfiguration;
 import org.springframework.kafka.core.ConsumerFactory;
+import org.springframework.kafka.core.DefaultKafkaConsumerFactory;
+import org.springframework.kafka.core.DefaultKafkaProducerFactory;
+import org.springframework.kafka.core.KafkaAdmin;
 import org.springframework.kafka.core.ProducerFactory;
-import org.springframework.util.StringUtils;
 
 /**
- * Nobody gets a producer, a consumer or Kafka Streams before the topics were checked, not even a bean that sends while it is made: all
- * of them come from these beans, which depend on the check as repositories depend on Flyway.
+ * Runs the check before any factory hands out a producer or a consumer, even to a bean that sends while it is created.
+ *
+ * <p>The trigger is the first client, not the factory bean. A {@code KafkaAdmin} may therefore depend on a factory, and other beans may
+ * still change its settings.
  */
-final class TopicsBeforeClients implements BeanFactoryPostProcessor {
+final class TopicsBeforeClients implements BeanPostProcessor, SmartInitializingSingleton {
     static final String CHECK = "quorateTopics";
 
+    private final ConfigurableListableBeanFactory beans;
+    private final Set<Object> guarded = Collections.synchronizedSet(Collections.newSetFromMap(new IdentityHashMap<>()));
+    private volatile boolean checked;
+
+    TopicsBeforeClients(ConfigurableListableBeanFactory beans) {
+        this.beans = beans;
+    }
+
     @Override
-    public void postProcessBeanFactory(ConfigurableListableBeanFactory beans) {
-        Stream.of(ProducerFactory.class, ConsumerFactory.class, KafkaStreamsConfiguration.class)
-                .flatMap(type -> Stream.of(beans.getBeanNamesForType(type, true, false)))
-                .map(BeanFactoryUtils::transformedBeanName)
-                .filter(beans::containsBeanDefinition)
-                .distinct()
-                .forEach(name -> {
-                    BeanDefinition definition = beans.getBeanDefinition(name);
-                    definition.setDependsOn(StringUtils.addStringToArray(definition.getDependsOn(), CHECK));
-                });
+    public Object postProcessAfterInitialization(Object bean, String name) {
+        if (checked) {
+            return bean;
+        }
+        if (bean instanceof KafkaAdmin admin && isPrimary(name)) {
+            requireClusterId(admin);
+        }
+        ClientFactories.producers(bean).filter(guarded::add).ifPresent(this::guard);
+        ClientFactories.consumers(bean).filter(guarded::add).ifPresent(this::guard);
+        return bean;
+    }
+
+    @Override
+    public void afterSingletonsInstantiated() {
+        checked = true;
+        guarded.clear();
+    }
+
+    private <K, V> void guard(ProducerFactory<K, V> factory) {
+        if (factory instanceof DefaultKafkaProducerFactory) {
+            factory.addPostProcessor(producer -> afterCheck(producer, () -> producer.close(Duration.ZERO)));
+        } else {
+            check();
+        }
+    }
+
+    private <K, V> void guard(ConsumerFactory<K, V> factory) {
+        if (factory instanceof DefaultKafkaConsumerFactory) {
+            factory.addPostProcessor(consumer -> afterCheck(consumer, consumer::close));
+        } else {
+            check();
+        }
+    }
+
+    private <T> T afterCheck(T client, Runnable close) {
+        try {
+            check();
+            return client;
+        } catch (RuntimeException e) {
+            close.run();
+            throw e;
+        }
+    }
+
+    private void check() {
+        try {
+            if (!checked) {
+                beans.getBean(CHECK);
+            }
+        } catch (BeanCreationException e) {
+            // The check itself is creating the bean that asks for a client.
+            if (!e.contains(BeanCurrentlyInCreationException.class)) {
+                throw e;
+            }
+        }
+    }
+
+    private boolean isPrimary(String name) {
+        List<String> names = List.of(beans.getBeanNamesForType(KafkaAdmin.class, false, false));
+        return names.equals(List.of(name))
+                || (names.contains(name) && beans.getMergedBeanDefinition(name).isPrimary());
+    }
+
+    /** Any bean that gets the {@code KafkaAdmin} could create topics with it. */
+    private void requireClusterId(KafkaAdmin admin) {
+        QuorateProperties properties = beans.getBean(QuorateProperties.class);
+        String id = properties.clusterId();
+        if (id == null
+                || id.isBlank()
+                || properties.startup().onUnreachable() == QuorateProperties.OnUnreachable.BACKGROUND) {
+            return;
+        }
+        try {
+            TopicCheck.ensure(
+                    admin,
+                    beans.getBean(Connections.class),
+                    (topics, timeout) ->
+                            topics.ensure(TopicPolicies.builder().clusterId(id).build(), Mode.VALIDATE, timeout));
+        } catch (TopicCheck.UnreachableException e) {
+            throw Refusals.unreachable(admin, e);
+        }
     }
 }

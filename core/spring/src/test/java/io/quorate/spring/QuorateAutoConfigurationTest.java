@@ -162,7 +162,7 @@ class QuorateAutoConfigurationTest {
                 .run(context -> assertThat(refusal(context))
                         .contains(
                                 "quorate.topics.orders.partitions",
-                                "partitions must be a number like 12 or a range like 12..24, not 'many'",
+                                "partitions must be a number like 12 or a range like 12..24 or 12.., not 'many'",
                                 "quorate.topics.orders.replication-factor",
                                 "replicationFactor must be a whole number, not 'three'",
                                 "quorate.topics.orders.configs.segment.ms",
@@ -230,7 +230,9 @@ class QuorateAutoConfigurationTest {
     }
 
     private static TopicPolicies declared(AssertableApplicationContext context) {
-        return DeclaredTopics.of(context.getBean(QuorateProperties.class), context.getEnvironment());
+        return ClusterTopics.of(context.getBean(QuorateProperties.class), context)
+                .get(0)
+                .policies();
     }
 
     private static Map<String, Object> producer(AssertableApplicationContext context) {

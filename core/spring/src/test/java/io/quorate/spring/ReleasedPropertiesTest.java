@@ -29,6 +29,9 @@ class ReleasedPropertiesTest {
                         .prefix(),
                 ResolvableType.forClass(QuorateProperties.class));
 
+        // A corrected wrong result: as the default, "fail" refused applications that work. Written explicitly, it is
+        // unchanged.
+        facts.replaceAll(fact -> fact.replace("on-drift defaults to fail-if-harmful", "on-drift defaults to fail"));
         ReleasedFile.assertLinesKept("properties.txt", facts);
     }
 

@@ -1,0 +1,169 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.spring;
+
+import io.quorate.topic.TopicPolicies;
+import io.quorate.topic.TopicPolicy;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.kafka.core.KafkaAdmin;
+
+/** What the application declares for the cluster of one {@code KafkaAdmin}: properties and {@link NewTopic} beans together. */
+final class ClusterTopics {
+    private final SpringAdmin admin;
+    private final TopicPolicies fromProperties;
+    private final Set<String> propertyTopics;
+    private final Set<String> namedByVariables;
+    private final Map<String, NewTopic> beans = new TreeMap<>();
+    private final List<String> unchecked = new ArrayList<>();
+    private final TopicPolicies policies;
+
+    ClusterTopics(SpringAdmin admin, TopicPolicies fromProperties, Set<String> namedByVariables, List<NewTopic> found) {
+        this.admin = admin;
+        this.fromProperties = fromProperties;
+        this.propertyTopics = fromProperties.topics();
+        this.namedByVariables = namedByVariables;
+        Map<String, TopicPolicy> merged = new TreeMap<>();
+        admin.select(found).stream()
+                .collect(Collectors.groupingBy(NewTopic::name, TreeMap::new, Collectors.toList()))
+                .forEach((name, same) -> policyOf(name, same).ifPresent(policy -> merged.put(name, policy)));
+        try {
+            TopicPolicies.Builder others = TopicPolicies.builder();
+            merged.values().stream()
+                    .filter(policy -> !propertyTopics.contains(policy.subject()))
+                    .forEach(others::topic);
+            this.policies = TopicPolicies.together(List.of(
+                    fromProperties.with(policy -> merged.getOrDefault(policy.subject(), policy)), others.build()));
+        } catch (IllegalArgumentException e) {
+            throw Refusals.newTopics(String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** Spring accepts some beans that make no policy. Those stay its own. */
+    private Optional<TopicPolicy> policyOf(String name, List<NewTopic> same) {
+        List<NewTopic> own = same.stream()
+                .filter(bean -> !NewTopicBeans.isForRetries(bean))
+                .distinct()
+                .toList();
+        if (own.size() > 1) {
+            unchecked.add("Several NewTopic beans declare topic " + name + " differently.");
+            return Optional.empty();
+        }
+        NewTopic bean = own.isEmpty() ? same.get(0) : own.get(0);
+        try {
+            TopicPolicy policy = NewTopicBeans.policy(bean);
+            for (TopicPolicy declared : fromProperties.policies()) {
+                if (declared.appliesTo(name) && declared.topic().isPresent() == propertyTopics.contains(name)) {
+                    policy = declared.topic().isPresent()
+                            ? NewTopicBeans.merge(declared, policy)
+                            : NewTopicBeans.merge(policy, declared);
+                }
+            }
+            beans.put(name, bean);
+            return Optional.of(policy);
+        } catch (IllegalArgumentException e) {
+            unchecked.add(String.valueOf(e.getMessage()));
+            return Optional.empty();
+        }
+    }
+
+    /** Each cluster of the application, the primary one first. */
+    static List<ClusterTopics> of(QuorateProperties properties, ConfigurableApplicationContext context) {
+        List<NewTopic> beans =
+                properties.startup().newTopics() ? NewTopicBeans.find(context.getBeanFactory()) : List.of();
+        DeclaredTopics declared = new DeclaredTopics(
+                properties,
+                context.getEnvironment(),
+                beans.stream().map(NewTopic::name).collect(Collectors.toSet()));
+        List<String> names = List.of(context.getBeanNamesForType(KafkaAdmin.class, false, false));
+        declared.adminNames().stream()
+                .filter(name -> !names.contains(name))
+                .findFirst()
+                .ifPresent(name -> {
+                    throw Refusals.unknownAdmin(name, names);
+                });
+        KafkaAdmin primary = context.getBeanProvider(KafkaAdmin.class).getIfUnique();
+        if (primary == null && !DeclaredTopics.isEmpty(declared.of(Set.of(DeclaredTopics.PRIMARY)))) {
+            throw Refusals.noAdmin(names);
+        }
+        List<ClusterTopics> clusters = new ArrayList<>();
+        Set<String> variables = declared.entries().namedByVariables();
+        Set<String> primaryNames = new TreeSet<>(Set.of(DeclaredTopics.PRIMARY));
+        for (String name : names) {
+            boolean unused = !context.getBeanFactory().containsSingleton(name)
+                    && context.getBeanFactory().getMergedBeanDefinition(name).isLazyInit()
+                    && !declared.adminNames().contains(name);
+            if (!unused && context.getBean(name) instanceof KafkaAdmin admin) {
+                if (admin == primary) {
+                    primaryNames.add(name);
+                } else {
+                    clusters.add(new ClusterTopics(
+                            new SpringAdmin(name, admin), declared.of(Set.of(name)), variables, beans));
+                }
+            }
+        }
+        if (primary != null) {
+            clusters.add(
+                    0,
+                    new ClusterTopics(
+                            new SpringAdmin(DeclaredTopics.PRIMARY, primary),
+                            declared.of(primaryNames),
+                            variables,
+                            beans));
+        }
+        declared.entries().ineffective().forEach(variable -> clusters.stream()
+                .limit(1)
+                .forEach(cluster -> cluster.unchecked.add(
+                        "The variable " + variable + " names no declared topic and property, and has no effect.")));
+        return clusters;
+    }
+
+    SpringAdmin admin() {
+        return admin;
+    }
+
+    TopicPolicies policies() {
+        return policies;
+    }
+
+    /** Whether the user declared anything to Quorate, as opposed to Spring. */
+    boolean hasProperties() {
+        return !DeclaredTopics.isEmpty(fromProperties);
+    }
+
+    boolean isInProperties(String topic) {
+        return propertyTopics.contains(topic);
+    }
+
+    boolean isNamedByVariable(String topic) {
+        return namedByVariables.contains(topic) && isInProperties(topic);
+    }
+
+    Optional<NewTopic> bean(String topic) {
+        return Optional.ofNullable(beans.get(topic));
+    }
+
+    Set<String> beanTopics() {
+        return beans.keySet();
+    }
+
+    /** Without the topics that only {@code @RetryableTopic} asks for. */
+    Set<String> declaredTopics() {
+        Set<String> topics = policies.topics();
+        topics.removeIf(topic -> !isInProperties(topic)
+                && bean(topic).filter(NewTopicBeans::isForRetries).isPresent());
+        return topics;
+    }
+
+    /** Why some declarations are not checked. */
+    List<String> unchecked() {
+        return unchecked;
+    }
+}

@@ -1,0 +1,96 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.spring;
+
+import io.quorate.time.Time;
+import io.quorate.topic.apply.TopicReconciler;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiFunction;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AdminClientConfig;
+import org.apache.kafka.common.config.types.Password;
+import org.springframework.beans.factory.BeanFactory;
+
+/** The clients of a check: one for each cluster and login, kept until it ends, because connecting takes most of its requests. */
+final class Connections implements AutoCloseable {
+    private static final Duration SHORTEST = Duration.ofSeconds(1);
+    private static final Duration LONGEST_REQUEST = Duration.ofSeconds(5);
+
+    private final Duration timeout;
+    private final BeanFactory beans;
+    private final Map<Map<String, String>, Admin> clients = new HashMap<>();
+    private Duration spent = Duration.ZERO;
+
+    Connections(Duration timeout, BeanFactory beans) {
+        if (timeout.isNegative() || timeout.isZero()) {
+            throw new StartRefusedException(
+                    "quorate.startup.timeout is " + timeout + ".", "Set it to more than zero, such as 30s.");
+        }
+        this.timeout = timeout;
+        this.beans = beans;
+    }
+
+    /** All calls share the timeout. A later one gets a second if the earlier ones have used it up. */
+    <T> T call(Map<String, Object> configs, BiFunction<TopicReconciler, Duration, T> work) {
+        long start = Time.system().nanos();
+        try {
+            TopicReconciler topics = TopicReconciler.using(client(configs));
+            Duration left = timeout.minus(spend(Time.system().nanos() - start));
+            start = Time.system().nanos();
+            return work.apply(topics, Collections.max(List.of(left, Collections.min(List.of(timeout, SHORTEST)))));
+        } finally {
+            spend(Time.system().nanos() - start);
+        }
+    }
+
+    private synchronized Duration spend(long nanos) {
+        spent = spent.plusNanos(nanos);
+        return spent;
+    }
+
+    private synchronized Admin client(Map<String, Object> configs) {
+        return clients.computeIfAbsent(
+                identity(configs),
+                key -> ConfigDumps.without(
+                        AdminClientConfig.class, beans, () -> Admin.create(adminConfigs(configs, timeout))));
+    }
+
+    /** Equal for the settings of any clients that reach the same cluster as the same principal. */
+    static Map<String, String> identity(Map<String, Object> configs) {
+        Map<String, String> identity = new HashMap<>();
+        configs.forEach((key, value) -> {
+            if (key.matches("(bootstrap|security|sasl|ssl)\\..+")) {
+                identity.put(
+                        key,
+                        value instanceof Password secret
+                                ? secret.value()
+                                : String.valueOf(value).replaceAll("^\\[|]$", ""));
+            }
+        });
+        return identity;
+    }
+
+    /**
+     * A client waits for a frozen broker until its request timeout, and may meet it several times: at the bootstrap, for a read and for a
+     * write. So the application's own value is too long for the check.
+     */
+    static Map<String, Object> adminConfigs(Map<String, Object> configured, Duration timeout) {
+        int millis = (int) Math.max(SHORTEST.toMillis(), Math.min(LONGEST_REQUEST.toMillis(), timeout.toMillis() / 8));
+        Map<String, Object> configs = new HashMap<>(configured);
+        configs.put(AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG, millis);
+        configs.put(AdminClientConfig.SOCKET_CONNECTION_SETUP_TIMEOUT_MS_CONFIG, millis);
+        configs.remove(AdminClientConfig.DEFAULT_API_TIMEOUT_MS_CONFIG);
+        configs.merge(AdminClientConfig.CLIENT_ID_CONFIG, "quorate", (own, ours) -> own + "-" + ours);
+        return configs;
+    }
+
+    /** Does not wait for requests that the check has given up. */
+    @Override
+    public synchronized void close() {
+        clients.values().forEach(admin -> admin.close(Duration.ofMillis(1)));
+        clients.clear();
+    }
+}

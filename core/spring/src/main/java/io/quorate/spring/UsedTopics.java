@@ -1,0 +1,203 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.spring;
+
+import io.quorate.error.OperationInterruptedException;
+import io.quorate.observe.ClusterObservationException;
+import io.quorate.topic.TopicPolicy;
+import io.quorate.topic.apply.TopicInspection;
+import io.quorate.topic.apply.TopicUsage;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.common.KafkaException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.context.ApplicationContext;
+import org.springframework.kafka.config.KafkaListenerEndpointRegistry;
+import org.springframework.kafka.config.KafkaStreamsConfiguration;
+import org.springframework.kafka.core.ConsumerFactory;
+import org.springframework.kafka.core.DefaultKafkaConsumerFactory;
+import org.springframework.kafka.listener.ContainerProperties;
+import org.springframework.kafka.listener.MessageListenerContainer;
+import org.springframework.kafka.support.TopicPartitionOffset;
+
+/** Warns about the topics of listeners and Kafka Streams that nobody declared. It never stops an application, and hardly delays it. */
+final class UsedTopics implements AutoCloseable {
+    private static final Logger LOGGER = LoggerFactory.getLogger(UsedTopics.class);
+
+    /** Listeners wait this long, because a consumer may auto-create the very topic whose name is wrong. */
+    private static final Duration HEAD_START = Duration.ofSeconds(2);
+
+    private final ApplicationContext context;
+    private final Connections connections;
+    private final Map<Map<String, String>, Usage> usages = new LinkedHashMap<>();
+    private volatile @Nullable Thread thread;
+
+    /** What the clients of one cluster and login use. */
+    private static final class Usage {
+        final Map<String, Object> configs;
+        final TopicUsage.Builder topics = TopicUsage.builder();
+        boolean hasUndeclared;
+
+        Usage(Map<String, Object> configs) {
+            this.configs = configs;
+        }
+    }
+
+    UsedTopics(ApplicationContext context, Connections connections) {
+        this.context = context;
+        this.connections = connections;
+    }
+
+    /** Closes the connections when it is done. */
+    void inspect(Set<String> declared) {
+        for (KafkaListenerEndpointRegistry registry : context.getBeansOfType(
+                        KafkaListenerEndpointRegistry.class, false, false)
+                .values()) {
+            registry.getAllListenerContainers().stream()
+                    .filter(MessageListenerContainer::isAutoStartup)
+                    .forEach(container -> addListener(container, registry, declared));
+        }
+        context.getBeansOfType(KafkaStreamsConfiguration.class, false, false)
+                .values()
+                .forEach(this::addStreams);
+        usages.values().removeIf(usage -> !usage.hasUndeclared);
+        if (usages.isEmpty()) {
+            connections.close();
+            return;
+        }
+        Thread inspection = new Thread(() -> report(declared), "quorate-topic-inspection");
+        inspection.setDaemon(true);
+        thread = inspection;
+        inspection.start();
+        try {
+            inspection.join(HEAD_START.toMillis());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void addListener(
+            MessageListenerContainer container, KafkaListenerEndpointRegistry registry, Set<String> declared) {
+        // A custom factory may not tell its settings, and then its cluster is unknown.
+        ConsumerFactory<?, ?> factory = ClientFactories.consumers(container)
+                .filter(DefaultKafkaConsumerFactory.class::isInstance)
+                .orElse(null);
+        if (factory == null) {
+            return;
+        }
+        Map<String, Object> configs = new HashMap<>(factory.getConfigurationProperties());
+        configs.putAll(asMap(container.getContainerProperties().getKafkaConsumerProperties()));
+        Usage usage = usage(configs);
+        List<String> mainTopics = Optional.ofNullable(container.getMainListenerId())
+                .map(registry::getListenerContainer)
+                .map(UsedTopics::topics)
+                .orElse(List.of());
+        for (String topic : topics(container)) {
+            usage.hasUndeclared |= !declared.contains(topic);
+            usage.topics.consumes(topic);
+            mainTopics.stream()
+                    .filter(main -> !main.equals(topic) && (mainTopics.size() == 1 || topic.contains(main)))
+                    .max(Comparator.comparingInt(String::length))
+                    .ifPresent(main -> usage.topics.retries(main, topic));
+        }
+    }
+
+    private static List<String> topics(MessageListenerContainer container) {
+        ContainerProperties properties = container.getContainerProperties();
+        return Stream.concat(
+                        Stream.ofNullable(properties.getTopics()).flatMap(Stream::of),
+                        Stream.ofNullable(properties.getTopicPartitions())
+                                .flatMap(Stream::of)
+                                .map(TopicPartitionOffset::getTopic))
+                .distinct()
+                .toList();
+    }
+
+    private void addStreams(KafkaStreamsConfiguration streams) {
+        Map<String, Object> configs = asMap(streams.asProperties());
+        String factor =
+                String.valueOf(configs.getOrDefault("replication.factor", -1)).trim();
+        if (configs.containsKey("application.id") && factor.matches("-?\\d{1,4}")) {
+            Usage usage = usage(configs);
+            usage.topics.streams(String.valueOf(configs.get("application.id")), Integer.parseInt(factor));
+            usage.hasUndeclared = true;
+        }
+    }
+
+    private Usage usage(Map<String, Object> configs) {
+        return usages.computeIfAbsent(Connections.identity(configs), key -> new Usage(configs));
+    }
+
+    private static Map<String, Object> asMap(Properties properties) {
+        Map<String, Object> map = new HashMap<>();
+        properties.forEach((key, value) -> map.put(String.valueOf(key), value));
+        return map;
+    }
+
+    private void report(Set<String> declared) {
+        try (connections) {
+            usages.values().forEach(usage -> report(usage, declared));
+        } catch (OperationInterruptedException e) {
+            LOGGER.debug("The application closed before its topics were inspected.");
+        }
+    }
+
+    private void report(Usage usage, Set<String> declared) {
+        TopicInspection found;
+        try {
+            found = connections.call(usage.configs, (topics, timeout) -> topics.inspect(usage.topics.build(), timeout));
+        } catch (ClusterObservationException | KafkaException | IllegalArgumentException e) {
+            LOGGER.warn("The topics of listeners and Kafka Streams were not inspected: {}", e.getMessage());
+            return;
+        }
+        found.warnings().forEach(LOGGER::warn);
+        String yaml = found.declarations().policies().stream()
+                .filter(policy -> !declared.contains(policy.subject()))
+                .map(UsedTopics::yaml)
+                .collect(Collectors.joining());
+        if (!yaml.isEmpty()) {
+            LOGGER.info(
+                    "Listeners use Kafka topics that are not declared. To check them at every start, add:\n\nquorate:\n  topics:\n{}",
+                    yaml);
+        }
+    }
+
+    private static String yaml(TopicPolicy policy) {
+        String name = policy.subject();
+        // YAML and Spring would read other keys as numbers, booleans or paths.
+        boolean plain = name.matches("[a-z][a-z0-9-]*") && !name.matches("true|false|yes|no|on|off|null");
+        StringBuilder text = new StringBuilder("    ")
+                .append(plain ? name : "\"[" + name + "]\"")
+                .append(":\n");
+        policy.partitions().ifPresent(range -> text.append("      partitions: ")
+                .append(range.minimum())
+                .append('\n'));
+        policy.replicationFactor()
+                .ifPresent(factor ->
+                        text.append("      replication-factor: ").append(factor).append('\n'));
+        policy.configs().forEach((key, value) -> text.append("      configs.")
+                .append(key)
+                .append(": '")
+                .append(value.replace("'", "''"))
+                .append("'\n"));
+        return text.toString();
+    }
+
+    @Override
+    public void close() {
+        Thread inspection = thread;
+        if (inspection != null) {
+            inspection.interrupt();
+        }
+    }
+}
