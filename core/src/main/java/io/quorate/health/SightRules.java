@@ -125,7 +125,7 @@ final class SightRules {
             invisible.add(new Gap(
                     partial
                             ? "hidden topics: the topic list is partial"
-                            : "any hidden topics: the topic list is unverified",
+                            : "any hidden topics: the topic list is unverified, and assumeAllTopicsVisible() is not set",
                     gap.kind(),
                     gap.cause()));
         } else {

@@ -88,7 +88,10 @@ final class ClusterRows {
 
     private static Result health(ClusterHealth health) {
         boolean partial = health.findings().stream()
-                .anyMatch(finding -> finding instanceof SightFinding && finding.severity() != HealthSeverity.INFO);
+                .filter(SightFinding.class::isInstance)
+                // On a service that cannot verify the topic list, the verdict says so without getting worse.
+                .anyMatch(finding -> finding.severity() != HealthSeverity.INFO
+                        || finding.what().contains("topic list is unverified"));
         return new Result(partial ? Result.Status.PARTIAL : Result.Status.OK, health.describe(), f -> {
             var status = assertThat(health.status()).as(health.describe());
             if (f.oracle.partitions().stream().anyMatch(Oracle::isOffline)) {
