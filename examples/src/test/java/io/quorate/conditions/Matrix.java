@@ -17,6 +17,7 @@ final class Matrix implements AutoCloseable {
                     ClusterRows.all(),
                     BackupRows.all(),
                     TopicRows.all(),
+                    StartUpRows.all(),
                     GroupRows.all(),
                     ReassignmentRows.all(),
                     RestartRows.all())

@@ -64,6 +64,7 @@ final class PlanColumns {
                                 "concurrent",
                                 "A second run starts and ends while the first is about to send its first write. One of them must succeed; the other may say that the work is done or the journal locked.")
                         .only(row -> row.is(Operation.Trait.WRITES))
+                        .notCovered(StartUpRows.SPRING)
                         .each(PlanColumns::overtake),
                 new Condition(
                                 "killed",

@@ -67,7 +67,8 @@ final class PrincipalColumns {
                 column.refuses(cause, row.id);
             }
         }
-        return column;
+        // Plain spring-kafka passes on Kafka's message, which names no ACL.
+        return column.refuses("Authorization failed", "kafka-admin");
     }
 
     private static void runWith(Cell cell, List<Acl> acls) throws Exception {

@@ -129,6 +129,7 @@ final class ServiceColumns {
         return new Condition(id, description)
                 .only(row -> !row.is(Operation.Trait.SELF_HOSTED))
                 .notCovered("monitor", "probe")
+                .notCovered(StartUpRows.SPRING)
                 .partial("(?i)quorum", "observe", "health")
                 .refuses("(?i)quorum", "restart-safety")
                 .each(cell -> {

@@ -21,7 +21,8 @@ final class TimeoutColumn {
                         "timeout",
                         "Each `Admin` call of a run times out in turn: a write once with its request lost, and once with its response lost. In moves and `unregister`, all reads time out in one run.")
                 .eachRun(TimeoutColumn::enumerate)
-                .notCovered("monitor", "probe");
+                .notCovered("monitor", "probe")
+                .notCovered(StartUpRows.SPRING);
     }
 
     private static void enumerate(Environment environment, Operation row) throws Exception {
