@@ -89,6 +89,7 @@ public final class ClientAudit {
         AuditContext context = AuditContext.of(effective, this);
         CommonRules.check(context);
         SecurityRules.check(context);
+        ServiceRules.check(context);
         ClassRules.check(context);
         switch (role) {
             case PRODUCER -> ProducerRules.check(context);

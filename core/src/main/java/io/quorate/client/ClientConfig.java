@@ -20,6 +20,9 @@ import org.jspecify.annotations.Nullable;
  * The settings of a client, made by a preset and the caller's own settings, with a reason for each. Get one from {@link
  * ProducerPreset}, {@link ConsumerPreset}, {@link AdminPreset} or {@link StreamsPreset}.
  *
+ * <p>A preset keeps to the documented limits of Azure Event Hubs (recognised by the bootstrap host) and of Amazon MSK with IAM
+ * (recognised by the SASL mechanism or the callback handler).
+ *
  * <p>Immutable. Secrets are never shown by {@link #explain()}, {@link #toString()} or the map's own {@code toString}.
  */
 public final class ClientConfig {
@@ -245,9 +248,8 @@ public final class ClientConfig {
             if (role == ClientRole.CONSUMER) {
                 GroupProtocolSettings.add(this, protocol());
             }
-            Map<String, Setting> all = new LinkedHashMap<>(preset);
-            all.putAll(own);
-            return new ClientConfig(this, all.values());
+            return new ClientConfig(
+                    this, ServiceSettings.merge(role, preset, own).values());
         }
 
         private Optional<String> protocol() {

@@ -6,6 +6,7 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.apache.kafka.common.config.types.Password;
+import org.apache.kafka.common.security.auth.AuthenticateCallbackHandler;
 
 /**
  * How a client encrypts, and how it proves who it is. Everything is over TLS unless {@link #withoutTls()} says
@@ -110,7 +111,23 @@ public final class ClientSecurity {
                         OAUTH_HANDLER));
     }
 
-    private static ClientSecurity sasl(String mechanism, Password jaas) {
+    /**
+     * Logs in with any SASL mechanism. For Amazon MSK with IAM, with {@code aws-msk-iam-auth} on the class path:
+     *
+     * <pre>
+     * ClientSecurity.sasl("AWS_MSK_IAM", new Password("software.amazon.msk.auth.iam.IAMLoginModule required;"))
+     *         .clientCallbackHandler(IAMClientCallbackHandler.class)
+     * </pre>
+     *
+     * @param mechanism the value of {@code sasl.mechanism}
+     * @param jaas the value of {@code sasl.jaas.config}: a login module with its options, ending with a semicolon
+     * @return the settings
+     * @throws IllegalArgumentException if the mechanism or the JAAS configuration is blank
+     */
+    public static ClientSecurity sasl(String mechanism, Password jaas) {
+        if (mechanism.isBlank() || jaas.value().isBlank()) {
+            throw new IllegalArgumentException("SASL needs a mechanism and a JAAS configuration; one of them is blank");
+        }
         Map<String, Object> settings = new LinkedHashMap<>(tls().settings);
         settings.put("security.protocol", "SASL_SSL");
         settings.put("sasl.mechanism", mechanism);
@@ -131,6 +148,38 @@ public final class ClientSecurity {
         Map<String, Object> all = new LinkedHashMap<>(settings);
         all.putAll(more);
         return new ClientSecurity(sasl, all);
+    }
+
+    /**
+     * Sets {@code sasl.client.callback.handler.class}, which supplies credentials whenever a connection authenticates. The
+     * mechanism {@code AWS_MSK_IAM} needs one.
+     *
+     * @param handler a public class with a public constructor without arguments; Kafka creates the instances
+     * @return the settings with it
+     * @throws IllegalStateException if these settings do not use SASL
+     */
+    public ClientSecurity clientCallbackHandler(Class<? extends AuthenticateCallbackHandler> handler) {
+        return handler(ManagedService.CLIENT_HANDLER, handler);
+    }
+
+    /**
+     * Sets {@code sasl.login.callback.handler.class}, which obtains and refreshes tokens for {@code OAUTHBEARER}, for example
+     * from a cloud's workload identity. It replaces the handler of {@link #oauthBearer}.
+     *
+     * @param handler a public class with a public constructor without arguments; Kafka creates the instances
+     * @return the settings with it
+     * @throws IllegalStateException if these settings do not use SASL
+     */
+    public ClientSecurity loginCallbackHandler(Class<? extends AuthenticateCallbackHandler> handler) {
+        return handler(ManagedService.LOGIN_HANDLER, handler);
+    }
+
+    private ClientSecurity handler(String key, Class<?> handler) {
+        if (!sasl) {
+            throw new IllegalStateException(
+                    "Did not set " + key + ": " + this + " does not use SASL. Begin with sasl(...)");
+        }
+        return with(Map.of(key, handler));
     }
 
     /**

@@ -155,8 +155,8 @@ final class CommonRules {
             return;
         }
         String host = hosts.iterator().next();
-        if (LOOPBACK.contains(host)) {
-            // That is for development, and C02 says so.
+        if (LOOPBACK.contains(host) || ManagedService.of(context.config()).hasOneEndpoint()) {
+            // C02 reports loopback, and the endpoint of a service stands for all its brokers.
             return;
         }
         boolean surelyOne = IP.matcher(host).matches();

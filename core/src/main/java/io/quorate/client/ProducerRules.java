@@ -10,12 +10,12 @@ final class ProducerRules {
     static final String DELIVERY = "delivery.timeout.ms";
     static final String REQUEST = "request.timeout.ms";
     static final String TRANSACTIONAL_ID = "transactional.id";
-    private static final String RETRIES = "retries";
+    static final String RETRIES = "retries";
     private static final String IN_FLIGHT = "max.in.flight.requests.per.connection";
-    private static final String LINGER = "linger.ms";
+    static final String LINGER = "linger.ms";
     private static final String BATCH = "batch.size";
     private static final String BUFFER = "buffer.memory";
-    private static final String TRANSACTION = "transaction.timeout.ms";
+    static final String TRANSACTION = "transaction.timeout.ms";
     private static final Pattern RANDOM =
             Pattern.compile("(?i).*([0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-|[0-9a-f]{16,}|[0-9]{10,}|\\$\\{random).*");
 
@@ -185,7 +185,8 @@ final class ProducerRules {
                         "with batch.size=" + config.number(BATCH) + " every record goes nearly alone",
                         "Use linger.ms=25 and batch.size=131072");
             }
-            if (config.text("compression.type").equals("none")) {
+            if (config.text("compression.type").equals("none")
+                    && !ManagedService.of(config).isEventHubs()) {
                 context.report(
                         "P08",
                         Severity.INFO,

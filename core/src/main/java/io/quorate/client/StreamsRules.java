@@ -128,10 +128,12 @@ final class StreamsRules {
         AuditContext producer = context.inner(StreamsClients.producer(context.config()), "producer.");
         ProducerRules.check(producer);
         CommonRules.check(producer);
+        ServiceRules.check(producer);
         Refusals.check(producer);
         AuditContext consumer = context.inner(StreamsClients.consumer(context.config()), "consumer.");
         ConsumerRules.check(consumer);
         CommonRules.check(consumer);
+        ServiceRules.check(consumer);
         Refusals.check(consumer);
     }
 }

@@ -2,6 +2,7 @@
 package io.quorate.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.testkit.junit.KafkaTest;
@@ -13,6 +14,7 @@ import java.util.concurrent.TimeUnit;
 import javax.security.auth.login.AppConfigurationEntry;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.config.types.Password;
+import org.apache.kafka.common.errors.SaslAuthenticationException;
 import org.apache.kafka.common.security.JaasContext;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -36,6 +38,23 @@ class ClientSecurityIT {
     void presentsACertificate(TestCluster cluster) throws Exception {
         assertConnects(
                 cluster, ClientSecurity.mutualTls(store(cluster, "keystore")).trusting(store(cluster, "truststore")));
+    }
+
+    @Test
+    @KafkaTest(nodes = 1, security = SecurityKind.SASL_PLAIN)
+    void aClientCallbackHandlerSuppliesTheCredentials(TestCluster cluster) throws Exception {
+        Map<String, ?> user = JaasContext.loadClientContext(cluster.clientConfig())
+                .configurationEntries()
+                .get(0)
+                .getOptions();
+        Password jaas = new Password("org.apache.kafka.common.security.plain.PlainLoginModule required"
+                + " username=\"nobody\" password=\"wrong\""
+                + " who=\"" + user.get("username") + "\" proof=\"" + user.get("password") + "\";");
+        ClientSecurity security = ClientSecurity.sasl("PLAIN", jaas).withoutTls();
+
+        assertConnects(cluster, security.clientCallbackHandler(OptionsCallbackHandler.class));
+        assertThatThrownBy(() -> assertConnects(cluster, security))
+                .hasCauseInstanceOf(SaslAuthenticationException.class);
     }
 
     private static void assertConnects(TestCluster cluster, ClientSecurity security) throws Exception {

@@ -105,6 +105,9 @@ class ClientSecurityTest {
         assertThatThrownBy(() -> ClientSecurity.tls().trusting(key)).hasMessageContaining("private key");
         assertThatThrownBy(() -> open.trusting(certificates)).hasMessageContaining("without TLS");
         assertThatThrownBy(() -> ClientSecurity.tls().withoutTls()).isInstanceOf(IllegalStateException.class);
+        assertThatThrownBy(() -> ClientSecurity.tls().clientCallbackHandler(OptionsCallbackHandler.class))
+                .hasMessageContaining("does not use SASL");
+        assertThatThrownBy(() -> ClientSecurity.sasl(" ", SECRET)).hasMessageContaining("blank");
         assertThat(open.settings())
                 .containsEntry("security.protocol", "SASL_PLAINTEXT")
                 .doesNotContainKey("ssl.endpoint.identification.algorithm");

@@ -20,6 +20,7 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.types.Password;
+import org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterEach;
@@ -55,7 +56,14 @@ class OAuthBearerIT {
             ClientSecurity security = ClientSecurity.oauthBearer(provider.tokens(), CLIENT, new Password(SECRET))
                     .withoutTls();
 
-            produce(servers, security, "one", "two");
+            Password jaas = new Password(OAuthBearerLoginModule.class.getName() + " required who=\"" + CLIENT
+                    + "\" proof=\"" + provider.jwt() + "\";");
+            ClientSecurity ownHandler = ClientSecurity.sasl("OAUTHBEARER", jaas)
+                    .loginCallbackHandler(OptionsCallbackHandler.class)
+                    .withoutTls();
+
+            produce(servers, security, "one");
+            produce(servers, ownHandler, "two");
 
             assertThat(consume(servers, security, 2)).containsExactly("one", "two");
             assertThat(provider.answers()).isNotEmpty().containsOnly(200);

@@ -93,7 +93,7 @@ final class TokenProvider implements AutoCloseable {
         exchange.close();
     }
 
-    private String jwt() {
+    String jwt() {
         Instant now = Instant.now();
         String claims = """
                 {"iss": "%s", "aud": "%s", "sub": "%s", "scope": "clients", "iat": %d, "exp": %d}""".formatted(

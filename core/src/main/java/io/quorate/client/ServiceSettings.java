@@ -1,0 +1,106 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.client;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/** Fits a preset to the documented limits of a managed service. The caller's own settings stay as they are. */
+final class ServiceSettings {
+    private static final String AZURE = "Azure Event Hubs, recommended configurations";
+    private static final int PRODUCER_REQUEST_MS = 30_000;
+
+    private final ClientRole role;
+    private final Map<String, Setting> all;
+    private final Map<String, Setting> own;
+
+    private ServiceSettings(ClientRole role, Map<String, Setting> preset, Map<String, Setting> own) {
+        this.role = role;
+        this.own = own;
+        this.all = new LinkedHashMap<>(preset);
+        all.putAll(own);
+    }
+
+    /** The preset's settings in their order, then the caller's. */
+    static Map<String, Setting> merge(ClientRole role, Map<String, Setting> preset, Map<String, Setting> own) {
+        ServiceSettings settings = new ServiceSettings(role, preset, own);
+        ManagedService service = new ManagedService(key -> settings.value(key).orElse(null));
+        if (service.isEventHubs()) {
+            settings.eventHubs();
+        }
+        if (service.isMskIam()) {
+            settings.mskIam();
+        }
+        if (service.isMskServerless() && !own.containsKey(ServiceRules.TOPIC_MIN_ISR)) {
+            settings.all.remove(ServiceRules.TOPIC_MIN_ISR);
+        }
+        return settings.all;
+    }
+
+    private void eventHubs() {
+        set("", "metadata.max.age.ms", 180_000, "keeps connections in use");
+        set("", "connections.max.idle.ms", 180_000, "the service closes idle connections after 240 s");
+        boolean streams = role == ClientRole.STREAMS;
+        if (streams || role == ClientRole.PRODUCER) {
+            eventHubsProducer(streams ? "producer." : "");
+        }
+        if (streams || role == ClientRole.CONSUMER) {
+            set(streams ? "consumer." : "", ProducerRules.REQUEST, 60_000, "shorter timeouts cause rebalances");
+        }
+    }
+
+    private void eventHubsProducer(String prefix) {
+        set(prefix, "max.request.size", 1_000_000, "the service closes the connection above 1,046,528 bytes");
+        if (prefix.isEmpty()) {
+            set(prefix, "compression.type", "none", "the Standard tier has no compression");
+        }
+        long needed = PRODUCER_REQUEST_MS + number(prefix + ProducerRules.LINGER, prefix.isEmpty() ? 0 : 100);
+        String delivery = prefix + ProducerRules.DELIVERY;
+        if (number(delivery, Long.MAX_VALUE) <= PRODUCER_REQUEST_MS) {
+            set(prefix, ProducerRules.DELIVERY, 2 * PRODUCER_REQUEST_MS, "leaves time for a second request");
+        }
+        // With a shorter delivery timeout of the caller's, the producer would refuse to start. The audit names the
+        // conflict.
+        if (number(delivery, Long.MAX_VALUE) >= needed) {
+            set(prefix, ProducerRules.REQUEST, PRODUCER_REQUEST_MS, "the service may take 20 s to answer");
+        }
+    }
+
+    private void mskIam() {
+        put(new Setting(
+                "reconnect.backoff.ms",
+                ServiceRules.IAM_BACKOFF_MS,
+                "a broker accepts few new IAM connections per second",
+                "Amazon MSK, quotas"));
+        put(new Setting(
+                "reconnect.backoff.max.ms",
+                2 * ServiceRules.IAM_BACKOFF_MS,
+                "Kafka spreads reconnects only if the back-off can grow",
+                "our choice"));
+    }
+
+    /** In Streams a prefixed key beats a plain one, so a new one must not hide the caller's. */
+    private void set(String prefix, String key, Object value, String reason) {
+        if (all.containsKey(prefix + key) || !own.containsKey(key)) {
+            put(new Setting(prefix + key, value, reason, AZURE));
+        }
+    }
+
+    private void put(Setting setting) {
+        if (!own.containsKey(setting.key())) {
+            all.put(setting.key(), setting);
+        }
+    }
+
+    private Optional<Object> value(String key) {
+        return Optional.ofNullable(all.get(key)).map(Setting::value);
+    }
+
+    private long number(String key, long otherwise) {
+        return value(key)
+                .map(value -> Secrets.text(value).strip())
+                .filter(text -> text.matches("[0-9]{1,18}"))
+                .map(Long::parseLong)
+                .orElse(otherwise);
+    }
+}
