@@ -11,6 +11,7 @@ final class StreamsClients {
             "producer.", "consumer.", "main.consumer.", "restore.consumer.", "global.consumer.", "admin.", "topic.");
 
     private static final int REQUEST_OF_STREAMS = 40_000;
+    private static final int TRANSACTION_OF_STREAMS = 10_000;
     private static final String GUARANTEE = "processing.guarantee";
 
     private StreamsClients() {}
@@ -24,6 +25,7 @@ final class StreamsClients {
         config.putIfAbsent("linger.ms", 100);
         if (isExactlyOnce(streams)) {
             config.putIfAbsent(ProducerRules.DELIVERY, Integer.MAX_VALUE);
+            config.putIfAbsent(ProducerRules.TRANSACTION, TRANSACTION_OF_STREAMS);
             config.put(ProducerRules.IDEMPOTENCE, true);
         }
         own(streams, config, "producer.");

@@ -12,6 +12,8 @@ import java.util.stream.IntStream;
 
 /** Says what failures a client survives. */
 final class Survivals {
+    private static final String IF_DURABLE = ", if topics have 3 replicas and min.insync.replicas=2";
+
     private final List<String> survives = new ArrayList<>();
     private final List<String> suffers = new ArrayList<>();
 
@@ -26,7 +28,7 @@ final class Survivals {
             return new Survival(List.of(), List.of("nothing: the client does not start with these settings"));
         }
         switch (config.role()) {
-            case PRODUCER -> said.producer(context, config);
+            case PRODUCER -> said.producer(context, config, limit(config, isTransactional(config)));
             case CONSUMER -> said.consumer(config);
             case ADMIN -> said.admin(config);
             case STREAMS -> said.streams(context, config);
@@ -34,47 +36,109 @@ final class Survivals {
         return new Survival(said.survives, said.suffers);
     }
 
-    private void producer(AuditContext context, EffectiveConfig config) {
-        boolean all = ProducerRules.isAll(config);
-        if (all) {
-            survives.add(
-                    "the loss of a leader: what was acknowledged is on every in-sync replica" + onServers(context));
-            survives.add("an outage of up to delivery.timeout.ms=" + seconds(config, ProducerRules.DELIVERY)
-                    + ": records wait and are sent afterwards; later ones fail, and the callback is told");
+    private void producer(AuditContext context, EffectiveConfig config, OutageLimit limit) {
+        if (ProducerRules.isAll(config)) {
+            leader(context);
+            outage(config, limit);
         } else {
             suffers.add("the loss of a leader: with acks=" + config.text(ProducerRules.ACKS)
                     + " acknowledged records may be lost with it");
         }
         if (ProducerRules.isIdempotent(config)) {
             survives.add("lost acknowledgements: a retry writes no record twice and none out of order");
+        } else if (config.number(ProducerRules.RETRIES) == 0) {
+            suffers.add("lost acknowledgements: a record is reported as failed although it was written");
         } else {
             suffers.add("lost acknowledgements: a retry may write a record twice");
         }
-        suffers.add("a broker that hangs stops its partitions for request.timeout.ms="
-                + seconds(config, ProducerRules.REQUEST) + " at least");
-        if (config.text(ProducerRules.TRANSACTIONAL_ID).isEmpty() && !context.isInner()) {
+        hangingBroker(config);
+        if (!isTransactional(config) && !context.isInner()) {
             suffers.add("its own death: records in its buffer are gone, and what is sent again is written twice");
         }
     }
 
-    /** How many brokers the topics can spare, if the cluster was read. */
-    private static String onServers(AuditContext context) {
-        Optional<ClusterState> cluster = context.audit().cluster();
-        if (cluster.isEmpty() || cluster.get().topics().value().isEmpty()) {
-            return ", if topics have 3 replicas and min.insync.replicas=2";
+    private static boolean isTransactional(EffectiveConfig config) {
+        return config.isUnreadable(ProducerRules.TRANSACTIONAL_ID)
+                || !config.text(ProducerRules.TRANSACTIONAL_ID).isEmpty();
+    }
+
+    private static OutageLimit limit(EffectiveConfig config, boolean transactional) {
+        return transactional ? OutageLimit.ofTransactions(config) : OutageLimit.of(config);
+    }
+
+    private void outage(EffectiveConfig config, OutageLimit limit) {
+        Optional<String> unknown = OutageLimit.unknownSetting(config);
+        if (unknown.isPresent()) {
+            suffers.add("an outage: how long records wait depends on " + unknown.get() + ", which is filled in later");
+            return;
         }
-        Set<String> topics = context.audit().topics().isEmpty()
-                ? ServerRules.userTopics(cluster.get())
-                : context.audit().topics();
-        int spare = topics.stream()
-                .mapToInt(topic -> spare(cluster.get(), topic))
+        String setting = limit.key() + "=" + config.number(limit.key());
+        if (limit.millis() == 0) {
+            suffers.add("any outage: with " + setting + " records can fail at once, and the callback is told");
+            return;
+        }
+        survives.add("an outage of up to " + duration(limit.millis()) + " (limited by " + setting
+                + (limit.key().equals(ProducerRules.TRANSACTION) ? ", less the age of the open transaction" : "")
+                + "): records wait and are sent afterwards; in a longer one they can fail, and the callback is told");
+        suffers.add("an outage that fills buffer.memory=" + config.number("buffer.memory")
+                + ", or hides the metadata of a topic not used yet: send() blocks, and fails after max.block.ms="
+                + seconds(config, OutageLimit.MAX_BLOCK));
+    }
+
+    private void hangingBroker(EffectiveConfig config) {
+        suffers.add("a broker that hangs stops its partitions for about request.timeout.ms="
+                + seconds(config, ProducerRules.REQUEST) + ", and at least until they have another leader");
+    }
+
+    /** With acks=all the topics decide what the loss of a leader costs. */
+    private void leader(AuditContext context) {
+        String kept = "the loss of a leader: what was acknowledged is on every in-sync replica";
+        ClusterState cluster = context.audit()
+                .cluster()
+                .filter(state -> state.topics().value().isPresent())
+                .orElse(null);
+        if (cluster == null) {
+            survives.add(kept + IF_DURABLE);
+            return;
+        }
+        boolean named = !context.audit().topics().isEmpty();
+        Set<String> topics = named ? context.audit().topics() : ServerRules.userTopics(cluster);
+        Optional<String> fragile =
+                topics.stream().filter(topic -> canLose(cluster, topic)).min(String::compareTo);
+        int spare =
+                topics.stream().mapToInt(topic -> spare(cluster, topic)).min().orElse(-1);
+        if (fragile.isPresent()) {
+            suffers.add(
+                    "the loss of a leader: topic " + fragile.get() + " can lose acknowledged records, because it has"
+                            + " one replica, min.insync.replicas=1 or unclean leader election");
+        } else if (spare < 0 || (!named && TopicRules.visibilityGap(cluster).isPresent())) {
+            survives.add(kept + IF_DURABLE);
+        } else if (spare == 0) {
+            survives.add(kept);
+            suffers.add("the loss of a broker: writes stop, because min.insync.replicas needs every replica");
+        } else {
+            survives.add(kept + "; its topics continue with " + spare + " fewer brokers");
+        }
+    }
+
+    private static boolean canLose(ClusterState cluster, String name) {
+        Topic topic = cluster.topic(name).orElse(null);
+        if (topic == null || topic.replicaGap().isPresent()) {
+            return false;
+        }
+        return replicas(topic) == 1
+                || cluster.minInSyncReplicas(name).orElse(2) < 2
+                || ServerRules.configs(cluster, name)
+                        .value("unclean.leader.election.enable")
+                        .orElse("")
+                        .equalsIgnoreCase("true");
+    }
+
+    private static int replicas(Topic topic) {
+        return IntStream.range(0, topic.partitionCount())
+                .map(topic::replicationFactor)
                 .min()
-                .orElse(-1);
-        boolean mayUseHiddenTopics = context.audit().topics().isEmpty()
-                && TopicRules.visibilityGap(cluster.get()).isPresent();
-        return spare < 0 || mayUseHiddenTopics
-                ? ", if topics have 3 replicas and min.insync.replicas=2"
-                : "; its topics continue with " + spare + " fewer brokers";
+                .orElse(0);
     }
 
     private static int spare(ClusterState cluster, String name) {
@@ -83,15 +147,16 @@ final class Survivals {
         if (minIsr.isEmpty() || topic.isEmpty() || topic.get().replicaGap().isPresent()) {
             return -1;
         }
-        int replicas = IntStream.range(0, topic.get().partitionCount())
-                .map(topic.get()::replicationFactor)
-                .min()
-                .orElse(0);
+        int replicas = replicas(topic.get());
         return Math.max(0, replicas - Math.min(minIsr.getAsInt(), replicas));
     }
 
     private void consumer(EffectiveConfig config) {
-        survives.add("the loss of a leader or of the group's coordinator: it continues from its commits");
+        survives.add(
+                ConsumerRules.hasGroup(config)
+                        ? "the loss of a leader or of the group's coordinator: it continues where it was, if the topics"
+                                + " and __consumer_offsets have other in-sync replicas"
+                        : "the loss of a leader: it continues where it was, if the topics have other in-sync replicas");
         if (ConsumerRules.commitsByItself(config)) {
             suffers.add(
                     "its own death: records that were polled and handed to other threads may be skipped, others come twice");
@@ -101,20 +166,23 @@ final class Survivals {
                             + " come again");
         }
         if (config.text("auto.offset.reset").equalsIgnoreCase("latest")) {
-            suffers.add("the loss of its commits (offsets.retention.minutes, a deleted group): it begins at the end and"
-                    + " skips what was written before");
+            suffers.add("its death before the first commit, or the loss of its commits (offsets.retention.minutes, a"
+                    + " deleted group): it begins at the end and skips what was written before");
         }
         String silence = ConsumerRules.isClassic(config)
                 ? "session.timeout.ms=" + seconds(config, "session.timeout.ms")
                 : "the brokers' group.consumer.session.timeout.ms (45 s by default)";
         suffers.add("a member that dies stops its partitions for " + silence);
-        suffers.add("a broker that hangs stops its partitions for request.timeout.ms="
-                + seconds(config, ProducerRules.REQUEST) + " at most");
+        hangingBroker(config);
     }
 
     private void admin(EffectiveConfig config) {
         survives.add("the loss of a broker: calls go to others, each for at most default.api.timeout.ms="
                 + seconds(config, "default.api.timeout.ms"));
+        if (config.number(ProducerRules.REQUEST) >= config.number("default.api.timeout.ms")) {
+            suffers.add(
+                    "a broker that hangs: a call to it fails, because request.timeout.ms leaves no time for another");
+        }
         suffers.add(
                 config.list("bootstrap.controllers").isEmpty()
                         ? "the loss of all brokers: it cannot ask the controllers (bootstrap.controllers)"
@@ -123,9 +191,9 @@ final class Survivals {
 
     private void streams(AuditContext context, EffectiveConfig config) {
         AuditContext producer = context.inner(StreamsClients.producer(config), "producer.");
-        producer(producer, producer.config());
+        producer(producer, producer.config(), limit(producer.config(), StreamsClients.isExactlyOnce(config)));
         if (StreamsRules.hasStandbys(context)) {
-            survives.add("the loss of an instance: a standby has its state");
+            survives.add("the loss of an instance: a standby has its state, if another instance is running");
         } else if (StreamsRules.brokersAssignStandbys(config)) {
             suffers.add("the loss of an instance, unless the config of its group asks for standbys: another one reads"
                     + " its state from the changelog before it continues");
@@ -133,13 +201,19 @@ final class Survivals {
             suffers.add("the loss of an instance: another one reads its state from the changelog before it continues");
         }
         if (StreamsClients.isExactlyOnce(config)) {
-            survives.add("any crash of an instance: what it had read is in the output once");
+            survives.add(
+                    "any crash of an instance: what it had read is in the output once, for consumers with read_committed");
         } else {
             suffers.add("a crash of an instance: what it had read since the last commit is processed again");
         }
     }
 
     private static String seconds(EffectiveConfig config, String key) {
-        return config.number(key) / 1_000 + " s";
+        return duration(config.number(key));
+    }
+
+    /** Rounds down, so that a promise stays true. */
+    private static String duration(long millis) {
+        return millis < 1_000 ? millis + " ms" : millis / 1_000 + " s";
     }
 }
