@@ -112,11 +112,12 @@
         </exclusion>
       </exclusions>
     </dependency>
+    <!-- for its configuration metadata -->
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-kafka</artifactId>
       <version>${spring-boot4.version}</version>
-      <scope>provided</scope>
+      <scope>test</scope>
       <exclusions>
         <exclusion>
           <groupId>*</groupId>
@@ -207,6 +208,7 @@
                 <dependency>io.micrometer:micrometer-core</dependency>
                 <dependency>org.springframework:spring-test</dependency>
                 <dependency>org.yaml:snakeyaml</dependency>
+                <dependency>org.springframework.boot:spring-boot-kafka</dependency>
               </ignoredUnusedDeclaredDependencies>
             </configuration>
           </execution>

@@ -2,6 +2,7 @@
 package io.quorate.spring;
 
 import java.lang.reflect.Field;
+import java.lang.reflect.Proxy;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.springframework.kafka.config.AbstractKafkaListenerContainerFactory;
@@ -9,6 +10,7 @@ import org.springframework.kafka.core.ConsumerFactory;
 import org.springframework.kafka.core.KafkaOperations;
 import org.springframework.kafka.core.ProducerFactory;
 import org.springframework.kafka.listener.AbstractMessageListenerContainer;
+import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
 /**
@@ -18,6 +20,8 @@ import org.springframework.util.ReflectionUtils;
  * <p>The result may be a mock or a custom factory whose {@code getConfigurationProperties()} is empty or unsupported.
  */
 final class ClientFactories {
+    private static final String CONSUMER_FACTORY = "consumerFactory";
+
     private ClientFactories() {}
 
     /** The bean itself, or the factory of a {@code KafkaTemplate}. */
@@ -26,7 +30,7 @@ final class ClientFactories {
             return Optional.of(factory);
         }
         try {
-            return bean instanceof KafkaOperations<?, ?> template
+            return bean instanceof KafkaOperations<?, ?> template && isReal(bean, "producerFactory")
                     ? Optional.ofNullable(template.getProducerFactory())
                     : Optional.empty();
         } catch (UnsupportedOperationException e) {
@@ -39,16 +43,23 @@ final class ClientFactories {
     static Optional<ConsumerFactory<?, ?>> consumers(Object bean) {
         Object found = bean;
         if (bean instanceof AbstractKafkaListenerContainerFactory<?, ?, ?> containers) {
-            found = containers.getConsumerFactory();
-        } else if (bean instanceof AbstractMessageListenerContainer<?, ?> container) {
-            found = factoryOf(container);
+            found = isReal(bean, CONSUMER_FACTORY) ? containers.getConsumerFactory() : null;
+        } else if (bean instanceof AbstractMessageListenerContainer<?, ?>) {
+            // A container has no getter for it, only a protected field.
+            found = field(bean, CONSUMER_FACTORY);
         }
         return found instanceof ConsumerFactory<?, ?> factory ? Optional.of(factory) : Optional.empty();
     }
 
-    /** A container has no getter for it, only a protected field. */
-    private static @Nullable Object factoryOf(AbstractMessageListenerContainer<?, ?> container) {
-        Field field = ReflectionUtils.findField(AbstractMessageListenerContainer.class, "consumerFactory");
-        return field != null && field.trySetAccessible() ? ReflectionUtils.getField(field, container) : null;
+    /** A mock has empty fields, and a call of its getter would fail {@code verifyNoInteractions} in the application's tests. */
+    private static boolean isReal(Object bean, String field) {
+        return field(bean, field) != null
+                || Proxy.isProxyClass(bean.getClass())
+                || bean.getClass().getName().contains(ClassUtils.CGLIB_CLASS_SEPARATOR);
+    }
+
+    private static @Nullable Object field(Object bean, String name) {
+        Field field = ReflectionUtils.findField(bean.getClass(), name);
+        return field != null && field.trySetAccessible() ? ReflectionUtils.getField(field, bean) : null;
     }
 }

@@ -7,54 +7,71 @@ import io.quorate.client.OffsetReset;
 import io.quorate.client.ProducerPreset;
 import io.quorate.spring.QuorateProperties.ClientPreset;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
-/** What the presets of core add to the settings that Spring Boot has gathered for a client. */
+/** What the presets of core add to the settings that an application has given a client. */
 final class ClientPresets {
     /** Who the client is and where it begins to read: nothing that a preset could know. */
     private static final Set<String> OWN =
             Set.of("bootstrap.servers", "client.id", "group.id", "transactional.id", "auto.offset.reset");
 
-    private static final String PROTOCOL = "group.protocol";
-    private static final String ANY = "any:1";
+    /**
+     * The presets have Kafka's defaults for these. Written out, they make the client refuse {@code acks=1}, {@code retries=0} or
+     * {@code group.protocol=consumer}, which a template or a listener can still add after the preset was applied.
+     */
+    private static final Set<String> LEFT_TO_KAFKA =
+            Set.of("enable.idempotence", "group.protocol", "session.timeout.ms", "heartbeat.interval.ms");
+
+    /** What a preset adapts to: the managed service, the group protocol, and the room for a request. */
+    private static final List<String> CONTEXT = List.of(
+            "bootstrap.servers",
+            "sasl.mechanism",
+            "sasl.client.callback.handler.class",
+            "sasl.login.callback.handler.class",
+            "group.protocol",
+            "delivery.timeout.ms",
+            "linger.ms");
+
+    /** Stands in for the values in {@link #OWN}. */
+    private static final String UNUSED = "unused";
 
     private ClientPresets() {}
 
-    static Map<String, Object> producer(@Nullable ClientPreset preset, Map<String, Object> given) {
-        if (preset == null) {
-            return Map.of();
-        }
+    static Map<String, Object> producer(ClientPreset preset, Map<String, Object> given) {
         return missing(
                 given,
                 switch (preset) {
-                    case ZERO_LOSS -> ProducerPreset.zeroLoss(ANY, ANY);
-                    case EXACTLY_ONCE -> ProducerPreset.exactlyOnce(ANY, ANY, ANY);
-                    case LOW_LATENCY -> ProducerPreset.lowLatency(ANY, ANY);
-                    case HIGH_THROUGHPUT -> ProducerPreset.highThroughput(ANY, ANY);
+                    case ZERO_LOSS -> ProducerPreset.zeroLoss(UNUSED, UNUSED);
+                    case EXACTLY_ONCE -> ProducerPreset.exactlyOnce(UNUSED, UNUSED, UNUSED);
+                    case LOW_LATENCY -> ProducerPreset.lowLatency(UNUSED, UNUSED);
+                    case HIGH_THROUGHPUT -> ProducerPreset.highThroughput(UNUSED, UNUSED);
                 });
     }
 
-    static Map<String, Object> consumer(@Nullable ClientPreset preset, Map<String, Object> given) {
-        if (preset == null) {
-            return Map.of();
-        }
-        ClientConfig.Builder builder =
+    static Map<String, Object> consumer(ClientPreset preset, Map<String, Object> given) {
+        OffsetReset reset = OffsetReset.earliest();
+        return missing(
+                given,
                 switch (preset) {
-                    case ZERO_LOSS -> ConsumerPreset.zeroLoss(ANY, ANY, ANY, OffsetReset.earliest());
-                    case EXACTLY_ONCE -> ConsumerPreset.exactlyOnce(ANY, ANY, ANY, OffsetReset.earliest());
-                    case LOW_LATENCY -> ConsumerPreset.lowLatency(ANY, ANY, ANY, OffsetReset.earliest());
-                    case HIGH_THROUGHPUT -> ConsumerPreset.highThroughput(ANY, ANY, ANY, OffsetReset.earliest());
-                };
-        Object protocol = given.get(PROTOCOL);
-        // Each protocol has settings that the other refuses.
-        return missing(given, protocol == null ? builder : builder.with(PROTOCOL, protocol));
+                    case ZERO_LOSS -> ConsumerPreset.zeroLoss(UNUSED, UNUSED, UNUSED, reset);
+                    case EXACTLY_ONCE -> ConsumerPreset.exactlyOnce(UNUSED, UNUSED, UNUSED, reset);
+                    case LOW_LATENCY -> ConsumerPreset.lowLatency(UNUSED, UNUSED, UNUSED, reset);
+                    case HIGH_THROUGHPUT -> ConsumerPreset.highThroughput(UNUSED, UNUSED, UNUSED, reset);
+                });
     }
 
     private static Map<String, Object> missing(Map<String, Object> given, ClientConfig.Builder preset) {
+        for (String key : CONTEXT) {
+            Object value = given.get(key);
+            if (value != null) {
+                preset.with(key, value);
+            }
+        }
         Map<String, Object> missing = new HashMap<>(preset.build().asMap());
         missing.keySet().removeAll(OWN);
+        missing.keySet().removeAll(LEFT_TO_KAFKA);
         missing.keySet().removeAll(given.keySet());
         return missing;
     }

@@ -6,8 +6,12 @@ import io.quorate.client.ClientAudit;
 import io.quorate.client.ClientGoal;
 import io.quorate.client.ClientRole;
 import io.quorate.spring.QuorateProperties.ClientPreset;
-import java.util.HashMap;
+import java.util.Collections;
+import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.producer.ProducerConfig;
 import org.jspecify.annotations.Nullable;
@@ -16,12 +20,23 @@ import org.slf4j.LoggerFactory;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.event.ContextRefreshedEvent;
+import org.springframework.kafka.config.AbstractKafkaListenerContainerFactory;
 import org.springframework.kafka.core.ConsumerFactory;
+import org.springframework.kafka.core.KafkaOperations;
 import org.springframework.kafka.core.ProducerFactory;
+import org.springframework.kafka.listener.MessageListenerContainer;
 
 /** Tells in the log what is wrong with the settings that the application's producers and consumers really run with. */
 final class ClientsAtStart implements ApplicationListener<ContextRefreshedEvent> {
     private static final Logger LOGGER = LoggerFactory.getLogger(ClientsAtStart.class);
+
+    /** Factories come first, so that one that is a bean is reported under its own name. */
+    private static final List<Class<?>> HOLDERS = List.of(
+            ProducerFactory.class,
+            KafkaOperations.class,
+            ConsumerFactory.class,
+            AbstractKafkaListenerContainerFactory.class,
+            MessageListenerContainer.class);
 
     private final QuorateProperties.Clients settings;
     private final ConfigurableApplicationContext context;
@@ -36,40 +51,47 @@ final class ClientsAtStart implements ApplicationListener<ContextRefreshedEvent>
         if (event.getApplicationContext() != context) {
             return;
         }
-        running(ProducerFactory.class)
-                .forEach((name, factory) ->
-                        tell(name, audit(ClientRole.PRODUCER, settings.producer(), ofProducer(factory))));
-        running(ConsumerFactory.class)
-                .forEach((name, factory) ->
-                        tell(name, audit(ClientRole.CONSUMER, settings.consumer(), ofListener(factory))));
+        Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>());
+        running().forEach((name, bean) -> {
+            ClientFactories.producers(bean).filter(seen::add).ifPresent(factory -> producer(name, factory));
+            ClientFactories.consumers(bean).filter(seen::add).ifPresent(factory -> listener(name, factory));
+        });
     }
 
     /** Those that somebody uses: a lazy one is not made for the audit. */
-    private <T> Map<String, T> running(Class<T> type) {
-        Map<String, T> found = new HashMap<>();
-        for (String name : context.getBeanNamesForType(type, false, false)) {
-            if (context.getBeanFactory().containsSingleton(name)) {
-                found.put(name, context.getBean(name, type));
+    private Map<String, Object> running() {
+        Map<String, Object> found = new LinkedHashMap<>();
+        for (Class<?> type : HOLDERS) {
+            for (String name : context.getBeanNamesForType(type, false, false)) {
+                if (context.getBeanFactory().containsSingleton(name)) {
+                    found.put(name, context.getBean(name));
+                }
             }
         }
         return found;
     }
 
-    private static Map<String, Object> ofProducer(ProducerFactory<?, ?> factory) {
-        Map<String, Object> config = new HashMap<>(factory.getConfigurationProperties());
+    private void producer(String name, ProducerFactory<?, ?> factory) {
+        Map<String, Object> config = FactorySettings.of(factory).read();
+        if (config.isEmpty()) {
+            return;
+        }
         if (factory.transactionCapable()) {
             // Spring appends a number to the prefix.
             config.putIfAbsent("transactional.id", factory.getTransactionIdPrefix() + "0");
         }
-        return config;
+        tell(name, audit(ClientRole.PRODUCER, settings.producer(), config));
     }
 
     /** Listeners bring a group of their own, and Spring commits for them unless it is told otherwise. */
-    private static Map<String, Object> ofListener(ConsumerFactory<?, ?> factory) {
-        Map<String, Object> config = new HashMap<>(factory.getConfigurationProperties());
+    private void listener(String name, ConsumerFactory<?, ?> factory) {
+        Map<String, Object> config = FactorySettings.of(factory).read();
+        if (config.isEmpty()) {
+            return;
+        }
         config.putIfAbsent("group.id", "that of the listener");
         config.putIfAbsent("enable.auto.commit", false);
-        return config;
+        tell(name, audit(ClientRole.CONSUMER, settings.consumer(), config));
     }
 
     private AuditReport audit(ClientRole role, @Nullable ClientPreset preset, Map<String, Object> config) {

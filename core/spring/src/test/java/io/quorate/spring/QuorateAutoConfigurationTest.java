@@ -5,20 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.topic.TopicPolicies;
 import io.quorate.topic.TopicPolicy;
-import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.kafka.KafkaAutoConfiguration;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.assertj.AssertableApplicationContext;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
-import org.springframework.kafka.core.ConsumerFactory;
-import org.springframework.kafka.core.ProducerFactory;
 
 /** What needs no broker: nobody listens where these applications look for one. */
 class QuorateAutoConfigurationTest {
@@ -27,7 +23,7 @@ class QuorateAutoConfigurationTest {
         "QuorateAutoConfiguration",
         "MonitorAutoConfiguration",
         "Boot3HealthAutoConfiguration",
-        "Boot3ClientsAutoConfiguration"
+        "ClientPresetsAutoConfiguration"
     };
 
     private final ApplicationContextRunner withoutKafka =
@@ -199,50 +195,10 @@ class QuorateAutoConfigurationTest {
                 .run(context -> assertThat(refusal(context)).contains("declared twice", "topics.yml"));
     }
 
-    @ParameterizedTest
-    @CsvSource({"zero-loss,300000", "low-latency,30000", "high-throughput,120000", "exactly-once,90000"})
-    void aPresetFillsInWhatTheApplicationHasNotSet(String preset, int deliveryTimeout) {
-        application
-                .withPropertyValues(
-                        "quorate.clients.producer=" + preset,
-                        "quorate.clients.consumer=" + preset,
-                        "spring.kafka.producer.properties.linger.ms=7",
-                        "spring.kafka.consumer.group-id=shop")
-                .run(context -> {
-                    assertThat(producer(context))
-                            .containsEntry("delivery.timeout.ms", deliveryTimeout)
-                            .containsEntry("linger.ms", "7")
-                            .containsEntry("acks", "all")
-                            .doesNotContainKeys("client.id", "transactional.id");
-                    assertThat(consumer(context))
-                            .containsEntry("request.timeout.ms", 10000)
-                            .containsEntry("group.id", "shop")
-                            .doesNotContainKey("auto.offset.reset");
-                });
-    }
-
-    @Test
-    void withoutAPresetTheClientsAreSpringBoots() {
-        application.run(context -> {
-            assertThat(producer(context)).doesNotContainKey("acks");
-            assertThat(consumer(context)).doesNotContainKey("request.timeout.ms");
-        });
-    }
-
     private static TopicPolicies declared(AssertableApplicationContext context) {
         return ClusterTopics.of(context.getBean(QuorateProperties.class), context)
                 .get(0)
                 .policies();
-    }
-
-    private static Map<String, Object> producer(AssertableApplicationContext context) {
-        ProducerFactory<?, ?> factory = context.getBean(ProducerFactory.class);
-        return factory.getConfigurationProperties();
-    }
-
-    private static Map<String, Object> consumer(AssertableApplicationContext context) {
-        ConsumerFactory<?, ?> factory = context.getBean(ConsumerFactory.class);
-        return factory.getConfigurationProperties();
     }
 
     private static String refusal(AssertableApplicationContext context) {

@@ -1,0 +1,104 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.spring;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import org.apache.kafka.clients.consumer.ConsumerConfig;
+import org.apache.kafka.clients.producer.ProducerConfig;
+import org.apache.kafka.common.config.ConfigDef;
+import org.springframework.util.ClassUtils;
+
+/** Finds the values of a preset that would break a client, or undo a setting of the user's. Kafka's defaults apply instead. */
+final class PresetConflicts {
+    private static final String DELIVERY = "delivery.timeout.ms";
+    private static final String REQUEST = "request.timeout.ms";
+    private static final String LINGER = "linger.ms";
+    private static final String BATCH = "batch.size";
+    private static final String COMPRESSION = "compression.type";
+    private static final String RETRY_BACKOFF = "retry.backoff.ms";
+    private static final String MAX_RETRY_BACKOFF = "retry.backoff.max.ms";
+    private static final Map<String, String> CODECS =
+            Map.of("lz4", "net.jpountz.lz4.LZ4Factory", "zstd", "com.github.luben.zstd.Zstd");
+
+    private final Map<String, Object> config;
+    private final Set<String> ofPreset;
+    private final Map<String, Object> defaults;
+    private final Set<String> dropped = new TreeSet<>();
+
+    private PresetConflicts(Map<String, Object> config, Set<String> ofPreset, ConfigDef definition) {
+        this.config = new HashMap<>(config);
+        this.ofPreset = ofPreset;
+        this.defaults = definition.defaultValues();
+    }
+
+    /** The keys to leave out; {@code config} has the user's settings and those of the preset. */
+    static Set<String> ofProducer(Map<String, Object> config, Set<String> ofPreset) {
+        PresetConflicts conflicts = new PresetConflicts(config, ofPreset, ProducerConfig.configDef());
+        conflicts.backOffs();
+        conflicts.producer();
+        return conflicts.dropped;
+    }
+
+    /** The keys to leave out; {@code config} has the user's settings and those of the preset. */
+    static Set<String> ofConsumer(Map<String, Object> config, Set<String> ofPreset) {
+        PresetConflicts conflicts = new PresetConflicts(config, ofPreset, ConsumerConfig.configDef());
+        conflicts.backOffs();
+        conflicts.consumer();
+        return conflicts.dropped;
+    }
+
+    /** Kafka caps a back-off at its maximum. */
+    private void backOffs() {
+        keepIf(number(RETRY_BACKOFF) <= number(MAX_RETRY_BACKOFF), MAX_RETRY_BACKOFF);
+        keepIf(number("reconnect.backoff.ms") <= number("reconnect.backoff.max.ms"), "reconnect.backoff.max.ms");
+    }
+
+    private void producer() {
+        // Kafka refuses a delivery timeout that is written out and too short, but stretches its default.
+        for (String key : new String[] {DELIVERY, LINGER, REQUEST}) {
+            keepIf(!config.containsKey(DELIVERY) || number(LINGER) + number(REQUEST) <= number(DELIVERY), key);
+        }
+        // Shorter pauses would use up a limited number of retries sooner.
+        boolean unlimited = number("retries") >= Integer.MAX_VALUE;
+        keepIf(unlimited, RETRY_BACKOFF);
+        keepIf(unlimited, MAX_RETRY_BACKOFF);
+        keepIf(number(BATCH) <= number("buffer.memory") && number(BATCH) <= number("max.request.size"), BATCH);
+        keepIf(!text("transaction.two.phase.commit.enable").equalsIgnoreCase("true"), "transaction.timeout.ms");
+        // Some builds exclude the native compression libraries.
+        String codec = CODECS.get(text(COMPRESSION));
+        keepIf(codec == null || ClassUtils.isPresent(codec, ProducerConfig.class.getClassLoader()), COMPRESSION);
+    }
+
+    private void consumer() {
+        keepIf(!text("group.protocol").equalsIgnoreCase("consumer"), "partition.assignment.strategy");
+        // Otherwise every fetch from an idle partition times out.
+        keepIf(number("fetch.max.wait.ms") < number(REQUEST), REQUEST);
+        // The user chose a shorter poll interval for no more than Kafka's number of records.
+        keepIf(
+                number("max.poll.records") <= byDefault("max.poll.records")
+                        || number("max.poll.interval.ms") >= byDefault("max.poll.interval.ms"),
+                "max.poll.records");
+    }
+
+    private void keepIf(boolean fits, String key) {
+        if (!fits && ofPreset.contains(key) && config.remove(key) != null) {
+            dropped.add(key);
+        }
+    }
+
+    private String text(String key) {
+        return String.valueOf(config.getOrDefault(key, defaults.get(key))).strip();
+    }
+
+    /** Not a number if a config provider fills it in later: no comparison holds then, and the preset gives way. */
+    private double number(String key) {
+        String text = text(key);
+        return text.matches("-?[0-9]+") ? Double.parseDouble(text) : Double.NaN;
+    }
+
+    private double byDefault(String key) {
+        return defaults.get(key) instanceof Number number ? number.doubleValue() : Double.NaN;
+    }
+}
