@@ -23,6 +23,7 @@ import io.quorate.upgrade.version.DetectedVersion;
 import io.quorate.upgrade.version.Era;
 import io.quorate.upgrade.version.ReleaseTable;
 import io.quorate.upgrade.version.VersionDetection;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -103,6 +104,15 @@ final class AdminGateway implements ClusterGateway {
     /** Every client sends a question about a broker's configs to that broker, and every release knows it. */
     @Override
     public boolean answers(int brokerId) {
+        return answers(calls, brokerId);
+    }
+
+    @Override
+    public boolean answers(int brokerId, Duration limit) {
+        return answers(calls.within(limit), brokerId);
+    }
+
+    private static boolean answers(AdminCalls calls, int brokerId) {
         // A refusal is a response too.
         return calls.withoutRetries()
                 .configs()
@@ -123,6 +133,21 @@ final class AdminGateway implements ClusterGateway {
                 found.put(partition, reply.get());
             }
         });
+        return found;
+    }
+
+    /** Metadata responses carry the controller's leader epoch; only ListOffsets shows the leader's own. */
+    @Override
+    public Map<TopicPartition, Integer> leaderEpochs(Set<TopicPartition> partitions) {
+        Map<TopicPartition, Integer> found = new HashMap<>();
+        calls.leaders(List.of())
+                .offsets(OffsetQuery.END, partitions, end -> end.leaderEpoch().orElse(-1))
+                .forEach((partition, reply) -> {
+                    KafkaException error = reply.error().orElse(null);
+                    if (error == null || AdminErrors.classify(error) != AdminErrors.Kind.NOT_FOUND) {
+                        found.put(partition, error != null && AdminErrors.isTransient(error) ? -1 : reply.get());
+                    }
+                });
         return found;
     }
 

@@ -5,6 +5,7 @@ import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Observed;
 import io.quorate.group.ConsumerGroup;
 import io.quorate.upgrade.version.DetectedVersion;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -41,8 +42,16 @@ interface ClusterGateway {
     /** Whether this very broker answers a request, whatever the others still say of it. */
     boolean answers(int brokerId);
 
+    /** Like {@link #answers(int)}, for a broker that is expected to be silent: gives up after the limit. */
+    default boolean answers(int brokerId, Duration limit) {
+        return answers(brokerId);
+    }
+
     /** Omits partitions that no longer exist. */
     Map<TopicPartition, Long> highWatermarks(Set<TopicPartition> partitions);
+
+    /** The leader epoch that each leader itself uses; -1 if it does not answer as the leader. Omits partitions that no longer exist. */
+    Map<TopicPartition, Integer> leaderEpochs(Set<TopicPartition> partitions);
 
     /** Finds out what each node runs; one that does not tell is unknown. */
     Map<Integer, DetectedVersion> versions(Set<Integer> nodeIds);

@@ -32,6 +32,9 @@ final class ExitGate {
     /** Every second between looks is one more without the node. */
     private static final Duration POLL = Duration.ofMillis(500);
 
+    /** A stopped broker never answers, and stays down for as long as the probe waits. One that runs answers in milliseconds. */
+    private static final Duration PROBE = Duration.ofSeconds(5);
+
     private static final int SHOWN = 5;
 
     private final RunContext context;
@@ -128,11 +131,11 @@ final class ExitGate {
                             "Find out which other node failed at the same time; when every node is back in sync, start the same plan again, or roll back."));
         }
 
-        /** A controlled shutdown fences the broker first, so the probe, which waits for a timeout, is rarely needed. */
+        /** Usually a stopped broker is no longer listed. It can be during a migration, or if it was the ZooKeeper controller. */
         private boolean stillResponds(ClusterState now) {
             wasProbed = true;
             return now.onlineBrokers().contains(nodeId)
-                    && context.gateway().answers(nodeId)
+                    && context.gateway().answers(nodeId, PROBE)
                     && context.lifecycle().status(nodeId).isStopped();
         }
 

@@ -28,11 +28,13 @@ final class HandOver {
     private final RunContext context;
     private final MigrationPlan plan;
     private final ZooKeeperNodes zooKeeper;
+    private final PartitionEpochs partitionEpochs;
 
-    HandOver(RunContext context, MigrationPlan plan, ZooKeeperNodes zooKeeper) {
+    HandOver(RunContext context, MigrationPlan plan, ZooKeeperNodes zooKeeper, PartitionEpochs partitionEpochs) {
         this.context = context;
         this.plan = plan;
         this.zooKeeper = zooKeeper;
+        this.partitionEpochs = partitionEpochs;
     }
 
     /** Whether a broker decides by ZooKeeper, and so no controller does. */
@@ -48,6 +50,7 @@ final class HandOver {
         // When the controllers are down already, an earlier coordinator has come as far as this.
         if (!context.log().isIntended(Action.MIGRATION, EPOCH)) {
             new VisibilityGuard(context).require();
+            partitionEpochs.prepare();
             awaitZooKeeperHasAll();
             context.log()
                     .intend(
@@ -62,13 +65,30 @@ final class HandOver {
         if (!isDone()) {
             zooKeeper.delete(Place.CONTROLLER);
         }
+        awaitElection();
+        complete();
+    }
+
+    /** What remains to be done once a broker is the controller, before any broker may be stopped. Safe to repeat. */
+    void complete() {
+        try {
+            awaitFollowers();
+            partitionEpochs.align(() -> {
+                zooKeeper.delete(Place.CONTROLLER);
+                awaitElection();
+            });
+        } finally {
+            deleteProbeTopic();
+        }
+        decider().ifPresent(broker -> context.board().note("Broker " + broker + " decides, with ZooKeeper"));
+    }
+
+    private void awaitElection() {
         new Patience(context)
                 .await(
                         "a broker to take over from ZooKeeper",
                         context.settings().timeouts().node(),
                         () -> isDone() ? List.of() : List.of("/controller in ZooKeeper names no broker"));
-        awaitFollowers();
-        decider().ifPresent(broker -> context.board().note("Broker " + broker + " decides, with ZooKeeper"));
     }
 
     /** A broker that is stopped before it has heard of the new controller asks the old one for leave, in vain, for a minute. */
@@ -94,8 +114,6 @@ final class HandOver {
                     .warn(
                             "It could not be seen whether every broker follows the new controller; the first stop may take a"
                                     + " minute: " + AdminErrors.reason(e));
-        } finally {
-            deleteProbeTopic();
         }
     }
 

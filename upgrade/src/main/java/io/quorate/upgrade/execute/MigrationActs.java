@@ -92,7 +92,13 @@ final class MigrationActs {
                         Era.ZOOKEEPER,
                         rolls.brokers(Roll.Purpose.BACK_TO_ZOOKEEPER_MODE),
                         signs.in(BrokerMode.ZOOKEEPER));
-            case START_CONTROLLERS, AWAIT_COPY, HAND_OVER, REMOVE_CONTROLLERS -> {}
+            case HAND_OVER -> {
+                // Once a broker is the controller, the phase no longer shows that this step is unfinished.
+                if (brokerDecides()) {
+                    handOver().complete();
+                }
+            }
+            case START_CONTROLLERS, AWAIT_COPY, REMOVE_CONTROLLERS -> {}
         }
     }
 
@@ -137,7 +143,8 @@ final class MigrationActs {
     }
 
     private HandOver handOver() {
-        return new HandOver(in(Era.KRAFT, rolls.controllers()), plan, zooKeeper);
+        PartitionEpochs epochs = new PartitionEpochs(in(Era.ZOOKEEPER, rolls.controllers()), zooKeeper);
+        return new HandOver(in(Era.KRAFT, rolls.controllers()), plan, zooKeeper, epochs);
     }
 
     private void refuseSecondAttempt() {

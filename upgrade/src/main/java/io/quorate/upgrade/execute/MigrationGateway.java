@@ -6,6 +6,7 @@ import io.quorate.cluster.MetadataQuorum;
 import io.quorate.cluster.Observed;
 import io.quorate.group.ConsumerGroup;
 import io.quorate.upgrade.version.DetectedVersion;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -49,8 +50,18 @@ final class MigrationGateway implements ClusterGateway {
     }
 
     @Override
+    public boolean answers(int brokerId, Duration limit) {
+        return brokers.answers(brokerId, limit);
+    }
+
+    @Override
     public Map<TopicPartition, Long> highWatermarks(Set<TopicPartition> partitions) {
         return brokers.highWatermarks(partitions);
+    }
+
+    @Override
+    public Map<TopicPartition, Integer> leaderEpochs(Set<TopicPartition> partitions) {
+        return brokers.leaderEpochs(partitions);
     }
 
     @Override

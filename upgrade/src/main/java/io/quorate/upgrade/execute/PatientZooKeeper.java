@@ -5,8 +5,11 @@ import io.quorate.upgrade.lifecycle.ZooKeeperException;
 import io.quorate.upgrade.lifecycle.ZooKeeperNodes;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
+import org.apache.kafka.common.TopicPartition;
 
 /**
  * Asks ZooKeeper again while it does not answer. On the way back the cluster has no controller for a moment, and a run that ended
@@ -32,6 +35,16 @@ record PatientZooKeeper(ZooKeeperNodes nodes, RunContext context) implements Zoo
             nodes.delete(place);
             return true;
         });
+    }
+
+    @Override
+    public Map<TopicPartition, PartitionState> readPartitionStates(Set<TopicPartition> partitions) {
+        return answered(() -> nodes.readPartitionStates(partitions));
+    }
+
+    @Override
+    public Set<TopicPartition> writePartitionStates(Map<TopicPartition, PartitionState> states) {
+        return answered(() -> nodes.writePartitionStates(states));
     }
 
     private <T> T answered(Supplier<T> call) {

@@ -24,7 +24,7 @@ final class CommandRunner {
      * What a command came to.
      *
      * @param exitCode its exit code
-     * @param output what it printed, at most the last 64 KiB
+     * @param output what it printed, at most the last 64 KiB unless it ran a script
      */
     record Finished(int exitCode, String output) {
         List<String> lines() {
@@ -39,7 +39,8 @@ final class CommandRunner {
         try {
             Path output = Files.createTempFile("quorate-command", ".out");
             try {
-                return run(nodeId, command, input, timeout, output);
+                int exitCode = run(nodeId, new ProcessBuilder(command), input, timeout, output);
+                return new Finished(exitCode, tail(output));
             } finally {
                 Files.deleteIfExists(output);
             }
@@ -48,10 +49,27 @@ final class CommandRunner {
         }
     }
 
-    private static Finished run(int nodeId, List<String> command, String input, Duration timeout, Path output)
+    /** Keeps the whole output. The script is read from a file, because a write to a full pipe would block beyond the timeout. */
+    static Finished runScript(List<String> command, List<String> script, Duration timeout) throws IOException {
+        Path input = Files.createTempFile("quorate-command", ".in");
+        try {
+            Files.writeString(input, String.join("\n", script) + "\n");
+            Path output = Files.createTempFile("quorate-command", ".out");
+            try {
+                int exitCode = run(-1, new ProcessBuilder(command).redirectInput(input.toFile()), "", timeout, output);
+                return new Finished(exitCode, new String(Files.readAllBytes(output), UTF_8));
+            } finally {
+                Files.deleteIfExists(output);
+            }
+        } finally {
+            Files.deleteIfExists(input);
+        }
+    }
+
+    private static int run(int nodeId, ProcessBuilder builder, String input, Duration timeout, Path output)
             throws IOException {
-        Process process = new ProcessBuilder(command)
-                .redirectErrorStream(true)
+        List<String> command = builder.command();
+        Process process = builder.redirectErrorStream(true)
                 .redirectOutput(output.toFile())
                 .start();
         try {
@@ -63,7 +81,7 @@ final class CommandRunner {
                                 + " did is not known. It printed: " + tail(output),
                         null);
             }
-            return new Finished(process.exitValue(), tail(output));
+            return process.exitValue();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new LifecycleException(nodeId, "Interrupted while " + command + " ran" + whom(nodeId) + ".", e);

@@ -5,8 +5,11 @@ import io.quorate.upgrade.lifecycle.CommandRunner.Finished;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
+import org.apache.kafka.common.TopicPartition;
 
 /**
  * Reaches ZooKeeper through its shell, for example {@code zookeeper-shell.sh zk1:2181} of the brokers' release, with
@@ -26,7 +29,8 @@ public final class CommandZooKeeper implements ZooKeeperNodes {
     /**
      * Returns access by a shell.
      *
-     * @param shell program and arguments, behind which {@code get}, {@code set} or {@code delete} and a path are put
+     * @param shell program and arguments, behind which {@code get}, {@code set} or {@code delete} and a path are put; without
+     *     them it must read commands from its standard input ({@code docker exec} and {@code kubectl exec} need {@code -i})
      * @return the access; each command may run for a minute
      * @throws IllegalArgumentException if there is no program, or an argument or a port is empty: the shell would then go to
      *     localhost:2181
@@ -86,6 +90,16 @@ public final class CommandZooKeeper implements ZooKeeperNodes {
         if (!isMissing(finished)) {
             demandDone(finished, "delete", place);
         }
+    }
+
+    @Override
+    public Map<TopicPartition, PartitionState> readPartitionStates(Set<TopicPartition> partitions) {
+        return new ShellPartitionStates(shell, timeout).read(partitions);
+    }
+
+    @Override
+    public Set<TopicPartition> writePartitionStates(Map<TopicPartition, PartitionState> states) {
+        return new ShellPartitionStates(shell, timeout).write(states);
     }
 
     private Finished run(String... arguments) {

@@ -1,11 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.lifecycle;
 
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import org.apache.kafka.common.TopicPartition;
 
 /**
- * Reads and changes the three places in ZooKeeper that a migration to KRaft, and the way back, have to touch. Implement it with the
- * client that you have, or take {@link CommandZooKeeper}.
+ * Reads and changes the znodes that a migration to KRaft and its rollback need: three fixed places, and the state of each partition.
+ * Implement it with the client that you have, including the two default methods, or take {@link CommandZooKeeper}.
  */
 public interface ZooKeeperNodes {
     /** A place below the {@code chroot} of the cluster. */
@@ -57,4 +60,36 @@ public interface ZooKeeperNodes {
      * @throws ZooKeeperException if it is still there, or that cannot be told
      */
     void delete(Place place);
+
+    /**
+     * The znode {@code /brokers/topics/TOPIC/partitions/INDEX/state}.
+     *
+     * @param json its data
+     * @param version its data version, which a ZooKeeper controller uses as the partition epoch
+     */
+    record PartitionState(String json, int version) {}
+
+    /**
+     * Reads the state znodes of partitions. The default returns none; a rollback then warns that it cannot align the partition
+     * epochs, and continues.
+     *
+     * @param partitions which; may be all of the cluster
+     * @return the states, without partitions whose znode does not exist
+     * @throws ZooKeeperException if they cannot be read
+     */
+    default Map<TopicPartition, PartitionState> readPartitionStates(Set<TopicPartition> partitions) {
+        return Map.of();
+    }
+
+    /**
+     * Writes each state znode once, on condition that it still has the given version. The condition is essential, because a
+     * controller is active meanwhile. The writes are independent of each other. The default writes nothing.
+     *
+     * @param states the new data and the expected version of each znode
+     * @return the partitions that were written: not those whose znode has another version or does not exist
+     * @throws ZooKeeperException on any other failure; some znodes may have been written
+     */
+    default Set<TopicPartition> writePartitionStates(Map<TopicPartition, PartitionState> states) {
+        return Set.of();
+    }
 }

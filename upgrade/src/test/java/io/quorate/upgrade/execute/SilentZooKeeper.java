@@ -3,7 +3,10 @@ package io.quorate.upgrade.execute;
 
 import io.quorate.upgrade.lifecycle.ZooKeeperException;
 import io.quorate.upgrade.lifecycle.ZooKeeperNodes;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import org.apache.kafka.common.TopicPartition;
 
 /** Answers every third call. */
 final class SilentZooKeeper implements ZooKeeperNodes {
@@ -36,5 +39,19 @@ final class SilentZooKeeper implements ZooKeeperNodes {
     public void delete(Place place) {
         answerSometimes();
         nodes.delete(place);
+    }
+
+    @Override
+    public Map<TopicPartition, PartitionState> readPartitionStates(Set<TopicPartition> partitions) {
+        answerSometimes();
+        return nodes.readPartitionStates(partitions);
+    }
+
+    /** The write is applied even if its answer is lost. */
+    @Override
+    public Set<TopicPartition> writePartitionStates(Map<TopicPartition, PartitionState> states) {
+        Set<TopicPartition> written = nodes.writePartitionStates(states);
+        answerSometimes();
+        return written;
     }
 }

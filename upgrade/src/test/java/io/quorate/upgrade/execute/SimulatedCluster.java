@@ -279,6 +279,20 @@ final class SimulatedCluster implements ClusterGateway, Time {
         return found;
     }
 
+    @Override
+    public Map<TopicPartition, Integer> leaderEpochs(Set<TopicPartition> wanted) {
+        Map<TopicPartition, Integer> found = new HashMap<>();
+        epochs(wanted).forEach((partition, epochs) -> found.put(partition, epochs.leaderEpoch));
+        return found;
+    }
+
+    Map<TopicPartition, SimulatedEpochs> epochs(Set<TopicPartition> wanted) {
+        Map<TopicPartition, SimulatedEpochs> found = new HashMap<>();
+        partitions.forEach(partition -> found.put(new TopicPartition(partition.topic, 0), partition.epochs));
+        found.keySet().retainAll(wanted);
+        return found;
+    }
+
     private MetadataQuorum quorum() {
         List<QuorumReplica> voters = voters().stream()
                 .map(voter -> new QuorumReplica(

@@ -16,12 +16,14 @@ import io.quorate.upgrade.plan.NodeRole;
 import io.quorate.upgrade.plan.PreflightCheck;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
+import org.apache.kafka.common.TopicPartition;
 
 /**
  * ZooKeeper and the controllers' part in a migration, without processes: brokers 1 to 3, controllers 4 to 6. Like the cluster it
@@ -33,6 +35,10 @@ final class SimulatedMigration implements ZooKeeperNodes, SimulatedCluster.Weath
     private static final int NOBODY = -1;
 
     final Simulation simulation;
+
+    /** How far KRaft's epoch of the first partition runs ahead of its znode version. */
+    int epochGap = 2;
+
     private int decides = 1;
     private long epoch = 4;
     /** Up to which offset everything was copied; -1: nothing was. */
@@ -91,6 +97,7 @@ final class SimulatedMigration implements ZooKeeperNodes, SimulatedCluster.Weath
                 cluster.violations.add("a second quorum deleted every topic from ZooKeeper");
             }
             decides = up.get(0);
+            cluster.partitions.get(0).epochs.changeInKraft(epochGap + 1);
         }
         if (isQuorum && decides > BROKERS.size() && !ended) {
             copied = cluster.logEnd;
@@ -102,11 +109,17 @@ final class SimulatedMigration implements ZooKeeperNodes, SimulatedCluster.Weath
                     .ifPresent(node -> {
                         decides = node;
                         epoch++;
+                        cluster.partitions.forEach(partition -> partition.epochs.announce());
                         if (epoch <= cluster.epoch) {
                             cluster.violations.add(
                                     "broker " + node + " elects no leaders: its epoch " + epoch + " is too low");
                         }
                     });
+        }
+        if (decides <= BROKERS.size()
+                && BROKERS.stream().anyMatch(node -> !isUp(node))
+                && !cluster.partitions.stream().allMatch(partition -> partition.epochs.isAligned())) {
+            cluster.violations.add("a broker is down while a partition epoch differs from its znode version");
         }
         if (!isQuorum && decides > BROKERS.size() && BROKERS.stream().anyMatch(node -> !isUp(node))) {
             cluster.violations.add("a broker is down while nobody decides");
@@ -134,6 +147,26 @@ final class SimulatedMigration implements ZooKeeperNodes, SimulatedCluster.Weath
         } else {
             copied = -1;
         }
+    }
+
+    @Override
+    public Map<TopicPartition, PartitionState> readPartitionStates(Set<TopicPartition> partitions) {
+        Map<TopicPartition, PartitionState> states = new HashMap<>();
+        cluster().epochs(partitions).forEach((partition, epochs) -> states.put(partition, epochs.znode()));
+        return states;
+    }
+
+    @Override
+    public Set<TopicPartition> writePartitionStates(Map<TopicPartition, PartitionState> states) {
+        Map<TopicPartition, SimulatedEpochs> all = cluster().epochs(states.keySet());
+        Set<TopicPartition> written = new HashSet<>();
+        states.forEach((partition, state) -> {
+            SimulatedEpochs epochs = all.get(partition);
+            if (epochs != null && epochs.write(state)) {
+                written.add(partition);
+            }
+        });
+        return written;
     }
 
     MigrationSigns signs(Set<Integer> brokers) {

@@ -16,6 +16,8 @@ final class SimulatedPartition {
     /** Replicas that lag although their node is well, until when. */
     final Map<Integer, Long> lagging = new TreeMap<>();
 
+    final SimulatedEpochs epochs = new SimulatedEpochs();
+
     int leader;
 
     /** Part of the topic id. */

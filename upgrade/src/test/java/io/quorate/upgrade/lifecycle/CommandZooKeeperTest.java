@@ -5,7 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.quorate.upgrade.lifecycle.ZooKeeperNodes.PartitionState;
 import io.quorate.upgrade.lifecycle.ZooKeeperNodes.Place;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
 
 /** Its answers are read as the shell of ZooKeeper 3.8 prints them; no ZooKeeper is asked here. */
@@ -44,6 +50,60 @@ class CommandZooKeeperTest {
                 .isThrownBy(() -> CommandZooKeeper.of("zookeeper-shell.sh", "zk:"))
                 .withMessageContaining("localhost:2181");
         assertThatIllegalArgumentException().isThrownBy(() -> CommandZooKeeper.of("zookeeper-shell.sh", ""));
+    }
+
+    @Test
+    void matchesPartitionStatesWithTheirPartitionsAcrossBatches() {
+        CommandZooKeeper zooKeeper = answering("""
+                index=${b#*/partitions/}; index=${index%/state}
+                if [ $index = 7 ]; then echo "Node does not exist: $b"
+                else printf '{"leader":%s}\\ncversion = 0\\ndataVersion = %s\\naclVersion = 0\\n' $index $index; fi
+                """);
+
+        Map<TopicPartition, PartitionState> states = zooKeeper.readPartitionStates(IntStream.range(0, 2500)
+                .mapToObj(CommandZooKeeperTest::partition)
+                .collect(Collectors.toSet()));
+
+        assertThat(states).hasSize(2499).doesNotContainKey(partition(7));
+        states.forEach((partition, state) -> assertThat(state)
+                .isEqualTo(new PartitionState("{\"leader\":" + partition.partition() + "}", partition.partition())));
+    }
+
+    @Test
+    void aPartitionStateWithAnotherVersionIsNotWritten() {
+        CommandZooKeeper zooKeeper = answering("""
+                if [ "$b $c" = "-v 3" ]; then echo "dataVersion = 4"; else echo "version No is not valid : $d"; fi
+                """);
+
+        assertThat(zooKeeper.writePartitionStates(
+                        Map.of(partition(0), new PartitionState("{}", 3), partition(1), new PartitionState("{}", 2))))
+                .containsExactly(partition(0));
+    }
+
+    @Test
+    void aPartitionStateWithoutAnAnswerIsAFailure() {
+        CommandZooKeeper denied = printing(HELLO + "Insufficient permission : /brokers/topics/t/partitions/0/state", 1);
+
+        assertThatExceptionOfType(ZooKeeperException.class)
+                .isThrownBy(() -> denied.readPartitionStates(Set.of(partition(0))))
+                .withMessageContaining("Insufficient permission");
+        assertThatExceptionOfType(ZooKeeperException.class)
+                .isThrownBy(() -> denied.writePartitionStates(Map.of(partition(0), new PartitionState("{}", 0))))
+                .withMessageContaining("Insufficient permission");
+    }
+
+    @Test
+    void aShellThatGetsNoInputReadsNoPartitionStates() {
+        assertThat(printing(HELLO, 0).readPartitionStates(Set.of(partition(0)))).isEmpty();
+    }
+
+    private static TopicPartition partition(int index) {
+        return new TopicPartition("t", index);
+    }
+
+    /** Runs the script for each line of input, with the command's arguments in a to e. */
+    private static CommandZooKeeper answering(String script) {
+        return CommandZooKeeper.of("sh", "-c", "while read -r verb a b c d e; do " + script + "done");
     }
 
     private static CommandZooKeeper printing(String text, int exitCode) {

@@ -12,36 +12,39 @@ import io.quorate.upgrade.plan.UpgradePlan;
 import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
 
 /** To dual write under load, and back. {@link ProvenMigration} goes further, with three controllers. */
 class ZooKeeperMigrationIT {
+    private static final TopicPartition AHEAD = new TopicPartition("made-by-the-quorum", 0);
+
     @Test
     void goesToKraftAndBackWithoutLosingARecord() throws Exception {
         try (MigrationProof migration = MigrationProof.start(1)) {
             Set<String> kept = migration.secured().kept();
             migration.end(ZooKeeperMigration::start, Outcome.ROLLED);
             assertThat(migration.migration().phaseByAdmin()).isEqualTo(MigrationPhase.DUAL_WRITE);
+            createWithRaisedEpoch(migration.cluster().admin());
             migration.secured().assertKeeps(kept);
             UpgradePlan four = migration.proof().planTo("4.3.1");
             assertThat(four.isExecutable()).as(four.describe()).isFalse();
             assertThat(four.preflight().blocking())
                     .extracting(PreflightFinding::check)
                     .contains(PreflightCheck.MIGRATION);
-            migration
-                    .cluster()
-                    .admin()
-                    .createTopics(List.of(new NewTopic("made-by-the-quorum", 3, (short) 3)))
-                    .all()
-                    .get(1, TimeUnit.MINUTES);
+            migration.migration().resetZnodeVersion(AHEAD);
 
             migration.end(ZooKeeperMigration::rollBack, Outcome.ROLLED_BACK);
             assertThat(migration.migration().phaseByAdmin()).isEqualTo(MigrationPhase.ZOOKEEPER);
             assertThat(migration.cluster().admin().listTopics().names().get(1, TimeUnit.MINUTES))
-                    .contains("made-by-the-quorum");
+                    .contains(AHEAD.topic());
             migration.secured().assertKeeps(kept);
             assertThat(migration.migration().plan().isExecutable())
                     .as("a second attempt")
@@ -50,6 +53,18 @@ class ZooKeeperMigrationIT {
             WorkloadReport report = migration.proof().load().stop(Duration.ofMinutes(2));
             report.throwIfNotClean();
             assertThat(report.acknowledged()).isPositive();
+        }
+    }
+
+    /** Each new replica order raises the partition epoch by one. Six are more than the rollback's first attempt covers. */
+    private static void createWithRaisedEpoch(Admin admin) throws Exception {
+        Map<Integer, List<Integer>> replicas = Map.of(0, List.of(1, 2, 3), 1, List.of(2, 3, 1), 2, List.of(3, 1, 2));
+        admin.createTopics(List.of(new NewTopic(AHEAD.topic(), replicas))).all().get(1, TimeUnit.MINUTES);
+        for (int change = 0; change < 6; change++) {
+            List<Integer> order = change % 2 == 0 ? List.of(1, 3, 2) : List.of(1, 2, 3);
+            admin.alterPartitionReassignments(Map.of(AHEAD, Optional.of(new NewPartitionReassignment(order))))
+                    .all()
+                    .get(1, TimeUnit.MINUTES);
         }
     }
 }

@@ -18,17 +18,24 @@ import io.quorate.upgrade.migration.state.MigrationPhase;
 import io.quorate.upgrade.plan.PreflightCheck;
 import io.quorate.upgrade.plan.RestartPolicy;
 import java.io.File;
+import java.io.IOException;
+import java.io.Writer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.types.Password;
 
 /** What a migration needs to know of a {@link TestCluster} with ZooKeeper, and the places of the controllers beside it. */
@@ -73,7 +80,7 @@ public final class TestClusterMigration {
                             RestartPolicy.DEFAULT.level(), 0, RestartPolicy.QuorumRule.MAY_BE_LOST, Set.of()));
         }
         this.request = wanted.build();
-        this.zooKeeper = shell(cluster.zooKeeper().orElseThrow().address());
+        this.zooKeeper = CommandZooKeeper.of(shell().toArray(String[]::new));
     }
 
     /** Controllers that were placed have the secrets of the cluster; whoever plans has to see that they do. */
@@ -87,18 +94,47 @@ public final class TestClusterMigration {
     }
 
     /** What zookeeper-shell.sh starts, with the jars of the release. */
-    private static ZooKeeperNodes shell(String address) {
+    private List<String> shell() {
         String jars = KafkaDistribution.of(BRIDGE).jars().stream()
                 .map(Path::toString)
                 .collect(Collectors.joining(File.pathSeparator));
-        return CommandZooKeeper.of(
+        return List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:TieredStopAtLevel=1",
                 "-cp",
                 jars,
                 "org.apache.zookeeper.ZooKeeperMain",
                 "-server",
-                address);
+                cluster.zooKeeper().orElseThrow().address());
+    }
+
+    /**
+     * Recreates the state znode of a partition with the same data, so that its version is 0. In dual write the version falls behind
+     * the partition epoch by chance; this makes it certain.
+     *
+     * @param partition one that does not change meanwhile
+     * @throws IOException if the ZooKeeper shell cannot be started
+     * @throws InterruptedException if interrupted
+     */
+    public void resetZnodeVersion(TopicPartition partition) throws IOException, InterruptedException {
+        String path = "/brokers/topics/" + partition.topic() + "/partitions/" + partition.partition() + "/state";
+        String json = Objects.requireNonNull(
+                        zooKeeper.readPartitionStates(Set.of(partition)).get(partition))
+                .json();
+        Process process = new ProcessBuilder(shell())
+                .redirectErrorStream(true)
+                .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                .start();
+        try {
+            try (Writer script = process.outputWriter(StandardCharsets.UTF_8)) {
+                script.write("delete " + path + "\ncreate " + path + " " + json + "\n");
+            }
+            if (!process.waitFor(1, TimeUnit.MINUTES) || process.exitValue() != 0) {
+                throw new IllegalStateException("The ZooKeeper shell did not recreate " + path);
+            }
+        } finally {
+            process.destroyForcibly();
+        }
     }
 
     private Supplier<Admin> controllers() {

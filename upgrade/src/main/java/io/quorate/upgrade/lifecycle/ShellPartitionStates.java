@@ -1,0 +1,127 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.upgrade.lifecycle;
+
+import io.quorate.upgrade.lifecycle.CommandRunner.Finished;
+import io.quorate.upgrade.lifecycle.ZooKeeperNodes.PartitionState;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.apache.kafka.common.TopicPartition;
+
+/** Reads and writes partition state znodes with scripts for the ZooKeeper shell, which takes a second or more to start. */
+final class ShellPartitionStates {
+    /** The shell sends one request at a time. This many fit into its timeout of a minute at up to 50 ms each. */
+    private static final int BATCH = 1000;
+
+    private static final Pattern VERSION = Pattern.compile("dataVersion = (\\d+)");
+    private static final Pattern SKIPPED = Pattern.compile("(?:Node does not exist|version No is not valid) ?: (\\S+)");
+
+    private final List<String> shell;
+    private final Duration timeout;
+
+    ShellPartitionStates(List<String> shell, Duration timeout) {
+        this.shell = shell;
+        this.timeout = timeout;
+    }
+
+    Map<TopicPartition, PartitionState> read(Set<TopicPartition> partitions) {
+        Map<TopicPartition, PartitionState> states = new HashMap<>();
+        for (List<TopicPartition> batch : batches(partitions)) {
+            Finished finished = run(batch, partition -> "get -s " + path(partition));
+            List<TopicPartition> found = notSkipped(batch, finished);
+            List<Integer> versions = versions(finished);
+            List<String> data = finished.lines().stream()
+                    .filter(line -> line.startsWith("{") && line.endsWith("}"))
+                    .toList();
+            if (finished.exitCode() == 0 && found.equals(batch) && versions.isEmpty() && data.isEmpty()) {
+                return Map.of(); // a wrapper that does not pass on its standard input
+            }
+            // Answers do not name their znode, so they can be matched only if none is missing.
+            if (versions.size() != found.size() || data.size() != found.size()) {
+                throw incomplete("read", finished);
+            }
+            for (int index = 0; index < found.size(); index++) {
+                states.put(found.get(index), new PartitionState(data.get(index), versions.get(index)));
+            }
+        }
+        return states;
+    }
+
+    Set<TopicPartition> write(Map<TopicPartition, PartitionState> states) {
+        Set<TopicPartition> written = new HashSet<>();
+        for (List<TopicPartition> batch : batches(states.keySet())) {
+            Finished finished = run(batch, partition -> {
+                PartitionState state = Objects.requireNonNull(states.get(partition));
+                return "set -s -v " + state.version() + " " + path(partition) + " '" + state.json() + "'";
+            });
+            List<TopicPartition> accepted = notSkipped(batch, finished);
+            if (versions(finished).size() != accepted.size()) {
+                throw incomplete("write", finished);
+            }
+            written.addAll(accepted);
+        }
+        return written;
+    }
+
+    private static String path(TopicPartition partition) {
+        return "/brokers/topics/" + partition.topic() + "/partitions/" + partition.partition() + "/state";
+    }
+
+    private static List<List<TopicPartition>> batches(Collection<TopicPartition> partitions) {
+        List<TopicPartition> all = List.copyOf(partitions);
+        List<List<TopicPartition>> batches = new ArrayList<>();
+        for (int from = 0; from < all.size(); from += BATCH) {
+            batches.add(all.subList(from, Math.min(all.size(), from + BATCH)));
+        }
+        return batches;
+    }
+
+    private Finished run(List<TopicPartition> batch, Function<TopicPartition, String> command) {
+        try {
+            return CommandRunner.runScript(shell, batch.stream().map(command).toList(), timeout);
+        } catch (IOException | LifecycleException e) {
+            throw new ZooKeeperException("Did not finish a script for " + shell.get(0) + ": " + e.getMessage(), e);
+        }
+    }
+
+    private static List<TopicPartition> notSkipped(List<TopicPartition> batch, Finished finished) {
+        Set<String> skipped = new HashSet<>(matches(SKIPPED, finished));
+        return batch.stream()
+                .filter(partition -> !skipped.contains(path(partition)))
+                .toList();
+    }
+
+    private static List<Integer> versions(Finished finished) {
+        return matches(VERSION, finished).stream().map(Integer::valueOf).toList();
+    }
+
+    private static List<String> matches(Pattern pattern, Finished finished) {
+        return finished.lines().stream()
+                .map(pattern::matcher)
+                .filter(Matcher::matches)
+                .map(line -> line.group(1))
+                .toList();
+    }
+
+    private ZooKeeperException incomplete(String verb, Finished finished) {
+        List<String> errors = finished.lines().stream()
+                .filter(line -> !line.contains(" INFO ") && !line.matches("at .*|\\{.*|[a-z]\\w+ = \\w.*"))
+                .toList();
+        return new ZooKeeperException(
+                "Did not " + verb + " every partition state in ZooKeeper: " + shell.get(0) + " ended with exit code "
+                        + finished.exitCode() + " and printed '"
+                        + String.join("; ", errors.subList(Math.max(0, errors.size() - 3), errors.size()))
+                        + "'. Check that ZooKeeper is up and grants access to /brokers/topics.",
+                null);
+    }
+}
