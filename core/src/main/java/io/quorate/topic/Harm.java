@@ -2,6 +2,7 @@
 package io.quorate.topic;
 
 import io.quorate.cluster.Gap;
+import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 
@@ -27,17 +28,28 @@ final class Harm {
 
     private Harm() {}
 
-    static boolean of(TopicDrift drift) {
+    static boolean of(TopicDrift drift, List<TopicPolicy> policies) {
+        if (policies.stream().anyMatch(TopicPolicy::isExact)) {
+            return true;
+        }
         if (drift instanceof TopicDrift.ReplicationFactor replicas) {
             return replicas.partitions().firstKey() < replicas.declared();
         }
         if (drift instanceof TopicDrift.Config config) {
-            return ofConfig(config.key(), config.declared(), config.seen().value());
+            boolean withoutEffect =
+                    config.key().startsWith("retention.") && policies.stream().anyMatch(Harm::onlyCompacts);
+            return !withoutEffect
+                    && ofConfig(config.key(), config.declared(), config.seen().value());
         }
         if (drift instanceof TopicDrift.NotReadable unread) {
             return ofGap(unread.topic(), unread.gap());
         }
         return !(drift instanceof TopicDrift.TooManyPartitions);
+    }
+
+    /** Retention does not apply to such a topic. Another cleanup policy than declared is a drift of its own. */
+    private static boolean onlyCompacts(TopicPolicy policy) {
+        return ConfigType.same("cleanup.policy", policy.configs().getOrDefault("cleanup.policy", "delete"), "compact");
     }
 
     private static boolean ofConfig(String key, String declared, String found) {

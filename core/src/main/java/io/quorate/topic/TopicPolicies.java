@@ -235,8 +235,7 @@ public final class TopicPolicies {
      * @return {@code true} if the application should not start
      */
     public boolean isHarmful(TopicDrift drift) {
-        return drift.severity() == TopicDrift.Severity.VIOLATION
-                && (applyingTo(drift.topic()).stream().anyMatch(TopicPolicy::isExact) || Harm.of(drift));
+        return drift.severity() == TopicDrift.Severity.VIOLATION && Harm.of(drift, applyingTo(drift.topic()));
     }
 
     /**

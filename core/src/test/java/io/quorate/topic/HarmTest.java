@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Clusters;
+import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.topic.yaml.TopicPolicyFile;
@@ -55,6 +56,19 @@ class HarmTest {
                 "configs: {" + key + ": '" + declared + "'}",
                 new Seen().topic("orders", 1, Map.of(key, Seen.set(found))).state(),
                 harmful);
+    }
+
+    @Test
+    void retentionDoesNotMatterToATopicThatIsOnlyCompacted() {
+        for (String cleanup : List.of("compact", "compact,delete")) {
+            Map<String, ConfigValue> found =
+                    Map.of("cleanup.policy", Seen.set(cleanup), "retention.ms", Seen.inherited(1));
+
+            assertHarm(
+                    "cleanupPolicy: '" + cleanup + "', retention: 7d",
+                    new Seen().topic("orders", 1, found).state(),
+                    !cleanup.equals("compact"));
+        }
     }
 
     @Test

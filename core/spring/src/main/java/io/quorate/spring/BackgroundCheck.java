@@ -70,7 +70,7 @@ final class BackgroundCheck implements AutoCloseable {
             }
             admin.release();
             problem = Optional.empty();
-        } catch (TopicCheck.UnreachableException e) {
+        } catch (UnreachableException e) {
             LOGGER.debug("The start-up check has not reached the cluster: {}", e.getMessage());
         } catch (StartRefusedException e) {
             if (!hasFailed()) {

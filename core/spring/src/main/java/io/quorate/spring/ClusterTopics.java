@@ -31,7 +31,14 @@ final class ClusterTopics {
         this.propertyTopics = fromProperties.topics();
         this.namedByVariables = namedByVariables;
         Map<String, TopicPolicy> merged = new TreeMap<>();
-        admin.select(found).stream()
+        List<NewTopic> selected = admin.select(found);
+        if (admin.isOpaque() && !selected.isEmpty()) {
+            unchecked.add(
+                    "The NewTopic beans are left to " + admin.admin().getClass().getName()
+                            + ", which is a proxy, or overrides how it connects or finds them.");
+            selected = List.of();
+        }
+        selected.stream()
                 .collect(Collectors.groupingBy(NewTopic::name, TreeMap::new, Collectors.toList()))
                 .forEach((name, same) -> policyOf(name, same).ifPresent(policy -> merged.put(name, policy)));
         try {

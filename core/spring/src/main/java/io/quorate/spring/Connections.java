@@ -1,7 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.spring;
 
+import io.quorate.cluster.Gap;
+import io.quorate.observe.ClusterObservationException;
 import io.quorate.time.Time;
+import io.quorate.topic.TopicDrift;
+import io.quorate.topic.apply.StartUpResult;
+import io.quorate.topic.apply.StepResult;
 import io.quorate.topic.apply.TopicReconciler;
 import java.time.Duration;
 import java.util.Collections;
@@ -11,8 +16,11 @@ import java.util.Map;
 import java.util.function.BiFunction;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AdminClientConfig;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.types.Password;
 import org.springframework.beans.factory.BeanFactory;
+import org.springframework.core.NestedExceptionUtils;
+import org.springframework.kafka.core.KafkaAdmin;
 
 /** The clients of a check: one for each cluster and login, kept until it ends, because connecting takes most of its requests. */
 final class Connections implements AutoCloseable {
@@ -44,6 +52,45 @@ final class Connections implements AutoCloseable {
         } finally {
             spend(Time.system().nanos() - start);
         }
+    }
+
+    /** Runs a check on the cluster of a {@code KafkaAdmin}, and tells a cluster that cannot be asked from topics that differ. */
+    StartUpResult check(KafkaAdmin admin, BiFunction<TopicReconciler, Duration, StartUpResult> check) {
+        StartUpResult result;
+        try {
+            result = call(admin.getConfigurationProperties(), check);
+        } catch (ClusterObservationException e) {
+            throw new UnreachableException(
+                    e.gap().kind() == Gap.Kind.UNREACHABLE
+                            ? timedOut(e.gap().cause())
+                            : e.gap().cause(),
+                    e);
+        } catch (KafkaException e) {
+            throw new UnreachableException(e.getMessage() + ": " + NestedExceptionUtils.getMostSpecificCause(e), e);
+        } catch (IllegalArgumentException e) {
+            throw Refusals.notPossible(e);
+        }
+        List<StepResult> failed = result.details().results().stream()
+                .filter(step -> !step.isSuccess())
+                .toList();
+        if (!result.isSuccess()
+                && failed.stream()
+                        .allMatch(step -> step.outcome() == StepResult.Outcome.UNREACHABLE
+                                || step.outcome() == StepResult.Outcome.NOT_USABLE_YET)
+                && result.violations().stream().allMatch(drift -> isUnanswered(drift, failed))) {
+            throw new UnreachableException(timedOut(result.describe()), null);
+        }
+        return result;
+    }
+
+    private static boolean isUnanswered(TopicDrift drift, List<StepResult> failed) {
+        return failed.stream().anyMatch(step -> step.step().topic().equals(drift.topic()))
+                || (drift instanceof TopicDrift.NotReadable unread
+                        && unread.gap().kind() == Gap.Kind.UNREACHABLE);
+    }
+
+    private String timedOut(String cause) {
+        return "no response within the timeout of " + timeout.toMillis() + " ms; " + cause;
     }
 
     private synchronized Duration spend(long nanos) {

@@ -31,6 +31,8 @@ import org.springframework.kafka.core.KafkaAdmin;
 @ConditionalOnBean(QuorateProperties.class)
 @ConditionalOnProperty(name = "quorate.health.enabled", matchIfMissing = true)
 final class MonitorAutoConfiguration {
+    static final String MONITOR = "quorateHealthMonitor";
+
     /** With several {@code KafkaAdmin} beans and no primary one, there is no {@code HealthMonitor} bean. */
     static final class HasSomethingToMonitor extends AnyNestedCondition {
         HasSomethingToMonitor() {
@@ -48,7 +50,7 @@ final class MonitorAutoConfiguration {
     @ConditionalOnSingleCandidate(KafkaAdmin.class)
     static class Monitor {
         /** Lazy, so that there is neither a thread nor a connection as long as nobody asks. */
-        @Bean(destroyMethod = "close")
+        @Bean(name = MONITOR, destroyMethod = "close")
         @Lazy
         @ConditionalOnMissingBean
         HealthMonitor quorateHealthMonitor(

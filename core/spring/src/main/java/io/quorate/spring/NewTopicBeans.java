@@ -30,12 +30,7 @@ final class NewTopicBeans {
     private static <T> Stream<T> available(ConfigurableListableBeanFactory beans, Class<T> type) {
         List<T> found = new ArrayList<>();
         for (String name : beans.getBeanNamesForType(type, false, false)) {
-            String owner = beans.containsBeanDefinition(name)
-                    ? beans.getBeanDefinition(name).getFactoryBeanName()
-                    : null;
-            // Where circular references are allowed, Spring would call the method before the owner's fields are
-            // injected.
-            if (!beans.containsSingleton(name) && owner != null && beans.isCurrentlyInCreation(owner)) {
+            if (isWaiting(beans, name)) {
                 continue;
             }
             try {
@@ -50,6 +45,22 @@ final class NewTopicBeans {
             }
         }
         return found.stream();
+    }
+
+    /** The beans whose configuration class is still being created. */
+    static List<String> waiting(ConfigurableListableBeanFactory beans) {
+        return Stream.of(NewTopic.class, KafkaAdmin.NewTopics.class)
+                .flatMap(type -> Stream.of(beans.getBeanNamesForType(type, false, false)))
+                .filter(name -> isWaiting(beans, name))
+                .toList();
+    }
+
+    /** Where circular references are allowed, Spring would call the method before the fields of its class are injected. */
+    private static boolean isWaiting(ConfigurableListableBeanFactory beans, String name) {
+        String owner = beans.containsBeanDefinition(name)
+                ? beans.getBeanDefinition(name).getFactoryBeanName()
+                : null;
+        return !beans.containsSingleton(name) && owner != null && beans.isCurrentlyInCreation(owner);
     }
 
     /** Registered by {@code @RetryableTopic}, with values that the user may not have chosen. */

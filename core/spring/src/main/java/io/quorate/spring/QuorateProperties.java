@@ -23,7 +23,7 @@ import org.springframework.core.io.Resource;
  * @param clusterId Id of the cluster that the topics are for. Any other one is refused.
  * @param topicsFile File that declares topics and rules in place of these properties, such as 'classpath:topics.yml'.
  * @param startup What happens to topics when the application starts.
- * @param clients Settings of the producers and consumers of Spring Boot.
+ * @param clients Settings of the producers and consumers of the application.
  * @param health Health and metrics of the topics that the application uses.
  */
 @ConfigurationProperties(prefix = "quorate", ignoreUnknownFields = false)
@@ -80,8 +80,8 @@ record QuorateProperties(
     /**
      * The properties below {@code quorate.clients}.
      *
-     * @param producer What the producers of Spring Boot are to be good at. Settings of your own win.
-     * @param consumer What the consumers of Spring Boot are to be good at. Settings of your own win.
+     * @param producer What the producers of the application are to be good at. Settings of your own win.
+     * @param consumer What the consumers of the application are to be good at. Settings of your own win.
      * @param audit Whether the log tells what is wrong with the settings of producers and consumers.
      */
     record Clients(

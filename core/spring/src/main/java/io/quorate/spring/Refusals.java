@@ -2,7 +2,6 @@
 package io.quorate.spring;
 
 import java.util.List;
-import java.util.Locale;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.springframework.boot.SpringBootVersion;
@@ -15,14 +14,10 @@ final class Refusals {
 
     private Refusals() {}
 
-    static StartRefusedException drift(String drifts, List<String> namedByVariables) {
+    static StartRefusedException drift(String drifts, List<String> hints) {
         return new StartRefusedException(
                 drifts,
-                namedByVariables.stream()
-                                .map(topic -> "Only an environment variable names topic " + topic
-                                        + ", so no mode creates it. Correct the variable," + " or set QUORATE_TOPICS_"
-                                        + topic.toUpperCase(Locale.ROOT) + "_NAME to the topic's name.\n")
-                                .collect(Collectors.joining())
+                hints.stream().map(hint -> hint + "\n").collect(Collectors.joining())
                         + "Apply the fixes above, or correct the declaration (quorate.topics, or the NewTopic bean). A mode is set by"
                         + " quorate.startup.mode. Consent is given by quorate.startup.consents.<topic>=<risk>, and counts with"
                         + " quorate.startup.mode=reconcile.\n"
@@ -66,7 +61,7 @@ final class Refusals {
                 missing + "In tests without Kafka, " + WITHOUT_CHECK);
     }
 
-    static StartRefusedException unreachable(KafkaAdmin admin, TopicCheck.UnreachableException cause) {
+    static StartRefusedException unreachable(KafkaAdmin admin, UnreachableException cause) {
         return new StartRefusedException(
                 "The topics could not be checked, because the Kafka cluster at "
                         + admin.getConfigurationProperties().get(AdminClientConfig.BOOTSTRAP_SERVERS_CONFIG)

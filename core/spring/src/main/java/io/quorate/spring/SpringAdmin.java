@@ -2,10 +2,10 @@
 package io.quorate.spring;
 
 import java.lang.reflect.Field;
-import java.lang.reflect.Method;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.springframework.kafka.core.KafkaAdmin;
 import org.springframework.util.ReflectionUtils;
@@ -20,12 +20,17 @@ record SpringAdmin(String name, KafkaAdmin admin) {
         }
     }
 
-    /** The beans that it would create. None for a mock, a proxy or a subclass that finds its own, which are left alone. */
+    /** A mock, a proxy, or a subclass that finds its own beans or makes its own client. Its beans are left to it. */
+    boolean isOpaque() {
+        return ownFilter().isEmpty()
+                || Stream.of("newTopics", "createAdmin", "getAdminConfig")
+                        .map(method -> ReflectionUtils.findMethod(admin.getClass(), method))
+                        .anyMatch(method -> method != null && method.getDeclaringClass() != KafkaAdmin.class);
+    }
+
+    /** The beans that it would create. */
     List<NewTopic> select(List<NewTopic> beans) {
-        Method finder = ReflectionUtils.findMethod(admin.getClass(), "newTopics");
-        return finder == null || finder.getDeclaringClass() != KafkaAdmin.class
-                ? List.of()
-                : beans.stream().filter(ownFilter().orElse(topic -> false)).toList();
+        return beans.stream().filter(ownFilter().orElse(topic -> true)).toList();
     }
 
     boolean autoCreates() {

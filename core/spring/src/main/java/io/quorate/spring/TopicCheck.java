@@ -5,7 +5,6 @@ import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Topic;
 import io.quorate.internal.NearestName;
-import io.quorate.observe.ClusterObservationException;
 import io.quorate.spring.QuorateProperties.OnDrift;
 import io.quorate.spring.QuorateProperties.OnUnreachable;
 import io.quorate.topic.Mode;
@@ -16,21 +15,17 @@ import io.quorate.topic.TopicPolicies;
 import io.quorate.topic.TopicPolicy;
 import io.quorate.topic.apply.StartUpResult;
 import io.quorate.topic.apply.StepResult;
-import io.quorate.topic.apply.TopicReconciler;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.common.KafkaException;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.kafka.core.KafkaAdmin;
 
 /**
  * The check of one cluster. Core decides what is harmful; this adds what Spring knows: a {@code NewTopic} bean asks for its topic to be
@@ -54,23 +49,27 @@ final class TopicCheck {
         this.declared = cluster.declaredTopics();
     }
 
-    /** The cluster did not respond in time, or refused the login. */
-    static final class UnreachableException extends RuntimeException {
-        private static final long serialVersionUID = 1L;
-
-        UnreachableException(String reason, @Nullable Throwable cause) {
-            super(reason, cause);
-        }
-    }
-
     ClusterTopics cluster() {
         return cluster;
+    }
+
+    /** With only {@code NewTopic} beans, a {@code KafkaAdmin} that is set to wait longer than the check gets its turn. */
+    boolean leavesUnreachableClusterToSpring() {
+        return hasOnlyBeans()
+                && settings.onUnreachable() != OnUnreachable.BACKGROUND
+                && admin.autoCreates()
+                && Duration.ofSeconds(admin.admin().getOperationTimeout()).compareTo(settings.timeout()) > 0;
     }
 
     /** An application that has only {@code NewTopic} beans starts without a cluster in plain Spring, too. */
     boolean mayContinueInBackground() {
         return settings.onUnreachable() == OnUnreachable.BACKGROUND
-                || (!cluster.hasProperties() && !isStrict() && !(admin.autoCreates() && admin.failsFast()));
+                || leavesUnreachableClusterToSpring()
+                || (hasOnlyBeans() && !(admin.autoCreates() && admin.failsFast()));
+    }
+
+    private boolean hasOnlyBeans() {
+        return !cluster.hasProperties() && !isStrict();
     }
 
     /** Checks, and changes what is allowed. Returns whether {@code KafkaAdmin} has work left, after which {@link #verify} is due. */
@@ -142,44 +141,14 @@ final class TopicCheck {
     }
 
     private StartUpResult ensure(Connections connections, TopicPolicies policies, Mode mode) {
-        boolean brief = !admin.autoCreates() && !cluster.hasProperties() && !isStrict();
-        return ensure(
+        boolean brief = !admin.autoCreates() && hasOnlyBeans();
+        return connections.check(
                 admin.admin(),
-                connections,
                 (topics, timeout) -> topics.ensure(
                         policies,
                         mode,
                         brief ? Collections.min(List.of(timeout, WITHOUT_AUTO_CREATE)) : timeout,
                         consents()));
-    }
-
-    static StartUpResult ensure(
-            KafkaAdmin admin, Connections connections, BiFunction<TopicReconciler, Duration, StartUpResult> call) {
-        StartUpResult result;
-        try {
-            result = connections.call(admin.getConfigurationProperties(), call);
-        } catch (ClusterObservationException e) {
-            throw new UnreachableException(e.gap().cause(), e);
-        } catch (KafkaException e) {
-            throw new UnreachableException(
-                    e.getMessage()
-                            + (e.getCause() == null ? "" : ": " + e.getCause().getMessage()),
-                    e);
-        } catch (IllegalArgumentException e) {
-            throw Refusals.notPossible(e);
-        }
-        Set<String> unanswered = result.details().results().stream()
-                .filter(step -> step.outcome() == StepResult.Outcome.UNREACHABLE)
-                .map(step -> step.step().topic())
-                .collect(Collectors.toSet());
-        if (!result.isSuccess()
-                && result.violations().stream()
-                        .allMatch(drift -> unanswered.contains(drift.topic())
-                                || (drift instanceof TopicDrift.NotReadable unread
-                                        && unread.gap().kind() == Gap.Kind.UNREACHABLE))) {
-            throw new UnreachableException(result.describe(), null);
-        }
-        return result;
     }
 
     /** The key of a consent may come from a variable, too. */
@@ -249,14 +218,28 @@ final class TopicCheck {
         return settings.onDrift() == OnDrift.FAIL;
     }
 
+    private Optional<String> hint(TopicDrift drift) {
+        String topic = drift.topic();
+        if (drift instanceof TopicDrift.Missing && cluster.isNamedByVariable(topic)) {
+            return Optional.of("Only an environment variable names topic " + topic
+                    + ", so no mode creates it. Correct the variable," + " or set QUORATE_TOPICS_"
+                    + topic.toUpperCase(Locale.ROOT) + "_NAME to the topic's name.");
+        }
+        String acl = drift instanceof TopicDrift.TooFewPartitions
+                ? "ALTER"
+                : drift instanceof TopicDrift.Config ? "ALTER_CONFIGS" : "CREATE";
+        return isLeftToSpring(drift)
+                ? Optional.of("KafkaAdmin did not change topic " + topic
+                        + " as its bean asks; it logged the reason. It needs the ACL " + acl + " on the topic.")
+                : Optional.empty();
+    }
+
     private void report(StartUpResult result) {
         if (!result.isSuccess() && settings.onDrift() != OnDrift.WARN) {
             throw Refusals.drift(
                     result.describe(),
                     result.violations().stream()
-                            .filter(drift ->
-                                    drift instanceof TopicDrift.Missing && cluster.isNamedByVariable(drift.topic()))
-                            .map(TopicDrift::topic)
+                            .flatMap(drift -> hint(drift).stream())
                             .toList());
         }
         if (result.isSuccess() && !result.hasWarnings()) {

@@ -1,22 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.spring;
 
-import io.quorate.health.HealthPolicy;
-import io.quorate.health.HealthSection;
 import io.quorate.health.TopicReadiness;
 import io.quorate.health.monitor.HealthMonitor;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.EnumSet;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.kafka.core.KafkaAdmin;
 
-/** The monitors behind the health endpoint: the {@code HealthMonitor} bean for the primary cluster, and one for each other cluster. */
+/** The monitors behind the health endpoint: the {@code HealthMonitor} bean for the primary cluster, and one for the topics that it does not cover. */
 final class TopicMonitors implements AutoCloseable {
     private final List<Supplier<TopicsHealth>> parts = new ArrayList<>();
     private final List<HealthMonitor> own = new ArrayList<>();
@@ -24,22 +21,20 @@ final class TopicMonitors implements AutoCloseable {
 
     TopicMonitors(QuorateProperties properties, ConfigurableApplicationContext context) {
         this.startUp = context.getBeanProvider(TopicsAtStart.class);
-        Set<String> primary = new HashSet<>();
         HealthMonitor bean = context.getBeanProvider(HealthMonitor.class).getIfUnique();
+        // A monitor of the application, or of a parent context, may cover other topics than those declared here.
+        boolean coversPrimary = context.containsLocalBean(MonitorAutoConfiguration.MONITOR);
         for (ClusterTopics cluster : clusters(properties, context)) {
-            if (bean != null && cluster.admin().name().equals(DeclaredTopics.PRIMARY)) {
-                primary.addAll(cluster.declaredTopics());
-            } else if (!cluster.declaredTopics().isEmpty()) {
+            boolean covered = coversPrimary && cluster.admin().name().equals(DeclaredTopics.PRIMARY);
+            if (!covered && !cluster.declaredTopics().isEmpty()) {
                 own.add(start(
                         cluster.admin().admin(),
                         cluster.declaredTopics(),
                         properties.health().interval()));
             }
         }
-        if (bean != null) {
-            parts.add(() -> TopicsHealth.of(bean, primary));
-        }
-        own.forEach(monitor -> parts.add(() -> TopicsHealth.of(monitor, Set.of())));
+        Stream.concat(Stream.ofNullable(bean), own.stream())
+                .forEach(monitor -> parts.add(() -> TopicsHealth.of(monitor)));
     }
 
     /** Invalid declarations stop the application only through the start-up check, which may be turned off. */
@@ -53,16 +48,11 @@ final class TopicMonitors implements AutoCloseable {
     }
 
     static HealthMonitor start(KafkaAdmin admin, Set<String> topics, Duration interval) {
-        EnumSet<HealthSection> others = EnumSet.complementOf(
-                EnumSet.of(HealthSection.BROKERS, HealthSection.TOPICS, HealthSection.TOPIC_CONFIGS));
         return HealthMonitor.builder(admin.getConfigurationProperties())
                 .pollInterval(interval)
                 .configInterval(interval)
                 .topics(topics)
                 .withoutGroups()
-                .policy(HealthPolicy.builder()
-                        .notToBeSeen(others.toArray(HealthSection[]::new))
-                        .build())
                 // The topics alone decide: the restart of a broker is no reason to take every instance out of service.
                 .readyWhile(health -> true)
                 .start();

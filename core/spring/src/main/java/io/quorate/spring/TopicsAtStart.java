@@ -50,6 +50,13 @@ final class TopicsAtStart implements InitializingBean, SmartLifecycle, Disposabl
 
     @Override
     public void afterPropertiesSet() {
+        if (properties.startup().newTopics()) {
+            NewTopicBeans.waiting(context.getBeanFactory())
+                    .forEach(bean -> LOGGER.warn(
+                            "A Kafka client is needed while the class that defines the bean {} is being created, so its topics cannot be created"
+                                    + " first, and a broker may auto-create them with one replica. Make the @Bean method static.",
+                            bean));
+        }
         try {
             prepare();
         } catch (BeanCreationException e) {
@@ -100,14 +107,15 @@ final class TopicsAtStart implements InitializingBean, SmartLifecycle, Disposabl
         }
         try {
             step.run();
-        } catch (TopicCheck.UnreachableException e) {
+        } catch (UnreachableException e) {
             StartRefusedException refusal = Refusals.unreachable(admin.admin(), e);
             if (!check.mayContinueInBackground()) {
                 throw refusal;
             }
             LOGGER.warn("{} The application starts, and the check continues in the background.", refusal.wrong());
             unreachable.add(admin.name());
-            admin.withhold(topic -> true);
+            boolean springsTurn = check.leavesUnreachableClusterToSpring();
+            admin.withhold(topic -> !springsTurn);
         }
     }
 

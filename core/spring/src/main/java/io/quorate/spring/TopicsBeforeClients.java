@@ -110,12 +110,12 @@ final class TopicsBeforeClients implements BeanPostProcessor, SmartInitializingS
             return;
         }
         try {
-            TopicCheck.ensure(
-                    admin,
-                    beans.getBean(Connections.class),
-                    (topics, timeout) ->
-                            topics.ensure(TopicPolicies.builder().clusterId(id).build(), Mode.VALIDATE, timeout));
-        } catch (TopicCheck.UnreachableException e) {
+            beans.getBean(Connections.class)
+                    .check(
+                            admin,
+                            (topics, timeout) -> topics.ensure(
+                                    TopicPolicies.builder().clusterId(id).build(), Mode.VALIDATE, timeout));
+        } catch (UnreachableException e) {
             throw Refusals.unreachable(admin, e);
         }
     }

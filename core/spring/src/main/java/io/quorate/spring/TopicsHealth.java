@@ -3,11 +3,8 @@ package io.quorate.spring;
 
 import io.quorate.health.TopicReadiness;
 import io.quorate.health.monitor.HealthMonitor;
-import io.quorate.health.monitor.HealthSnapshot;
 import io.quorate.health.monitor.ProbeAnswer;
 import java.util.List;
-import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -28,17 +25,15 @@ record TopicsHealth(TopicReadiness.Status status, String reason) {
                         .collect(Collectors.joining("; ")));
     }
 
-    /** A monitor of the whole cluster knows nothing of the application's topics, so they are looked up in its last snapshot. */
-    static TopicsHealth of(HealthMonitor monitor, Set<String> declared) {
-        Optional<HealthSnapshot> last = monitor.latest();
+    static TopicsHealth of(HealthMonitor monitor) {
+        boolean polled = monitor.latest().isPresent();
         ProbeAnswer answer = monitor.readiness();
-        Optional<TopicReadiness> topics = monitor.topicReadiness()
-                .or(() -> last.flatMap(HealthSnapshot::state).map(state -> TopicReadiness.of(declared, state)));
-        if (last.isEmpty()) {
-            return new TopicsHealth(TopicReadiness.Status.UNKNOWN, answer.reason());
+        if (!answer.ok()) {
+            return new TopicsHealth(
+                    polled ? TopicReadiness.Status.DOWN : TopicReadiness.Status.UNKNOWN, answer.reason());
         }
-        return topics.filter(found -> answer.ok() || found.status() == TopicReadiness.Status.DOWN)
-                .map(found -> new TopicsHealth(found.status(), found.reason()))
-                .orElse(new TopicsHealth(TopicReadiness.Status.DOWN, answer.reason()));
+        return monitor.topicReadiness()
+                .map(topics -> new TopicsHealth(topics.status(), topics.reason()))
+                .orElse(new TopicsHealth(TopicReadiness.Status.UP, answer.reason()));
     }
 }

@@ -5,8 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.topic.TopicPolicies;
 import io.quorate.topic.TopicPolicy;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.util.Objects;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -16,7 +21,7 @@ import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.assertj.AssertableApplicationContext;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
-/** What needs no broker: nobody listens where these applications look for one. */
+/** What needs no broker: these applications look for one at a socket that never responds. */
 class QuorateAutoConfigurationTest {
     /** Without the twins for Spring Boot 4: here both lines stand side by side, as nowhere else. */
     private static final String[] OURS = {
@@ -26,11 +31,27 @@ class QuorateAutoConfigurationTest {
         "ClientPresetsAutoConfiguration"
     };
 
+    private static ServerSocket silent;
+
     private final ApplicationContextRunner withoutKafka =
             new ApplicationContextRunner().withConfiguration(AutoConfigurations.of(ours()));
     private final ApplicationContextRunner application = withoutKafka
             .withConfiguration(AutoConfigurations.of(KafkaAutoConfiguration.class))
-            .withPropertyValues("spring.kafka.bootstrap-servers=localhost:1", "quorate.startup.timeout=200ms");
+            .withPropertyValues("spring.kafka.bootstrap-servers=" + address(), "quorate.startup.timeout=200ms");
+
+    @BeforeAll
+    static void bind() throws IOException {
+        silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+    }
+
+    @AfterAll
+    static void close() throws IOException {
+        silent.close();
+    }
+
+    private static String address() {
+        return "localhost:" + silent.getLocalPort();
+    }
 
     private static Class<?>[] ours() {
         return Stream.of(OURS)
@@ -81,7 +102,7 @@ class QuorateAutoConfigurationTest {
     @Test
     void aClusterThatDoesNotAnswerIsToldWithItsAddressAndTheSwitchForTests() {
         application.withPropertyValues("quorate.topics.orders.partitions=3").run(context -> assertThat(refusal(context))
-                .contains("localhost:1", "spring.kafka.bootstrap-servers", "quorate.startup.enabled=false"));
+                .contains(address(), "spring.kafka.bootstrap-servers", "quorate.startup.enabled=false"));
     }
 
     @Test

@@ -4,12 +4,14 @@ package io.quorate.health.monitor;
 import io.quorate.group.ConsumerGroups;
 import io.quorate.health.ClusterHealth;
 import io.quorate.health.HealthPolicy;
+import io.quorate.health.HealthSection;
 import io.quorate.health.HealthStatus;
 import io.quorate.health.probe.BrokerProbe;
 import io.quorate.internal.ClientFeature;
 import io.quorate.internal.admin.AdminClients;
 import io.quorate.time.Time;
 import java.time.Duration;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -32,7 +34,7 @@ public final class HealthMonitorBuilder {
     private Duration callTimeout = Duration.ofSeconds(10);
     private Duration ofConfigs = Duration.ofMinutes(5);
     private Duration ofLogDirs = Duration.ofMinutes(1);
-    private HealthPolicy policy = HealthPolicy.defaults();
+    private @Nullable HealthPolicy policy;
     private Predicate<ClusterHealth> readyWhile =
             health -> health.status() == HealthStatus.HEALTHY || health.status() == HealthStatus.DEGRADED;
     private @Nullable Predicate<String> groups = groupId -> true;
@@ -110,7 +112,7 @@ public final class HealthMonitorBuilder {
     }
 
     /**
-     * Sets when a cluster is healthy. If not set, {@link HealthPolicy#defaults}.
+     * Sets when a cluster is healthy. If not set, {@link HealthPolicy#defaults}; with {@link #topics}, less the sections that are not read.
      *
      * @param rules the policy
      * @return this builder
@@ -133,7 +135,7 @@ public final class HealthMonitorBuilder {
 
     /**
      * Sets the topics that count, for an application that only wants to know whether it can work: beside the brokers nothing
-     * else is asked for, not even a list of topics. {@link HealthPolicy.Builder#notToBeSeen} excuses the rest. If not set, all of
+     * else is asked for, not even a list of topics. A {@link #policy} of your own must excuse the rest. If not set, all of
      * the cluster is looked at.
      *
      * <p>{@link HealthMonitor#topicReadiness()} reports on these topics. They may be created just after the monitor starts, so until it has
@@ -261,7 +263,18 @@ public final class HealthMonitorBuilder {
 
     private MonitorSettings settings() {
         return new MonitorSettings(
-                interval, callTimeout, ofConfigs, ofLogDirs, policy, groups != null, probeEvery, time);
+                interval, callTimeout, ofConfigs, ofLogDirs, effectivePolicy(), groups != null, probeEvery, time);
+    }
+
+    private HealthPolicy effectivePolicy() {
+        if (policy != null || topics == null) {
+            return policy == null ? HealthPolicy.defaults() : policy;
+        }
+        EnumSet<HealthSection> unread = EnumSet.complementOf(
+                EnumSet.of(HealthSection.BROKERS, HealthSection.TOPICS, HealthSection.TOPIC_CONFIGS));
+        return HealthPolicy.builder()
+                .notToBeSeen(unread.toArray(HealthSection[]::new))
+                .build();
     }
 
     private Map<String, Object> configs() {

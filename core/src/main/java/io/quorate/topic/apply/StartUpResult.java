@@ -117,12 +117,12 @@ public final class StartUpResult implements OperationResult {
 
     private String findings() {
         Map<String, StringBuilder> byTopic = new TreeMap<>();
-        violations.forEach(drift -> byTopic.computeIfAbsent(drift.topic(), StringBuilder::new)
+        violations.forEach(drift -> byTopic.computeIfAbsent(drift.topic(), topic -> new StringBuilder(topic))
                 .append("\n    ")
                 .append(drift.describe())
                 .append("\n    -> ")
                 .append(remedy(drift)));
-        warnings.forEach(drift -> byTopic.computeIfAbsent(drift.topic(), StringBuilder::new)
+        warnings.forEach(drift -> byTopic.computeIfAbsent(drift.topic(), topic -> new StringBuilder(topic))
                 .append("\n    warning: ")
                 .append(drift.describe())
                 .append(suggestion(drift).map(text -> "; " + text).orElse("")));
@@ -133,19 +133,24 @@ public final class StartUpResult implements OperationResult {
     }
 
     private Optional<String> suggestion(TopicDrift drift) {
-        return Optional.ofNullable(nearestNames.get(drift.topic())).map(name -> "did you mean " + name + "?");
+        return Optional.ofNullable(nearestNames.get(drift.topic()))
+                .filter(name -> !hasFailedStep(drift))
+                .map(name -> "did you mean " + name + "?");
     }
 
     private String remedy(TopicDrift drift) {
         String remedy = details.after().tooFewBrokers(drift).orElseGet(() -> {
             if (drift instanceof TopicDrift.ReplicationFactor) {
-                return "declare the factor that it has, or change it with a tool: a start-up check copies no replicas";
+                return "add replicas with a tool (mode reassign), or declare the factor that it has: a start-up check copies no replicas";
             }
-            boolean tried = details.results().stream()
-                    .anyMatch(step -> !step.isSuccess() && step.step().topic().equals(drift.topic()));
-            return tried ? "remove the cause of the failed change below" : drift.remedy();
+            return hasFailedStep(drift) ? "remove the cause of the failed change below" : drift.remedy();
         });
         return suggestion(drift).map(text -> text + " If not, " + remedy).orElse(remedy);
+    }
+
+    private boolean hasFailedStep(TopicDrift drift) {
+        return details.results().stream()
+                .anyMatch(step -> !step.isSuccess() && step.step().topic().equals(drift.topic()));
     }
 
     private Stream<String> steps(boolean done) {

@@ -5,6 +5,7 @@ import io.quorate.cluster.Gap;
 import io.quorate.topic.Mode;
 import io.quorate.topic.TopicDrift;
 import io.quorate.topic.TopicPolicies;
+import io.quorate.topic.TopicStep;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -47,7 +48,7 @@ final class StartUpRetry {
     Optional<String> reason(ReconcileResult result) {
         List<TopicDrift> open =
                 result.after().violations().stream().filter(matters).toList();
-        if (open.isEmpty() && !waitsForOthers) {
+        if (!waitsForOthers && (open.isEmpty() || isRejectedForGood(open, result))) {
             return Optional.empty();
         }
         return result.results().stream()
@@ -56,6 +57,17 @@ final class StartUpRetry {
                 .findFirst()
                 .or(() -> describe(open.stream().filter(drift -> mayPass(drift, result))))
                 .or(() -> unconfirmed-- > 0 ? describe(open.stream()) : Optional.empty());
+    }
+
+    /** Another attempt could only hide the reason: a broker mutes the connection of a client that exceeded its quota. */
+    private static boolean isRejectedForGood(List<TopicDrift> open, ReconcileResult result) {
+        return result.results().stream()
+                        .anyMatch(step -> step.step() instanceof TopicStep.Create
+                                && (step.outcome() == StepResult.Outcome.DENIED
+                                        || step.outcome() == StepResult.Outcome.REFUSED_BY_BROKER))
+                && open.stream()
+                        .noneMatch(drift ->
+                                drift instanceof TopicDrift.Missing missing && needsMoreBrokers(missing, result));
     }
 
     private static Optional<String> describe(Stream<TopicDrift> drifts) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.topic.apply;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -15,7 +16,9 @@ import io.quorate.topic.TopicPolicies;
 import io.quorate.topic.TopicsViolatedException;
 import io.quorate.topic.yaml.TopicPolicyFile;
 import java.lang.reflect.Proxy;
+import java.time.Duration;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -30,6 +33,9 @@ import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.PolicyViolationException;
+import org.apache.kafka.common.quota.ClientQuotaAlteration;
+import org.apache.kafka.common.quota.ClientQuotaEntity;
+import org.apache.kafka.common.quota.ClientQuotaFilter;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
@@ -96,6 +102,8 @@ class StartUpCheckIT {
                             .isSuccess())
                     .isFalse();
 
+            assertQuotaIsNamed(cluster);
+
             Live.get(cluster.admin()
                     .createTopics(List.of(new NewTopic("moving", Map.of(0, List.of(1, 2)))))
                     .all());
@@ -119,6 +127,36 @@ class StartUpCheckIT {
             assertThatThrownBy(() -> topics.require(declare("movng: {partitions: 1}"), Live.LONG_ENOUGH))
                     .isInstanceOf(TopicsViolatedException.class)
                     .hasMessageContaining("did you mean moving?");
+        }
+    }
+
+    /** The first topic overdraws the quota for minutes, and the broker mutes the connection. */
+    private static void assertQuotaIsNamed(TestCluster cluster) {
+        var entity = new ClientQuotaEntity(Map.of(ClientQuotaEntity.CLIENT_ID, "limited"));
+        var rate = new ClientQuotaAlteration.Op("controller_mutation_rate", 0.1);
+        Live.get(cluster.admin()
+                .alterClientQuotas(List.of(new ClientQuotaAlteration(entity, List.of(rate))))
+                .all());
+        Live.until(
+                () -> Live.get(cluster.admin()
+                        .describeClientQuotas(ClientQuotaFilter.all())
+                        .entities()),
+                all -> !all.isEmpty());
+        Map<String, Object> config = new HashMap<>(cluster.clientConfig());
+        config.putAll(Map.of("client.id", "limited", "request.timeout.ms", 1000));
+        Admin limited = Admin.create(config);
+        try {
+            StartUpResult result = TopicReconciler.using(limited)
+                    .ensure(
+                            declare(
+                                    "one: {partitions: 20, replicationFactor: 1}, two: {partitions: 20, replicationFactor: 1}"),
+                            Mode.CREATE_MISSING,
+                            Duration.ofSeconds(10));
+
+            assertThat(result.isSuccess()).isFalse();
+            assertThat(result.describe()).contains("controller_mutation_rate").doesNotContain("did you mean");
+        } finally {
+            limited.close(Duration.ofMillis(1));
         }
     }
 
@@ -165,7 +203,11 @@ class StartUpCheckIT {
                 .toCompletionStage()
                 .toCompletableFuture()
                 .handle((topics, error) -> error == null
-                        ? topics.get(topic).partitions().get(0).replicas().size()
+                        ? requireNonNull(topics.get(topic))
+                                .partitions()
+                                .get(0)
+                                .replicas()
+                                .size()
                         : 0));
     }
 
@@ -181,7 +223,9 @@ class StartUpCheckIT {
                         .toCompletionStage()
                         .toCompletableFuture()
                         .handle((configs, error) -> error == null
-                                ? configs.get(resource).get(MIN_ISR).value()
+                                ? requireNonNull(configs.get(resource))
+                                        .get(MIN_ISR)
+                                        .value()
                                 : "")),
                 value -> !value.isEmpty());
         assertThat(found).as("min ISR of " + topic).isEqualTo(String.valueOf(minIsr));

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package startup;
 
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.common.acl.AclOperation;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -148,10 +151,60 @@ abstract class BeanCases {
     @Test
     void withOnlyBeansItStartsWithoutAClusterUnlessKafkaAdminFailsFast() throws Exception {
         try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
-            App app = App.of(Map.of("bootstrap.servers", "127.0.0.1:" + silent.getLocalPort()), "quorate.startup.timeout=500ms").with(topic("orders", 1, 1));
+            App app = App.of(Map.of("bootstrap.servers", "127.0.0.1:" + silent.getLocalPort()),
+                    "quorate.startup.timeout=1s", "spring.kafka.admin.operation-timeout=1s", "spring.kafka.admin.close-timeout=0s")
+                    .with(topic("orders", 1, 1));
+            App failFast = app.with("spring.kafka.admin.fail-fast=true");
 
             assertThat(app.starts()).contains("continues in the background");
-            assertThat(app.with("spring.kafka.admin.fail-fast=true").fails()).contains("could not be reached");
+            assertThat(failFast.fails()).contains("could not be reached", "1000 ms");
+            assertThat(failFast.with("quorate.startup.timeout=200ms").fails()).as("KafkaAdmin waits longer").contains("Could not configure topics");
         }
+    }
+
+    @Test
+    void aKafkaAdminThatMakesItsOwnClientKeepsItsBeans() throws Exception {
+        KafkaAdmin own = new KafkaAdmin(Map.of()) {
+            @Override
+            protected Admin createAdmin() {
+                return Admin.create(kafka.cluster().clientConfig());
+            }
+        };
+
+        assertThat(kafka.app().bean("own", KafkaAdmin.class, own).with(topic("own-client", 4, 3)).starts()).contains("NewTopic beans are left to");
+        assertThat(kafka.shape("own-client")).startsWith("4/3/");
+    }
+
+    static class SendsAndDeclares {
+        SendsAndDeclares(KafkaTemplate<String, String> template) throws Exception {
+            template.send("in-time", 3, "key", "value").get();
+        }
+
+        @Bean
+        static NewTopic inTime() {
+            return topic("in-time", 4, 3);
+        }
+
+        @Bean
+        NewTopic afterwards() {
+            return topic("afterwards", 1, 3);
+        }
+    }
+
+    @Test
+    void aClassThatSendsWhileItIsCreatedGetsItsStaticBeansFirst() throws Exception {
+        assertThat(kafka.app().with(SendsAndDeclares.class).starts()).contains("bean afterwards", "static");
+
+        assertThat(kafka.shape("in-time")).isEqualTo("4/3/2");
+        assertThat(kafka.shape("afterwards")).isEqualTo("1/3/2");
+    }
+
+    @Test
+    void aRefusalNamesWhatKafkaAdminOrTheClientLacks() throws Exception {
+        kafka.create(topic("reader-few", 1, 1));
+
+        assertThat(App.of(kafka.principal("reader", AclOperation.READ)).with(topic("reader-few", 2, 1)).fails()).contains("needs the ACL ALTER");
+        assertThat(App.of(Map.of("bootstrap.servers", kafka.cluster().bootstrapServers(), "security.protocol", "SASL_PLAINTEXT"), "quorate.topics.any=").fails())
+                .containsPattern("could not be reached \\([^\n]*JAAS");
     }
 }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package startup;
 
+import java.util.Set;
+import io.quorate.health.monitor.HealthMonitor;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -94,6 +96,18 @@ abstract class DeclarationCases {
             App.eventually(() -> assertThat(App.health(context)).startsWith("UP"));
             kafka.cluster().admin().deleteTopics(List.of("gone")).all().get();
             App.eventually(() -> assertThat(App.health(context)).startsWith("DOWN").contains("gone"));
+        });
+    }
+
+    @Test
+    void aMonitorOfOtherTopicsDoesNotHideADeclaredOne() throws Exception {
+        kafka.create(topic("watched", 1, 3), topic("unwatched", 1, 3));
+        HealthMonitor own = HealthMonitor.builder(kafka.cluster().clientConfig()).topics(Set.of("watched")).withoutGroups().start();
+
+        kafka.app("quorate.topics.unwatched.partitions=1").bean("own", HealthMonitor.class, own).withHealth().starts(context -> {
+            App.eventually(() -> assertThat(App.health(context)).startsWith("UP"));
+            kafka.cluster().admin().deleteTopics(List.of("unwatched")).all().get();
+            App.eventually(() -> assertThat(App.health(context)).startsWith("DOWN").contains("unwatched"));
         });
     }
 
