@@ -117,6 +117,11 @@ final class Observation {
             answers.add(into(state::topics, topicReader.askTopics(names, unlisted)));
         }
         if (sections.contains(Section.TOPIC_CONFIGS)) {
+            // For a few named topics, waiting is cheaper than the second connection that a parallel request would open.
+            if (!topics.listing()) {
+                answers.forEach(Runnable::run);
+                answers.clear();
+            }
             answers.add(into(state::topicConfigs, configReader.askTopics(names, unlisted)));
         }
         return answers;
