@@ -50,7 +50,7 @@ class ShopApplicationTest {
 
     @Test
     void theApplicationIsReadyAsLongAsItsTopicsAre() throws Exception {
-        await(() -> get("/actuator/health/readiness").contains("the topics can be written and read"));
+        await(() -> get("/actuator/health/readiness").contains("1 topic exists, every partition has a leader"));
 
         assertThat(get("/actuator/health/readiness")).contains("\"quorate\"").doesNotContain("DOWN", "UNKNOWN");
     }
