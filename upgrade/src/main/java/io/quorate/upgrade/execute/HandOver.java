@@ -42,7 +42,7 @@ final class HandOver {
         return decider().stream().anyMatch(plan.brokerIds()::contains);
     }
 
-    private OptionalInt decider() {
+    OptionalInt decider() {
         return ZooKeeperTexts.controller(zooKeeper.read(Place.CONTROLLER).orElse(""));
     }
 

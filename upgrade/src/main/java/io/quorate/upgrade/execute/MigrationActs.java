@@ -56,7 +56,11 @@ final class MigrationActs {
                 roll(Era.KRAFT, rolls.brokers(Roll.Purpose.BACK_TO_MIGRATION_MODE), BrokerMode.MIGRATION);
             case HAND_OVER -> handOver().perform();
             case BACK_TO_ZOOKEEPER ->
-                roll(Era.ZOOKEEPER, rolls.brokers(Roll.Purpose.BACK_TO_ZOOKEEPER_MODE), BrokerMode.ZOOKEEPER);
+                roll(
+                        Era.ZOOKEEPER,
+                        rolls.brokers(
+                                Roll.Purpose.BACK_TO_ZOOKEEPER_MODE, handOver().decider()),
+                        BrokerMode.ZOOKEEPER);
             case REMOVE_CONTROLLERS -> {
                 controllers(Era.ZOOKEEPER).stop();
                 controllers(Era.ZOOKEEPER).wipe();

@@ -33,8 +33,12 @@ final class MigrationRolls {
 
     /** The broker that decides with ZooKeeper goes last: each election is one more for its clients. */
     Roll brokers(Roll.Purpose purpose) {
+        return brokers(purpose, plan.survey().cluster().zookeeperController());
+    }
+
+    /** For a controller that was elected after the plan was made. */
+    Roll brokers(Roll.Purpose purpose, OptionalInt controller) {
         List<Integer> order = new ArrayList<>(plan.brokerIds());
-        OptionalInt controller = plan.survey().cluster().zookeeperController();
         if (controller.isPresent() && order.remove(Integer.valueOf(controller.getAsInt()))) {
             order.add(controller.getAsInt());
         }

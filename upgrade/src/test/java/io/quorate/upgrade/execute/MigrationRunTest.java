@@ -14,6 +14,7 @@ import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -84,6 +85,19 @@ class MigrationRunTest {
             assertIn(migration, BrokerMode.ZOOKEEPER, "killed at record " + record);
         }
         throw new AssertionError("There are more than " + MOST_RECORDS + " records");
+    }
+
+    @Test
+    void rollbackRestartsTheNewlyElectedControllerLast() {
+        SimulatedMigration migration = new SimulatedMigration();
+        run(migration, Mode.ROLL);
+
+        run(migration, Mode.ROLL_BACK);
+
+        assertThat(migration.read(Place.CONTROLLER)).contains("{\"brokerid\":1}");
+        assertThat(migration.simulation.cluster().rounds)
+                .filteredOn(round -> Set.of(1, 2, 3).containsAll(round))
+                .endsWith(Set.of(2), Set.of(3), Set.of(1));
     }
 
     @Test

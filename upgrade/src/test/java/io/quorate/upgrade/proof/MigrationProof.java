@@ -47,7 +47,12 @@ record MigrationProof(TestCluster cluster, Proof proof, TestClusterMigration mig
 
     /** Plans anew, and carries one part out to its end. */
     UpgradeResult end(BiFunction<ZooKeeperMigration, MigrationPlan, UpgradeExecution> part, Outcome expected) {
-        return proof.end(part.apply(coordinator(), migration.plan()), expected);
+        try {
+            return proof.end(part.apply(coordinator(), migration.plan()), expected);
+        } catch (RuntimeException | AssertionError e) {
+            cluster.keepFiles();
+            throw e;
+        }
     }
 
     /** Plans anew, and begins or goes on. */
