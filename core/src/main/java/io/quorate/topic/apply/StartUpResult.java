@@ -141,7 +141,8 @@ public final class StartUpResult implements OperationResult {
     private String remedy(TopicDrift drift) {
         String remedy = details.after().tooFewBrokers(drift).orElseGet(() -> {
             if (drift instanceof TopicDrift.ReplicationFactor) {
-                return "add replicas with a tool (mode reassign), or declare the factor that it has: a start-up check copies no replicas";
+                return "declare the topic's current replication factor, or change it outside the start-up check: "
+                        + drift.remedy();
             }
             return hasFailedStep(drift) ? "remove the cause of the failed change below" : drift.remedy();
         });

@@ -102,6 +102,7 @@ class StartUpCheckIT {
                             .isSuccess())
                     .isFalse();
 
+            assertRemedyFitsTooManyReplicas(cluster);
             assertQuotaIsNamed(cluster);
 
             Live.get(cluster.admin()
@@ -131,6 +132,18 @@ class StartUpCheckIT {
     }
 
     /** The first topic overdraws the quota for minutes, and the broker mutes the connection. */
+    private static void assertRemedyFitsTooManyReplicas(TestCluster cluster) {
+        StartUpResult fewer = ensure(cluster.admin(), "serverless: {partitions: 1, replicationFactor: 2, exact: true}");
+        assertThat(fewer.isSuccess()).isFalse();
+        assertThat(fewer.describe())
+                .contains("declare the topic's current replication factor", "consent to DURABILITY")
+                .doesNotContain("add replicas");
+
+        ensure(cluster.admin(), "serverless: {partitions: 1, replicationFactor: 3, exact: true}")
+                .throwIfFailed();
+        assertDurability(cluster, "serverless", 3, 1);
+    }
+
     private static void assertQuotaIsNamed(TestCluster cluster) {
         var entity = new ClientQuotaEntity(Map.of(ClientQuotaEntity.CLIENT_ID, "limited"));
         var rate = new ClientQuotaAlteration.Op("controller_mutation_rate", 0.1);
