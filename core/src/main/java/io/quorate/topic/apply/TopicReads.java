@@ -6,7 +6,9 @@ import io.quorate.cluster.Observed;
 import io.quorate.cluster.OngoingReassignment;
 import io.quorate.cluster.Topic;
 import io.quorate.internal.NearestName;
+import io.quorate.internal.ReplicaLists;
 import io.quorate.internal.admin.AdminCalls;
+import io.quorate.internal.poll.Poller;
 import io.quorate.observe.ClusterObserver;
 import io.quorate.observe.Section;
 import io.quorate.time.Time;
@@ -28,7 +30,6 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -39,6 +40,10 @@ import org.apache.kafka.common.TopicPartition;
  */
 final class TopicReads {
     private static final Duration MAX_RESERVE = Duration.ofSeconds(2);
+    /** How far a busy broker's metadata may be behind the controller's. No request tells how far it is. */
+    private static final Duration METADATA_LAG = Duration.ofSeconds(5);
+
+    private static final Duration METADATA_POLL = Duration.ofMillis(200);
 
     private final AdminCalls calls;
     private final Time time;
@@ -118,19 +123,42 @@ final class TopicReads {
         if (before.value().isEmpty() || report.drifts().stream().noneMatch(TopicReads::isAboutReplicas)) {
             return report;
         }
-        // A move may have ended between the two reads. This time the topics are read between two listings.
-        ClusterState again =
-                state(policies, state.topicConfigs().orElse(Map.of()).keySet());
+        // A move may have ended between the two reads, and the broker that describes the topic may not know that yet.
+        Set<String> withConfigs = state.topicConfigs().orElse(Map.of()).keySet();
         Map<TopicPartition, OngoingReassignment> moves = new LinkedHashMap<>();
-        Stream.of(
-                        before,
-                        calls().replicas()
-                                .ongoing(again.topics().orElse(Map.of()).values()))
-                .flatMap(listing -> listing.orElse(List.of()).stream())
+        before.orElse(List.of()).forEach(move -> moves.put(move.partition(), move));
+        return policies.validate(Poller.every(METADATA_POLL, time)
+                .timeout(waitAtMost(METADATA_LAG))
+                .until(
+                        "the end of a reassignment",
+                        () -> withMoves(state(policies, withConfigs), moves),
+                        again -> !mayBeStale(policies, again))
+                .last());
+    }
+
+    /** Keeps the moves of earlier listings, because a broker may still describe their old replicas. */
+    private ClusterState withMoves(ClusterState state, Map<TopicPartition, OngoingReassignment> moves) {
+        calls().replicas()
+                .ongoing(state.topics().orElse(Map.of()).values())
+                .orElse(List.of())
                 .forEach(move -> moves.put(move.partition(), move));
-        return policies.validate(again.toBuilder()
+        return state.toBuilder()
                 .reassignments(Observed.present(List.copyOf(moves.values())))
-                .build());
+                .build();
+    }
+
+    /** Whether a partition with too many replicas looks like the last moment of a reassignment. */
+    private static boolean mayBeStale(TopicPolicies policies, ClusterState state) {
+        for (TopicDrift drift : policies.validate(state).drifts()) {
+            Topic topic = state.topic(drift.topic()).orElse(null);
+            if (topic != null
+                    && drift instanceof TopicDrift.ReplicationFactor factor
+                    && ReplicaLists.unconfirmed(state, topic).stream()
+                            .anyMatch(index -> topic.targetReplicationFactor(index) > factor.declared())) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private static List<Topic> unsettled(ClusterState state) {

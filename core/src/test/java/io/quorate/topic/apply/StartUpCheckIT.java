@@ -18,15 +18,22 @@ import io.quorate.topic.yaml.TopicPolicyFile;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.DescribeTopicsResult;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.common.KafkaFuture;
+import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
@@ -103,6 +110,7 @@ class StartUpCheckIT {
                     .isFalse();
 
             assertRemedyFitsTooManyReplicas(cluster);
+            assertStaleMetadataIsNoDrift(cluster);
             assertQuotaIsNamed(cluster);
 
             Live.get(cluster.admin()
@@ -131,7 +139,39 @@ class StartUpCheckIT {
         }
     }
 
-    /** The first topic overdraws the quota for minutes, and the broker mutes the connection. */
+    /** The controller has completed a move from [1, 2] to [1, 3], and the broker that responds does not know it yet. */
+    private static void assertStaleMetadataIsNoDrift(TestCluster cluster) {
+        Live.get(cluster.admin()
+                .createTopics(List.of(new NewTopic("moved", Map.of(0, List.of(1, 3)))))
+                .all());
+        Live.until(() -> replicas(cluster, "moved"), count -> count == 2);
+        TopicPolicies moved = declare("moved: {partitions: 1, replicationFactor: 2, exact: true}");
+
+        assertThat(TopicReconciler.using(stale(cluster, 4))
+                        .require(moved, Live.LONG_ENOUGH)
+                        .hasWarnings())
+                .isFalse();
+        assertThatThrownBy(() ->
+                        TopicReconciler.using(stale(cluster, Integer.MAX_VALUE)).require(moved, Duration.ofSeconds(6)))
+                .as("a third replica that stays")
+                .isInstanceOf(TopicsViolatedException.class);
+    }
+
+    private static Admin stale(TestCluster cluster, int responses) {
+        List<Node> nodes = Live.get(cluster.admin().describeCluster().nodes()).stream()
+                .sorted(Comparator.comparing(Node::id))
+                .toList();
+        var partition = new TopicPartitionInfo(0, nodes.get(0), nodes, nodes.subList(0, 2));
+        var topic = KafkaFuture.completedFuture(new TopicDescription("moved", false, List.of(partition)));
+        AtomicInteger left = new AtomicInteger(responses);
+        return (Admin) Proxy.newProxyInstance(
+                Admin.class.getClassLoader(),
+                new Class<?>[] {Admin.class},
+                (proxy, method, arguments) -> method.getName().equals("describeTopics") && left.getAndDecrement() > 0
+                        ? new DescribeTopicsResult(null, Map.of("moved", topic)) {}
+                        : method.invoke(cluster.admin(), arguments));
+    }
+
     private static void assertRemedyFitsTooManyReplicas(TestCluster cluster) {
         StartUpResult fewer = ensure(cluster.admin(), "serverless: {partitions: 1, replicationFactor: 2, exact: true}");
         assertThat(fewer.isSuccess()).isFalse();
@@ -144,6 +184,7 @@ class StartUpCheckIT {
         assertDurability(cluster, "serverless", 3, 1);
     }
 
+    /** The first topic overdraws the quota for minutes, and the broker mutes the connection. */
     private static void assertQuotaIsNamed(TestCluster cluster) {
         var entity = new ClientQuotaEntity(Map.of(ClientQuotaEntity.CLIENT_ID, "limited"));
         var rate = new ClientQuotaAlteration.Op("controller_mutation_rate", 0.1);
