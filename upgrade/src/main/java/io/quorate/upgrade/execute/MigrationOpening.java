@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.execute;
 
-import io.quorate.upgrade.execute.RunLog.Action;
-import io.quorate.upgrade.execute.RunLog.Mode;
+import io.quorate.upgrade.internal.run.RunJournal;
+import io.quorate.upgrade.internal.run.RunJournal.Action;
+import io.quorate.upgrade.internal.run.RunJournal.Mode;
 import io.quorate.upgrade.migration.plan.MigrationPlan;
 import io.quorate.upgrade.migration.state.MigrationPhase;
 import io.quorate.upgrade.plan.Roll;
@@ -17,11 +18,11 @@ import java.util.UUID;
 /** Decides whether a part of a migration may begin now, by what is written about the runs before it. */
 final class MigrationOpening {
     private final MigrationPlan plan;
-    private final RunLog log;
+    private final RunJournal journal;
 
-    MigrationOpening(MigrationPlan plan, RunLog log) {
+    MigrationOpening(MigrationPlan plan, RunJournal journal) {
         this.plan = plan;
-        this.log = log;
+        this.journal = journal;
     }
 
     void open(Mode mode) {
@@ -31,7 +32,7 @@ final class MigrationOpening {
                     case FINALIZE -> "finalize the migration";
                     case ROLL_BACK -> "go back to ZooKeeper";
                 };
-        if (log.isSettled()) {
+        if (journal.isSettled()) {
             refuseUnfit(what, mode);
             begin();
         } else {
@@ -39,7 +40,7 @@ final class MigrationOpening {
             refuseTurn(what, mode);
             refuseUnseen(what);
         }
-        log.enter(mode);
+        journal.enter(mode);
     }
 
     private void refuseUnfit(String what, Mode mode) {
@@ -63,31 +64,31 @@ final class MigrationOpening {
     }
 
     private void refuseOther(String what) {
-        if (!log.begun("plan").equals(key())) {
+        if (!journal.begun("plan").equals(key())) {
             throw new UpgradeRefusedException(
                     what,
-                    List.of("Run " + log.runId() + " of another plan is not finished: " + log.begun("plan")
+                    List.of("Run " + journal.runId() + " of another plan is not finished: " + journal.begun("plan")
                             + ". Finish it or take it back first. This plan: " + key() + "."));
         }
     }
 
     /** From the way back nothing turns round, and from the end only as long as no controller was touched. */
     private void refuseTurn(String what, Mode mode) {
-        Mode now = log.mode().orElse(Mode.ROLL);
+        Mode now = journal.mode().orElse(Mode.ROLL);
         boolean hasBegun = plan.request().controllers().keySet().stream()
-                .map(node -> RunLog.turn(Roll.Purpose.WITHOUT_ZOOKEEPER.name(), node))
-                .anyMatch(turn -> log.isIntended(Action.STOP, turn));
+                .map(node -> RunJournal.restartKey(Roll.Purpose.WITHOUT_ZOOKEEPER.name(), node))
+                .anyMatch(turn -> journal.isIntended(Action.STOP, turn));
         boolean turns = mode != now && (now == Mode.ROLL_BACK || (now == Mode.FINALIZE && hasBegun));
         if (turns) {
             throw new UpgradeRefusedException(
                     what,
-                    List.of("Run " + log.runId() + " is at " + now + ". Call the matching method to continue it."));
+                    List.of("Run " + journal.runId() + " is at " + now + ". Call the matching method to continue it."));
         }
     }
 
     /** A broker without replicas that an earlier coordinator stopped is nowhere to be seen but here. */
     private void refuseUnseen(String what) {
-        Set<Integer> unseen = log.touched();
+        Set<Integer> unseen = journal.touched();
         unseen.removeAll(plan.brokerIds());
         unseen.removeAll(plan.request().controllers().keySet());
         if (!unseen.isEmpty()) {
@@ -104,8 +105,8 @@ final class MigrationOpening {
         values.put("runId", UUID.randomUUID().toString());
         values.put("plan", key());
         values.put("clusterId", plan.clusterId());
-        log.begin(values);
-        new TreeMap<>(plan.request().overrides()).forEach((check, reason) -> log.override(check.id(), reason));
+        journal.begin(values);
+        new TreeMap<>(plan.request().overrides()).forEach((check, reason) -> journal.override(check.id(), reason));
     }
 
     private String key() {

@@ -4,14 +4,31 @@ package io.quorate.upgrade.execute;
 import io.quorate.Quorate;
 import io.quorate.internal.Durations;
 import io.quorate.time.Time;
-import io.quorate.upgrade.execute.RunLog.Mode;
+import io.quorate.upgrade.internal.phase.ReleaseUpdate;
+import io.quorate.upgrade.internal.phase.UpgradeRun;
+import io.quorate.upgrade.internal.roll.Verifier;
+import io.quorate.upgrade.internal.run.AdminGateway;
+import io.quorate.upgrade.internal.run.Canary;
+import io.quorate.upgrade.internal.run.ClusterGateway;
+import io.quorate.upgrade.internal.run.ClusterIdCheck;
+import io.quorate.upgrade.internal.run.KafkaCanary;
+import io.quorate.upgrade.internal.run.ParallelRunner;
+import io.quorate.upgrade.internal.run.PollSettings;
+import io.quorate.upgrade.internal.run.ProgressTracker;
+import io.quorate.upgrade.internal.run.RunContext;
+import io.quorate.upgrade.internal.run.RunJournal;
+import io.quorate.upgrade.internal.run.RunJournal.Mode;
+import io.quorate.upgrade.internal.run.RunSettings;
+import io.quorate.upgrade.internal.run.RunSignals;
 import io.quorate.upgrade.journal.JournalSession;
 import io.quorate.upgrade.journal.UpgradeJournal;
 import io.quorate.upgrade.lifecycle.BrokerLifecycle;
 import io.quorate.upgrade.plan.UpgradePlan;
 import io.quorate.upgrade.progress.UpgradeListener;
 import io.quorate.upgrade.progress.UpgradeResult;
+import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -127,34 +144,33 @@ public final class RollingUpgradeCoordinator {
     }
 
     private UpgradeExecution begin(UpgradePlan plan, Mode mode) {
-        ClusterGateway gateway = gateway(plan);
-        ClusterIdCheck.refuseIfOther(plan, gateway);
-        return launch(plan.clusterId(), parts -> {
-            new RunOpening(plan, parts.log(), gateway).open(mode);
-            return new UpgradeRun(
-                    parts.context(plan, gateway), mode, parts.canary().get());
+        return launch(plan, context -> {
+            new RunOpening(context).open(mode);
+            return verifier -> UpgradeRun.work(context, mode, verifier);
         });
     }
 
-    ClusterGateway gateway(UpgradePlan plan) {
-        return settings.gateways.apply(settings).apply(plan);
-    }
-
-    /** Takes the journal, lets somebody decide whether a run may begin, and runs it in a thread of its own. */
-    UpgradeExecution launch(String clusterId, Function<RunParts, UpgradeRun> opening) {
-        JournalSession session = settings.journal.open(clusterId);
+    /** Opens the journal, lets {@code opening} refuse or return the work, and runs that in a thread of its own. */
+    UpgradeExecution launch(UpgradePlan plan, Function<RunContext, Function<Verifier, Outcome>> opening) {
+        ClusterGateway gateway = settings.gateways.apply(settings).apply(plan);
+        ClusterIdCheck.mismatch(plan, gateway).ifPresent(reason -> {
+            throw new UpgradeRefusedException("run the plan", List.of(reason));
+        });
+        JournalSession session = settings.journal.open(plan.clusterId());
         try {
-            RunLog log = new RunLog(session, settings.time);
+            RunJournal journal = new RunJournal(session, settings.time);
             RunSettings run = settings.settings();
-            Control control = new Control(settings.time, run.pace().longest());
-            Board board = new Board(settings.time, run.listener());
-            UpgradeRun upgrade = opening.apply(
-                    new RunParts(settings.lifecycle, log, run, control, board, settings.crew, settings.canary));
+            RunSignals signals = new RunSignals(settings.time, run.polling().longest());
+            ProgressTracker tracker = new ProgressTracker(settings.time, settings.listener);
+            RunContext context = new RunContext(
+                    plan, gateway, settings.lifecycle, new ReleaseUpdate(), journal, run, signals, tracker);
+            UpgradeRun upgrade = new UpgradeRun(context, settings.canary.get(), opening.apply(context));
             CompletableFuture<UpgradeResult> completion = new CompletableFuture<>();
-            Thread thread = new Thread(() -> upgrade.complete(session, completion), "quorate-upgrade-" + log.runId());
+            Thread thread =
+                    new Thread(() -> upgrade.complete(session, completion), "quorate-upgrade-" + journal.runId());
             thread.setDaemon(true);
             thread.start();
-            return new UpgradeExecution(log.runId(), control, board, completion);
+            return new UpgradeExecution(journal.runId(), signals, tracker, completion);
         } catch (RuntimeException | Error e) {
             session.close();
             throw e;
@@ -172,7 +188,7 @@ public final class RollingUpgradeCoordinator {
         private Duration leadersTimeout = Duration.ofMinutes(1);
         private Duration callTimeout = Duration.ofSeconds(10);
         private boolean assumeVisible;
-        private Pace pace = Pace.DEFAULT;
+        private PollSettings polling = PollSettings.DEFAULT;
         private Duration coolDown = Duration.ZERO;
         private Optional<Duration> canarySoak = Optional.empty();
         private RunSettings.Approval approval = RunSettings.Approval.NOT_NEEDED;
@@ -181,7 +197,7 @@ public final class RollingUpgradeCoordinator {
         private Supplier<Canary> canary = () -> Canary.NONE;
         private UpgradeListener listener = event -> {};
         private Time time = Time.system();
-        private RunContext.Crew crew = new ThreadCrew();
+        private RunSettings.TaskRunner runner = new ParallelRunner();
 
         private Builder(
                 BrokerLifecycle lifecycle,
@@ -261,7 +277,7 @@ public final class RollingUpgradeCoordinator {
             if (agreeing < 1) {
                 throw new IllegalArgumentException("At least one look is needed, not " + agreeing);
             }
-            this.pace = new Pace(Durations.positive("interval", interval), interval, agreeing);
+            this.polling = new PollSettings(Durations.positive("interval", interval), interval, agreeing);
             return this;
         }
 
@@ -370,18 +386,18 @@ public final class RollingUpgradeCoordinator {
             return this;
         }
 
-        Builder crew(RunContext.Crew value) {
-            this.crew = value;
+        Builder runner(RunSettings.TaskRunner value) {
+            this.runner = value;
             return this;
         }
 
         private RunSettings settings() {
             return new RunSettings(
                     new RunSettings.Timeouts(stopTimeout, nodeTimeout, gateTimeout, leadersTimeout),
-                    pace,
-                    new RunSettings.Rest(coolDown, canarySoak, approval),
+                    polling,
+                    new RunSettings.Pauses(coolDown, canarySoak, approval),
                     new RunSettings.SnapshotWait(seenSnapshotWait, unseenSnapshotWait),
-                    listener);
+                    runner);
         }
 
         /** {@return the coordinator} */

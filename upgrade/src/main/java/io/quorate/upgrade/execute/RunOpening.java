@@ -3,7 +3,13 @@ package io.quorate.upgrade.execute;
 
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Observed;
-import io.quorate.upgrade.execute.RunLog.Mode;
+import io.quorate.upgrade.internal.phase.Downgrade;
+import io.quorate.upgrade.internal.phase.UpgradeRun;
+import io.quorate.upgrade.internal.run.ClusterGateway;
+import io.quorate.upgrade.internal.run.RequiredReads;
+import io.quorate.upgrade.internal.run.RunContext;
+import io.quorate.upgrade.internal.run.RunJournal;
+import io.quorate.upgrade.internal.run.RunJournal.Mode;
 import io.quorate.upgrade.plan.Roll;
 import io.quorate.upgrade.plan.Rollback;
 import io.quorate.upgrade.plan.UpgradePlan;
@@ -18,13 +24,13 @@ import java.util.UUID;
 /** Decides whether a part of an upgrade may begin now, by what is written about the runs before it, and writes that it does. */
 final class RunOpening {
     private final UpgradePlan plan;
-    private final RunLog log;
+    private final RunJournal journal;
     private final ClusterGateway gateway;
 
-    RunOpening(UpgradePlan plan, RunLog log, ClusterGateway gateway) {
-        this.plan = plan;
-        this.log = log;
-        this.gateway = gateway;
+    RunOpening(RunContext context) {
+        this.plan = context.plan();
+        this.journal = context.journal();
+        this.gateway = context.gateway();
     }
 
     void open(Mode mode) {
@@ -33,17 +39,17 @@ final class RunOpening {
             case FINALIZE -> openFinalization();
             case ROLL_BACK -> openRollback();
         }
-        log.enter(mode);
+        journal.enter(mode);
     }
 
     private void openRoll() {
-        if (!log.isSettled()) {
+        if (!journal.isSettled()) {
             refuseOtherPlan("start the upgrade");
-            if (!log.mode().orElse(Mode.ROLL).equals(Mode.ROLL)) {
+            if (!journal.mode().orElse(Mode.ROLL).equals(Mode.ROLL)) {
                 throw new UpgradeRefusedException(
                         "start the upgrade",
-                        List.of("Run " + log.runId() + " of the same plan is at "
-                                + log.mode().orElse(Mode.ROLL) + ". Call the matching method to continue it."));
+                        List.of("Run " + journal.runId() + " of the same plan is at "
+                                + journal.mode().orElse(Mode.ROLL) + ". Call the matching method to continue it."));
             }
             return;
         }
@@ -62,7 +68,7 @@ final class RunOpening {
     }
 
     private void openFinalization() {
-        if (log.isSettled()) {
+        if (journal.isSettled()) {
             if (!UpgradeRun.hasMore(plan)) {
                 throw new UpgradeRefusedException("finalize the upgrade", List.of("The plan has nothing to finalize."));
             }
@@ -72,27 +78,27 @@ final class RunOpening {
             return;
         }
         refuseOtherPlan("finalize the upgrade");
-        boolean rolled =
-                log.mode().equals(Optional.of(Mode.FINALIZE)) || log.outcome().equals(Optional.of(Outcome.ROLLED));
+        boolean rolled = journal.mode().equals(Optional.of(Mode.FINALIZE))
+                || journal.outcome().equals(Optional.of(Outcome.ROLLED));
         if (!rolled) {
             throw new UpgradeRefusedException(
                     "finalize the upgrade",
-                    List.of("Its rolls are not finished: run " + log.runId() + " is at "
-                            + log.mode().orElse(Mode.ROLL)
-                            + log.outcome().map(how -> ", " + how).orElse("")
+                    List.of("Its rolls are not finished: run " + journal.runId() + " is at "
+                            + journal.mode().orElse(Mode.ROLL)
+                            + journal.outcome().map(how -> ", " + how).orElse("")
                             + ". Start the plan again to finish them."));
         }
     }
 
     private void openRollback() {
-        if (!log.isSettled()) {
+        if (!journal.isSettled()) {
             refuseOtherPlan("roll back");
         }
         ClusterState state = RequiredReads.attempt(() -> Observed.present(gateway.observe()))
                 .value()
                 .filter(seen -> plan.finalization().isEmpty() || seen.features().isComplete())
                 .orElseGet(gateway::observe);
-        Rollback way = Retreat.wayBack(plan, log, state);
+        Rollback way = Downgrade.available(plan, journal, state);
         if (way instanceof Rollback.Refused refused) {
             throw new UpgradeRefusedException("roll back", refused.reasons());
         }
@@ -106,25 +112,26 @@ final class RunOpening {
         values.put("runId", UUID.randomUUID().toString());
         values.put("plan", key(plan));
         values.put("clusterId", plan.clusterId());
-        Retreat.roll(plan.rollbackBeforeFinalization())
+        Downgrade.roll(plan.rollbackBeforeFinalization())
                 .flatMap(Roll::version)
-                .ifPresent(version -> values.put(Retreat.BACK, version.toString()));
+                .ifPresent(version -> values.put(Downgrade.BACK, version.toString()));
         plan.versions().forEach((node, version) -> values.put("from/" + node, version.describe()));
-        log.begin(values);
-        new TreeMap<>(plan.request().overrides()).forEach((check, reason) -> log.override(check.id(), reason));
+        journal.begin(values);
+        new TreeMap<>(plan.request().overrides()).forEach((check, reason) -> journal.override(check.id(), reason));
     }
 
     private boolean isSamePlan() {
-        return log.begun("plan").equals(key(plan));
+        return journal.begun("plan").equals(key(plan));
     }
 
     private void refuseOtherPlan(String what) {
         if (!isSamePlan()) {
             throw new UpgradeRefusedException(
                     what,
-                    List.of("Run " + log.runId() + " of another plan is not finished: " + log.begun("plan") + ", at "
-                            + log.mode().orElse(Mode.ROLL)
-                            + log.outcome().map(how -> ", " + how).orElse("")
+                    List.of("Run " + journal.runId() + " of another plan is not finished: " + journal.begun("plan")
+                            + ", at "
+                            + journal.mode().orElse(Mode.ROLL)
+                            + journal.outcome().map(how -> ", " + how).orElse("")
                             + ". Finish it or roll it back first. This plan: " + key(plan) + "."));
         }
     }

@@ -2,6 +2,8 @@
 package io.quorate.upgrade.execute;
 
 import io.quorate.error.OperationInterruptedException;
+import io.quorate.upgrade.internal.run.ProgressTracker;
+import io.quorate.upgrade.internal.run.RunSignals;
 import io.quorate.upgrade.progress.UpgradeProgress;
 import io.quorate.upgrade.progress.UpgradeResult;
 import io.quorate.upgrade.state.RunControl;
@@ -19,14 +21,15 @@ public final class UpgradeExecution implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(UpgradeExecution.class);
 
     private final String runId;
-    private final Control control;
-    private final Board board;
+    private final RunSignals control;
+    private final ProgressTracker tracker;
     private final CompletableFuture<UpgradeResult> completion;
 
-    UpgradeExecution(String runId, Control control, Board board, CompletableFuture<UpgradeResult> completion) {
+    UpgradeExecution(
+            String runId, RunSignals control, ProgressTracker tracker, CompletableFuture<UpgradeResult> completion) {
         this.runId = runId;
         this.control = control;
-        this.board = board;
+        this.tracker = tracker;
         this.completion = completion;
     }
 
@@ -37,7 +40,7 @@ public final class UpgradeExecution implements AutoCloseable {
 
     /** {@return how far it has come; as of now} */
     public UpgradeProgress progress() {
-        return board.progress();
+        return tracker.progress();
     }
 
     /**
@@ -47,7 +50,7 @@ public final class UpgradeExecution implements AutoCloseable {
     public void pause() {
         control.pause();
         if (!completion.isDone()) {
-            board.control(RunControl.PAUSING, "for the nodes that are down to be back");
+            tracker.control(RunControl.PAUSING, "for the nodes that are down to be back");
         }
     }
 

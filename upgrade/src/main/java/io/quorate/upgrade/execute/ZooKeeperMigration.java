@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.execute;
 
-import io.quorate.upgrade.execute.RunLog.Mode;
 import io.quorate.upgrade.internal.QuorumClient;
+import io.quorate.upgrade.internal.migration.MigrationAccess;
+import io.quorate.upgrade.internal.migration.MigrationRolls;
+import io.quorate.upgrade.internal.migration.MigrationRun;
+import io.quorate.upgrade.internal.run.RunJournal.Mode;
 import io.quorate.upgrade.lifecycle.ZooKeeperNodes;
 import io.quorate.upgrade.migration.observe.MigrationObserver;
 import io.quorate.upgrade.migration.plan.MigrationPlan;
@@ -179,14 +182,9 @@ public final class ZooKeeperMigration {
             RollingUpgradeCoordinator coordinator, MigrationPlan plan, Mode mode, MigrationAccess access) {
         MigrationRolls rolls = new MigrationRolls(plan);
         UpgradePlan frame = rolls.frame(Era.ZOOKEEPER, rolls.brokers(Roll.Purpose.MIGRATION_MODE));
-        ClusterGateway gateway = coordinator.gateway(frame);
-        ClusterIdCheck.refuseIfOther(frame, gateway);
-        return coordinator.launch(plan.clusterId(), parts -> {
-            new MigrationOpening(plan, parts.log()).open(mode);
-            RunContext context = parts.context(frame, gateway);
-            return new UpgradeRun(
-                    context, parts.canary().get(), verifier -> new MigrationRun(plan, access, context, verifier)
-                            .run(mode));
+        return coordinator.launch(frame, context -> {
+            new MigrationOpening(plan, context.journal()).open(mode);
+            return verifier -> new MigrationRun(plan, access, context, verifier).run(mode);
         });
     }
 }

@@ -89,6 +89,16 @@ public interface BrokerLifecycle {
     }
 
     /**
+     * Returns the id of the cluster that the node's storage was formatted for, from its {@code meta.properties}. Changes nothing.
+     *
+     * @param nodeId which node
+     * @return the id. Without: hosts of another cluster are noticed only after the first stop, and that node is started again
+     */
+    default Observed<String> clusterId(int nodeId) {
+        return notAvailable("cluster id of node " + nodeId);
+    }
+
+    /**
      * Asks whether a release will start with the node's static configuration. Changes nothing.
      *
      * @param nodeId which node

@@ -11,6 +11,8 @@ import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.testkit.cluster.Timeouts;
 import io.quorate.time.Time;
 import io.quorate.upgrade.Upgrades;
+import io.quorate.upgrade.internal.run.ControllerProbe;
+import io.quorate.upgrade.internal.run.KafkaCanary;
 import io.quorate.upgrade.journal.MemoryUpgradeJournal;
 import io.quorate.upgrade.journal.UpgradeJournal;
 import io.quorate.upgrade.lifecycle.BrokerLifecycle;
@@ -106,7 +108,7 @@ class AdminFaultsIT {
             assertThatThrownBy(() -> canary.describeOrCreate(lossy)).isInstanceOf(TimeoutException.class);
             assertThat(canary.describeOrCreate(lossy)).isEqualTo(1);
         }
-        RollCall rollCall = new RollCall(lossy);
+        ControllerProbe rollCall = new ControllerProbe(lossy);
         assertThatThrownBy(() -> rollCall.missing(Set.of(1))).isInstanceOf(TimeoutException.class);
         await(() -> rollCall.missing(Set.of(1)).isEmpty());
         rollCall.end();

@@ -58,7 +58,7 @@ class ComparedOffsetsTest {
     @Test
     void blocksIfACommittedOffsetGoesBack() {
         commit(100);
-        simulation.hands().misfortune = node -> commit(3);
+        simulation.lifecycle().misfortune = node -> commit(3);
 
         assertThat(simulation.run(coordinator -> coordinator.start(plan)).describe())
                 .contains("BLOCKED", "went back from 100 to 3");
@@ -67,7 +67,7 @@ class ComparedOffsetsTest {
     @Test
     void onlyWarnsOfATopicThatIsRecreatedDuringARoll() {
         commit(100);
-        simulation.hands().misfortune = node -> {
+        simulation.lifecycle().misfortune = node -> {
             simulation.cluster().partitions.get(0).incarnation++;
             commit(3);
         };

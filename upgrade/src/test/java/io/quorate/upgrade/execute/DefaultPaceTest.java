@@ -99,7 +99,7 @@ class DefaultPaceTest {
         separate.addPartition(List.of(1, 2, 3));
         Simulation slowToNotice = Simulation.of(separate);
         ClusterState whole = separate.observe();
-        slowToNotice.hands().misfortune = nodeId -> {
+        slowToNotice.lifecycle().misfortune = nodeId -> {
             if (separate.node(nodeId).role == role
                     && nodeId
                             != whole.quorum().value().orElseThrow().leadership().leaderId()) {

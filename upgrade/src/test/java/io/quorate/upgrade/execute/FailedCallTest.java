@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.quorate.upgrade.execute.FaultyCalls.Part;
-import io.quorate.upgrade.execute.RunLog.Mode;
+import io.quorate.upgrade.internal.run.RunJournal.Mode;
 import io.quorate.upgrade.migration.plan.MigrationPlan;
 import io.quorate.upgrade.plan.UpgradePlan;
 import io.quorate.upgrade.plan.UpgradePlanner;
@@ -184,7 +184,7 @@ class FailedCallTest {
             faults = new FaultyCalls(cluster);
             // Slow polls leave out calls that only repeat the previous one.
             RollingUpgradeCoordinator.Builder builder = RollingUpgradeCoordinator.builder(
-                            faults.gateway(), simulation.hands(), simulation.journal())
+                            faults.gateway(), simulation.lifecycle(), simulation.journal())
                     .time(cluster)
                     .looks(Duration.ofSeconds(4), 2);
             coordinator = (scenario.isMigration() ? builder.canarySoak(Duration.ZERO) : builder).build();

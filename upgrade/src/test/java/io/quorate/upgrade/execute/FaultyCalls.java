@@ -6,6 +6,8 @@ import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.TopicVisibility;
 import io.quorate.observe.ClusterObservationException;
+import io.quorate.upgrade.internal.migration.MigrationAccess;
+import io.quorate.upgrade.internal.run.ClusterGateway;
 import io.quorate.upgrade.migration.state.MigrationSigns;
 import java.lang.reflect.Proxy;
 import java.time.Duration;

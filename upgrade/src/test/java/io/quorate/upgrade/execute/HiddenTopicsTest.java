@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.TopicVisibility;
-import io.quorate.upgrade.execute.RunLog.Mode;
+import io.quorate.upgrade.internal.run.RunJournal.Mode;
 import io.quorate.upgrade.plan.UpgradePlan;
 import io.quorate.upgrade.progress.UpgradeResult;
 import java.time.Duration;
@@ -76,7 +76,7 @@ class HiddenTopicsTest {
     @ParameterizedTest
     @EnumSource(names = {"ROLL", "ROLL_BACK"})
     void startsANodeThatAKilledCoordinatorLeftDown(Mode mode) {
-        simulation.hands().misfortune = node -> {
+        simulation.lifecycle().misfortune = node -> {
             throw new IllegalStateException("killed");
         };
         assertThatThrownBy(this::roll).hasRootCauseMessage("killed");

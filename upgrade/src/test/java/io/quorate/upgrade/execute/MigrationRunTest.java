@@ -4,7 +4,8 @@ package io.quorate.upgrade.execute;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-import io.quorate.upgrade.execute.RunLog.Mode;
+import io.quorate.upgrade.internal.migration.MigrationAccess;
+import io.quorate.upgrade.internal.run.RunJournal.Mode;
 import io.quorate.upgrade.journal.UpgradeJournal;
 import io.quorate.upgrade.lifecycle.ZooKeeperNodes.Place;
 import io.quorate.upgrade.migration.plan.MigrationPlan;

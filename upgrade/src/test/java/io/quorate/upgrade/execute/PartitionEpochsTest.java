@@ -3,7 +3,7 @@ package io.quorate.upgrade.execute;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.upgrade.execute.RunLog.Mode;
+import io.quorate.upgrade.internal.run.RunJournal.Mode;
 import io.quorate.upgrade.lifecycle.ZooKeeperNodes;
 import io.quorate.upgrade.progress.UpgradeResult;
 import io.quorate.upgrade.progress.UpgradeResult.Outcome;

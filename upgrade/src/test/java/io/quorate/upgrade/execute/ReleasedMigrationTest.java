@@ -4,7 +4,7 @@ package io.quorate.upgrade.execute;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.architecture.ReleasedFile;
-import io.quorate.upgrade.execute.RunLog.Mode;
+import io.quorate.upgrade.internal.run.RunJournal.Mode;
 import io.quorate.upgrade.journal.FileUpgradeJournal;
 import io.quorate.upgrade.journal.JournalSession;
 import io.quorate.upgrade.journal.UpgradeJournal;

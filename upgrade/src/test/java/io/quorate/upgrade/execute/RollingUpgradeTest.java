@@ -75,7 +75,7 @@ class RollingUpgradeTest {
     void putsTheOldReleaseBackOnTheFirstNodeThatCannotRunTheNewOne() {
         Simulation simulation = Simulation.small();
         UpgradePlan plan = simulation.plan();
-        simulation.hands().broken.addAll(List.of(1, 2, 3));
+        simulation.lifecycle().broken.addAll(List.of(1, 2, 3));
 
         UpgradeResult blocked = simulation.run(coordinator -> coordinator.start(plan));
 
@@ -87,7 +87,7 @@ class RollingUpgradeTest {
         assertThat(runs(simulation)).isEqualTo(ALL_OLD);
         assertThat(simulation.cluster().rounds).hasSize(1);
 
-        simulation.hands().broken.clear();
+        simulation.lifecycle().broken.clear();
         assertThat(simulation.run(coordinator -> coordinator.start(plan)).outcome())
                 .isEqualTo(Outcome.ROLLED);
         assertThat(runs(simulation)).isEqualTo(ALL_NEW);
@@ -97,7 +97,7 @@ class RollingUpgradeTest {
     void startsANodeAsItIsWhenNothingCanBeInstalledOnIt() {
         Simulation simulation = Simulation.small();
         UpgradePlan plan = simulation.plan();
-        simulation.hands().full.addAll(List.of(1, 2, 3));
+        simulation.lifecycle().full.addAll(List.of(1, 2, 3));
 
         UpgradeResult blocked = simulation.run(coordinator -> coordinator.start(plan));
 

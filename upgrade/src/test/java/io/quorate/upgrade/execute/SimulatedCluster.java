@@ -15,6 +15,7 @@ import io.quorate.cluster.Topic;
 import io.quorate.cluster.TopicVisibility;
 import io.quorate.group.ConsumerGroup;
 import io.quorate.time.Time;
+import io.quorate.upgrade.internal.run.ClusterGateway;
 import io.quorate.upgrade.plan.NodeRole;
 import io.quorate.upgrade.version.DetectedVersion;
 import io.quorate.upgrade.version.KafkaVersion;
@@ -38,7 +39,7 @@ import org.apache.kafka.common.Uuid;
 
 /**
  * A cluster without processes. It changes only while time passes, and time passes only while somebody waits: what a run saw
- * last is still true when it acts, so that whatever it does wrong is its own fault.
+ * last is still true when it steps, so that whatever it does wrong is its own fault.
  *
  * <p>It judges each stop by itself, knowing nothing of the gate that is being judged.
  */

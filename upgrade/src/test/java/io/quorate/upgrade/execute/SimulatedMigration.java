@@ -3,6 +3,7 @@ package io.quorate.upgrade.execute;
 
 import io.quorate.cluster.Endpoint;
 import io.quorate.cluster.Observed;
+import io.quorate.upgrade.internal.migration.MigrationAccess;
 import io.quorate.upgrade.lifecycle.SwapOrder;
 import io.quorate.upgrade.lifecycle.ZooKeeperNodes;
 import io.quorate.upgrade.migration.plan.MigrationPlan;
@@ -59,7 +60,7 @@ final class SimulatedMigration implements ZooKeeperNodes, SimulatedCluster.Weath
         cluster.settle();
         simulation = new Simulation(
                 cluster,
-                new SimulatedHands(cluster, SwapOrder.STOP_INSTALL_START),
+                new SimulatedLifecycle(cluster, SwapOrder.STOP_INSTALL_START),
                 new io.quorate.upgrade.journal.MemoryUpgradeJournal());
     }
 

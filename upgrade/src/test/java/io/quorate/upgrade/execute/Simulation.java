@@ -23,14 +23,14 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 /** A simulated cluster with hands on it and a journal. */
-record Simulation(SimulatedCluster cluster, SimulatedHands hands, UpgradeJournal journal) {
+record Simulation(SimulatedCluster cluster, SimulatedLifecycle lifecycle, UpgradeJournal journal) {
     static final KafkaVersion OLD = KafkaVersion.of("3.9.2");
     static final KafkaVersion NEW = KafkaVersion.of("4.3.1");
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     static Simulation of(SimulatedCluster cluster) {
         return new Simulation(
-                cluster, new SimulatedHands(cluster, SwapOrder.STOP_INSTALL_START), new MemoryUpgradeJournal());
+                cluster, new SimulatedLifecycle(cluster, SwapOrder.STOP_INSTALL_START), new MemoryUpgradeJournal());
     }
 
     /** Three combined nodes, six topics. */
@@ -60,11 +60,11 @@ record Simulation(SimulatedCluster cluster, SimulatedHands hands, UpgradeJournal
     }
 
     Simulation with(UpgradeJournal other) {
-        return new Simulation(cluster, hands, other);
+        return new Simulation(cluster, lifecycle, other);
     }
 
     Simulation with(SwapOrder order) {
-        return new Simulation(cluster, new SimulatedHands(cluster, order), journal);
+        return new Simulation(cluster, new SimulatedLifecycle(cluster, order), journal);
     }
 
     UpgradePlan plan(UnaryOperator<UpgradeRequest.Builder> wish) {
@@ -96,10 +96,10 @@ record Simulation(SimulatedCluster cluster, SimulatedHands hands, UpgradeJournal
     }
 
     RollingUpgradeCoordinator.Builder coordinator() {
-        return RollingUpgradeCoordinator.builder(cluster, hands, journal)
+        return RollingUpgradeCoordinator.builder(cluster, lifecycle, journal)
                 .time(cluster)
                 .gateTimeout(Duration.ofMinutes(20))
-                .crew(tasks -> tasks.forEach(Runnable::run));
+                .runner(tasks -> tasks.forEach(Runnable::run));
     }
 
     UpgradeResult run(Function<RollingUpgradeCoordinator, UpgradeExecution> part) {

@@ -4,6 +4,7 @@ package io.quorate.upgrade.execute;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.upgrade.internal.run.RunJournal;
 import io.quorate.upgrade.plan.UpgradePlan;
 import io.quorate.upgrade.progress.UpgradeResult;
 import java.time.Duration;
@@ -25,7 +26,8 @@ class WrongClusterTest {
                 () -> coordinator.start(plan),
                 () -> coordinator.finalizeUpgrade(plan),
                 () -> coordinator.rollBack(plan),
-                () -> ZooKeeperMigration.begin(coordinator, migration.plan(), RunLog.Mode.ROLL, migration.access()))) {
+                () -> ZooKeeperMigration.begin(
+                        coordinator, migration.plan(), RunJournal.Mode.ROLL, migration.access()))) {
             assertThatThrownBy(call::run)
                     .isInstanceOf(UpgradeRefusedException.class)
                     .hasMessageContainingAll("simulated", "production");
@@ -40,7 +42,7 @@ class WrongClusterTest {
         faults.timeOut(0, FaultyCalls.Part.REQUEST);
 
         UpgradeResult result = RollingUpgradeCoordinator.builder(
-                        faults.gateway(), simulation.hands(), simulation.journal())
+                        faults.gateway(), simulation.lifecycle(), simulation.journal())
                 .time(simulation.cluster())
                 .build()
                 .start(plan)
@@ -54,7 +56,7 @@ class WrongClusterTest {
     void endsAfterOneStopOnTheHostsOfAnotherCluster() {
         Simulation other = Simulation.small();
 
-        UpgradeResult result = new Simulation(simulation.cluster(), other.hands(), simulation.journal())
+        UpgradeResult result = new Simulation(simulation.cluster(), other.lifecycle(), simulation.journal())
                 .run(coordinator -> coordinator.start(plan));
 
         assertThat(result.describe()).contains("BLOCKED", "still responds", "hosts");

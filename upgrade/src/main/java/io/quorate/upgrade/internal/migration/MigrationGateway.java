@@ -1,0 +1,113 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.upgrade.internal.migration;
+
+import io.quorate.cluster.ClusterState;
+import io.quorate.cluster.MetadataQuorum;
+import io.quorate.cluster.Observed;
+import io.quorate.group.ConsumerGroup;
+import io.quorate.upgrade.internal.run.ClusterGateway;
+import io.quorate.upgrade.internal.run.ClusterGateway.FeatureChange;
+import io.quorate.upgrade.version.DetectedVersion;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
+
+/** Brokers tell of brokers and topics; of the quorum only controllers tell, as long as some brokers use ZooKeeper. */
+final class MigrationGateway implements ClusterGateway {
+    private final ClusterGateway brokers;
+    private final Supplier<Observed<MetadataQuorum>> quorum;
+
+    MigrationGateway(ClusterGateway brokers, Supplier<Observed<MetadataQuorum>> quorum) {
+        this.brokers = brokers;
+        this.quorum = quorum;
+    }
+
+    @Override
+    public ClusterState observe() {
+        return brokers.observe().toBuilder().quorum(quorum.get()).build();
+    }
+
+    @Override
+    public ClusterState observeReplicas() {
+        return brokers.observeReplicas().toBuilder().quorum(quorum.get()).build();
+    }
+
+    @Override
+    public ClusterState observeBrokers() {
+        return brokers.observeBrokers();
+    }
+
+    @Override
+    public ClusterState observeVisibility() {
+        return brokers.observeVisibility();
+    }
+
+    @Override
+    public boolean answers(int brokerId) {
+        return brokers.answers(brokerId);
+    }
+
+    @Override
+    public boolean answers(int brokerId, Duration limit) {
+        return brokers.answers(brokerId, limit);
+    }
+
+    @Override
+    public Map<TopicPartition, Long> highWatermarks(Set<TopicPartition> partitions) {
+        return brokers.highWatermarks(partitions);
+    }
+
+    @Override
+    public Map<TopicPartition, Integer> leaderEpochs(Set<TopicPartition> partitions) {
+        return brokers.leaderEpochs(partitions);
+    }
+
+    @Override
+    public Map<Integer, DetectedVersion> versions(Set<Integer> nodeIds) {
+        return brokers.versions(nodeIds);
+    }
+
+    @Override
+    public Map<TopicPartition, KafkaException> electPreferredLeaders(Set<TopicPartition> partitions) {
+        return brokers.electPreferredLeaders(partitions);
+    }
+
+    @Override
+    public Observed<Map<String, Integer>> finalizedFeatures(int brokerId) {
+        return brokers.finalizedFeatures(brokerId);
+    }
+
+    @Override
+    public void changeFeature(String feature, int level, FeatureChange how) {
+        throw new IllegalStateException("No feature level changes during a migration");
+    }
+
+    @Override
+    public Observed<Map<Integer, Integer>> minIsrDefaults() {
+        return brokers.minIsrDefaults();
+    }
+
+    @Override
+    public void setClusterMinIsr(int minInSyncReplicas) {
+        brokers.setClusterMinIsr(minInSyncReplicas);
+    }
+
+    @Override
+    public Observed<Map<String, ConsumerGroup>> groups() {
+        return brokers.groups();
+    }
+
+    @Override
+    public List<String> brokersNotFollowing(Set<Integer> brokerIds) {
+        return brokers.brokersNotFollowing(brokerIds);
+    }
+
+    @Override
+    public void deleteProbeTopic() {
+        brokers.deleteProbeTopic();
+    }
+}

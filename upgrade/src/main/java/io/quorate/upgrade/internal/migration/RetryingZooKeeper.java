@@ -1,0 +1,63 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.upgrade.internal.migration;
+
+import io.quorate.upgrade.internal.run.RunContext;
+import io.quorate.upgrade.lifecycle.ZooKeeperException;
+import io.quorate.upgrade.lifecycle.ZooKeeperNodes;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.apache.kafka.common.TopicPartition;
+
+/**
+ * Asks ZooKeeper again while it does not answer. On the way back the cluster has no controller for a moment, and a run that ended
+ * there would leave it so. Every call may be made twice.
+ */
+record RetryingZooKeeper(ZooKeeperNodes nodes, RunContext context) implements ZooKeeperNodes {
+    @Override
+    public Optional<String> read(Place place) {
+        return answered(() -> nodes.read(place));
+    }
+
+    @Override
+    public void writeControllerEpoch(long epoch) {
+        answered(() -> {
+            nodes.writeControllerEpoch(epoch);
+            return true;
+        });
+    }
+
+    @Override
+    public void delete(Place place) {
+        answered(() -> {
+            nodes.delete(place);
+            return true;
+        });
+    }
+
+    @Override
+    public Map<TopicPartition, PartitionState> readPartitionStates(Set<TopicPartition> partitions) {
+        return answered(() -> nodes.readPartitionStates(partitions));
+    }
+
+    @Override
+    public Set<TopicPartition> writePartitionStates(Map<TopicPartition, PartitionState> states) {
+        return answered(() -> nodes.writePartitionStates(states));
+    }
+
+    private <T> T answered(Supplier<T> call) {
+        List<T> answer = new ArrayList<>();
+        context.await("ZooKeeper to answer", context.settings().timeouts().node(), () -> {
+            try {
+                answer.add(call.get());
+                return List.of();
+            } catch (ZooKeeperException e) {
+                return List.of(String.valueOf(e.getMessage()));
+            }
+        });
+        return answer.get(0);
+    }
+}

@@ -1,0 +1,172 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.upgrade.internal.phase;
+
+import io.quorate.availability.QuorumImpact;
+import io.quorate.cluster.Broker;
+import io.quorate.cluster.ClusterState;
+import io.quorate.cluster.Gap;
+import io.quorate.cluster.MetadataQuorum;
+import io.quorate.cluster.Observed;
+import io.quorate.internal.admin.AdminCalls;
+import io.quorate.internal.admin.AdminErrors;
+import io.quorate.internal.admin.Recheck;
+import io.quorate.observe.ClusterConditions;
+import io.quorate.upgrade.internal.roll.NodeRoller;
+import io.quorate.upgrade.internal.roll.Verifier;
+import io.quorate.upgrade.internal.run.ClusterGateway.FeatureChange;
+import io.quorate.upgrade.internal.run.RequiredReads;
+import io.quorate.upgrade.internal.run.RunContext;
+import io.quorate.upgrade.internal.run.RunJournal.Action;
+import io.quorate.upgrade.internal.run.RunStoppedException;
+import io.quorate.upgrade.internal.run.VisibilityGuard;
+import io.quorate.upgrade.plan.FinalizationStep;
+import io.quorate.upgrade.plan.Roll;
+import io.quorate.upgrade.progress.UpgradeResult.Outcome;
+import io.quorate.upgrade.state.RunPhase;
+import io.quorate.upgrade.version.Era;
+import io.quorate.upgrade.version.ReleaseTable;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Supplier;
+import org.apache.kafka.common.KafkaException;
+
+/**
+ * Raises feature levels one by one, or takes the pin of the protocol away node by node: what cannot be taken back. Every node
+ * is proven to run the target before, controllers too: below {@code metadata.version} 3.7-IV0 the active controller checks
+ * only itself and the brokers, and a controller that cannot read the new level dies.
+ */
+final class FeatureFinalizer {
+
+    private final RunContext context;
+    private final Verifier verifier;
+
+    FeatureFinalizer(RunContext context, Verifier verifier) {
+        this.context = context;
+        this.verifier = verifier;
+    }
+
+    void run() {
+        context.tracker()
+                .phase(RunPhase.FINALIZING, context.plan().pointOfNoReturn().description());
+        if (context.plan().era() == Era.ZOOKEEPER) {
+            new VersionCheck(context).require();
+            for (Roll roll : context.plan().rolls()) {
+                if (!UpgradeRun.isReversible(roll)) {
+                    context.tracker().phase(RunPhase.FINALIZING, roll.describe());
+                    new NodeRoller(context, roll, verifier).run(Set.of());
+                }
+            }
+            return;
+        }
+        for (FinalizationStep step : context.plan().finalization()) {
+            // Nodes come and go between two steps, so each is proven again.
+            new VersionCheck(context).require();
+            awaitHealthy();
+            new VisibilityGuard(context).require();
+            raise(step);
+        }
+    }
+
+    /** No replica out of sync, no controller behind, no registration of a node that nobody knows. */
+    private void awaitHealthy() {
+        await("the cluster to be whole before a feature level is raised", () -> {
+            ClusterState state = context.gateway().observe();
+            RunStoppedException.ifDenied(state.topics().gaps());
+            RunStoppedException.ifDenied(state.quorum().gaps());
+            List<String> missing = new ArrayList<>(
+                    ClusterConditions.everyIsrFull(topic -> true).missing(state));
+            Set<Integer> strangers = new TreeSet<>();
+            for (Broker broker : state.brokers().orElse(List.of())) {
+                if (!context.plan().nodeIds().contains(broker.nodeId())) {
+                    strangers.add(broker.nodeId());
+                } else if (!broker.isOnline()) {
+                    missing.add("broker " + broker.nodeId() + " is fenced");
+                }
+            }
+            if (!strangers.isEmpty()) {
+                missing.add(
+                        "brokers " + strangers + " are registered and not in the plan; unregister them, or plan again");
+            }
+            state.quorum().gaps().forEach(gap -> missing.add(gap.describe()));
+            MetadataQuorum quorum = state.quorum().value().orElse(null);
+            if (quorum != null) {
+                missing.addAll(quorum.notCaughtUp(QuorumImpact.TOLERANCE));
+            }
+            return missing;
+        });
+    }
+
+    private void raise(FinalizationStep step) {
+        int level = level(step.feature());
+        if (level >= step.toLevel()) {
+            context.tracker().note(step.feature() + " is " + level + " already");
+            awaitSeen(step);
+            return;
+        }
+        if (step.feature().equals(ReleaseTable.ELR_VERSION)) {
+            new MinIsrGuard(context).fix();
+        }
+        try {
+            change(step, FeatureChange.TRY);
+        } catch (KafkaException e) {
+            RunStoppedException.ifDenied(List.of(AdminErrors.gap("update of " + step.feature(), e)));
+            if (AdminErrors.isTransient(e)) {
+                throw e;
+            }
+            throw new RunStoppedException(
+                    Outcome.BLOCKED,
+                    List.of(
+                            step.feature() + " cannot be raised from " + level + " to " + step.toLevel() + ": "
+                                    + AdminErrors.reason(e),
+                            "Nothing was raised in this step. Fix what the controllers name, and finalize again."));
+        }
+        context.journal()
+                .intend(
+                        Action.FEATURE,
+                        step.feature(),
+                        Map.of("from", String.valueOf(level), "to", String.valueOf(step.toLevel())));
+        change(step, FeatureChange.RAISE);
+        awaitSeen(step);
+        context.journal().done(Action.FEATURE, step.feature(), Map.of());
+        context.tracker().note("Raised " + step.feature() + " from " + level + " to " + step.toLevel());
+        if (step.feature().equals(ReleaseTable.ELR_VERSION)) {
+            verifier.verify();
+            context.tracker().phase(RunPhase.FINALIZING, "");
+        }
+    }
+
+    private void change(FinalizationStep step, FeatureChange how) {
+        AdminCalls.writeAndRecheck(
+                () -> context.gateway().changeFeature(step.feature(), step.toLevel(), how),
+                () -> Recheck.appliedIf(level(step.feature()) >= step.toLevel()));
+    }
+
+    private int level(String feature) {
+        return new RequiredReads(context).level(feature);
+    }
+
+    private void awaitSeen(FinalizationStep step) {
+        await("every broker to know " + step.feature() + "=" + step.toLevel(), () -> {
+            List<String> missing = new ArrayList<>();
+            for (int node : context.plan().brokerIds()) {
+                Observed<Map<String, Integer>> seen = context.gateway().finalizedFeatures(node);
+                RunStoppedException.ifDenied(seen.gaps());
+                // Where kafka-clients cannot ask this broker, any of them has to do.
+                boolean any = seen.gaps().stream().anyMatch(Gap::needsNewerClient);
+                int level = any ? level(step.feature()) : seen.orElse(Map.of()).getOrDefault(step.feature(), 0);
+                seen.gaps().stream().filter(gap -> !gap.needsNewerClient()).forEach(gap -> missing.add(gap.describe()));
+                if ((any || seen.isComplete()) && level < step.toLevel()) {
+                    missing.add("broker " + node + " sees level " + level);
+                }
+            }
+            return missing;
+        });
+    }
+
+    private void await(String what, Supplier<List<String>> look) {
+        context.await(what, context.settings().timeouts().node(), look);
+    }
+}

@@ -1,0 +1,47 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.upgrade.internal.phase;
+
+import io.quorate.upgrade.internal.roll.NodeRoller;
+import io.quorate.upgrade.internal.roll.Verifier;
+import io.quorate.upgrade.internal.run.RunContext;
+import io.quorate.upgrade.internal.run.RunJournal;
+import io.quorate.upgrade.lifecycle.NodeStatus;
+import io.quorate.upgrade.plan.NodeStep;
+import io.quorate.upgrade.plan.Roll;
+import io.quorate.upgrade.state.RunPhase;
+import java.util.Set;
+import java.util.TreeSet;
+
+/** The rolls of a plan that can be rolled back. */
+record ForwardRolls(RunContext context, Verifier verifier) {
+    void run() {
+        for (Roll roll : context.plan().rolls()) {
+            if (UpgradeRun.isReversible(roll)) {
+                context.tracker().phase(RunPhase.ROLLING, roll.describe());
+                new NodeRoller(context, roll, verifier).run(alreadyUpgraded(roll));
+            }
+        }
+    }
+
+    /** Nodes that run the target without this run having touched them. */
+    private Set<Integer> alreadyUpgraded(Roll roll) {
+        Set<Integer> upgraded = new TreeSet<>();
+        if (roll.version().isEmpty() || !roll.change().isEmpty()) {
+            return upgraded;
+        }
+        for (NodeStep step : roll.steps()) {
+            NodeStatus status = context.lifecycle().status(step.nodeId());
+            boolean begun = context.journal()
+                    .isIntended(
+                            RunJournal.Action.STOP,
+                            RunJournal.restartKey(roll.purpose().name(), step.nodeId()));
+            if (status.isRunning() && status.version().equals(roll.version()) && !begun) {
+                context.tracker()
+                        .note("Node " + step.nodeId() + " already runs "
+                                + roll.version().get());
+                upgraded.add(step.nodeId());
+            }
+        }
+        return upgraded;
+    }
+}

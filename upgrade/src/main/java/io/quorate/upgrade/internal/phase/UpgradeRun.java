@@ -1,0 +1,146 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.upgrade.internal.phase;
+
+import io.quorate.error.OperationInterruptedException;
+import io.quorate.internal.admin.AdminErrors;
+import io.quorate.observe.ClusterObservationException;
+import io.quorate.upgrade.internal.roll.Verifier;
+import io.quorate.upgrade.internal.run.Canary;
+import io.quorate.upgrade.internal.run.RunContext;
+import io.quorate.upgrade.internal.run.RunJournal.Mode;
+import io.quorate.upgrade.internal.run.RunStoppedException;
+import io.quorate.upgrade.journal.JournalException;
+import io.quorate.upgrade.journal.JournalOwnershipException;
+import io.quorate.upgrade.journal.JournalSession;
+import io.quorate.upgrade.lifecycle.FencedException;
+import io.quorate.upgrade.plan.Roll;
+import io.quorate.upgrade.plan.UpgradePlan;
+import io.quorate.upgrade.progress.UpgradeResult;
+import io.quorate.upgrade.progress.UpgradeResult.Outcome;
+import io.quorate.upgrade.state.RunPhase;
+import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.apache.kafka.common.KafkaException;
+
+/** One part of a run, from its beginning or from where another coordinator left it, to its end or to where it must stop. */
+public final class UpgradeRun {
+    private final RunContext context;
+    private final Canary canary;
+    private final Verifier verifier;
+    private final Function<Verifier, Outcome> work;
+
+    public UpgradeRun(RunContext context, Canary canary, Function<Verifier, Outcome> work) {
+        this.context = context;
+        this.canary = canary;
+        this.verifier = new Verifier(context, canary);
+        this.work = work;
+    }
+
+    /** Whether a roll belongs to the part of an upgrade that can be taken back. */
+    static boolean isReversible(Roll roll) {
+        return roll.purpose() != Roll.Purpose.PROTOCOL && roll.purpose() != Roll.Purpose.MESSAGE_FORMAT;
+    }
+
+    public static boolean hasMore(UpgradePlan plan) {
+        return !plan.finalization().isEmpty() || !plan.rolls().stream().allMatch(UpgradeRun::isReversible);
+    }
+
+    /** Runs to the end, gives up the journal, and hands over the result. */
+    public void complete(JournalSession session, CompletableFuture<UpgradeResult> completion) {
+        UpgradeResult result = null;
+        Throwable failure = null;
+        try {
+            result = run();
+        } catch (RuntimeException | Error e) {
+            failure = e;
+        }
+        try {
+            session.close();
+        } catch (RuntimeException e) {
+            failure = failure == null ? e : failure;
+        }
+        // Whoever waits for the end may open the journal at once.
+        if (failure == null) {
+            completion.complete(result);
+        } else {
+            completion.completeExceptionally(failure);
+        }
+    }
+
+    private UpgradeResult run() {
+        Instant began = context.time().now();
+        Outcome outcome;
+        List<String> reasons = List.of();
+        try (canary) {
+            outcome = act();
+        } catch (RunStoppedException halt) {
+            outcome = halt.outcome();
+            reasons = halt.reasons();
+        } catch (FencedException | JournalOwnershipException e) {
+            outcome = Outcome.FENCED;
+            reasons = List.of(String.valueOf(e.getMessage()));
+        } catch (OperationInterruptedException e) {
+            outcome = Outcome.DETACHED;
+            reasons = List.of(String.valueOf(e.getMessage()));
+        } catch (JournalException | KafkaException | ClusterObservationException e) {
+            outcome = Outcome.BLOCKED;
+            reasons = List.of(
+                    AdminErrors.reason(e),
+                    AdminErrors.classify(e) == AdminErrors.Kind.DENIED
+                            ? RunStoppedException.GRANT
+                            : "Repeat the call to continue.");
+        }
+        if (outcome == Outcome.BLOCKED || outcome == Outcome.ABORTED) {
+            context.stoppedNodes().forEach(node -> context.tracker().warn("Node " + node + " is down."));
+        }
+        end(outcome, reasons);
+        return new UpgradeResult(
+                outcome,
+                context.journal().runId(),
+                began,
+                context.time().now(),
+                reasons,
+                context.tracker().warnings(),
+                context.tracker().timings());
+    }
+
+    private void end(Outcome outcome, List<String> reasons) {
+        try {
+            // Somebody else's journal is not to be written to; and a process that lets go ends as one that was killed.
+            if (outcome != Outcome.FENCED && outcome != Outcome.DETACHED) {
+                context.journal().ended(outcome, String.join(" ", reasons));
+            }
+        } catch (JournalException | JournalOwnershipException e) {
+            context.tracker().warn(String.valueOf(e.getMessage()));
+        }
+        context.tracker().phase(RunPhase.ENDED, outcome + (reasons.isEmpty() ? "" : ": " + reasons.get(0)));
+    }
+
+    private Outcome act() {
+        context.tracker().phase(RunPhase.PREPARING, "");
+        verifier.prepare();
+        Outcome outcome = work.apply(verifier);
+        verifier.verify();
+        return outcome;
+    }
+
+    /** The work of an upgrade or a restart. A migration has its own. */
+    public static Outcome work(RunContext context, Mode mode, Verifier verifier) {
+        return switch (mode) {
+            case ROLL -> {
+                new ForwardRolls(context, verifier).run();
+                yield hasMore(context.plan()) ? Outcome.ROLLED : Outcome.FINISHED;
+            }
+            case FINALIZE -> {
+                new FeatureFinalizer(context, verifier).run();
+                yield Outcome.FINISHED;
+            }
+            case ROLL_BACK -> {
+                new Downgrade(context, verifier).run();
+                yield Outcome.ROLLED_BACK;
+            }
+        };
+    }
+}

@@ -1,0 +1,211 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.upgrade.internal.roll;
+
+import io.quorate.cluster.ClusterState;
+import io.quorate.cluster.Gap;
+import io.quorate.cluster.MetadataQuorum;
+import io.quorate.cluster.Topic;
+import io.quorate.observe.ClusterObservationException;
+import io.quorate.upgrade.internal.run.RunContext;
+import io.quorate.upgrade.internal.run.RunStoppedException;
+import io.quorate.upgrade.internal.run.Stopwatch;
+import io.quorate.upgrade.plan.RestartPolicy;
+import io.quorate.upgrade.plan.SafetyLevel;
+import io.quorate.upgrade.version.Era;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * The look right after a stop, when the node is down and nothing is replaced yet. Between the last look before and the end of
+ * the process another node may have died, and what both held together is offline now. The way out that is known to work is
+ * to start the node as it was.
+ *
+ * <p>A partition that is offline counts only if a node of the wave was in its ISR and it had a leader before. Nobody is asked
+ * where the policy allows the loss, or where nobody is left to ask.
+ */
+final class PostStopCheck {
+    /** No election among controllers that are alive takes that long. */
+    private static final Duration ELECTION = Duration.ofSeconds(30);
+
+    /** Every second between looks is one more without the node. */
+    private static final Duration POLL = Duration.ofMillis(500);
+
+    /** A stopped broker never answers, and stays down for as long as the probe waits. One that runs answers in milliseconds. */
+    private static final Duration PROBE = Duration.ofSeconds(5);
+
+    private static final int SHOWN = 5;
+
+    private final RunContext context;
+    private final Optional<ClusterState> before;
+    private final Set<Integer> wave;
+
+    private PostStopCheck(RunContext context, Optional<ClusterState> before, Set<Integer> wave) {
+        this.context = context;
+        this.before = before;
+        this.wave = wave;
+    }
+
+    /** For nodes that were down before the run looked: there is nothing to compare with. */
+    static PostStopCheck open(RunContext context) {
+        return new PostStopCheck(context, Optional.empty(), Set.of());
+    }
+
+    /** For nodes that are stopped together, after a last look. */
+    static PostStopCheck of(RunContext context, ClusterState before, Set<Integer> wave) {
+        return new PostStopCheck(context, Optional.of(before), Set.copyOf(wave));
+    }
+
+    /** Why a stopped node must be started as it was, and what to do then. */
+    record Loss(String cause, String remedy) {}
+
+    /** What the stop of this node took away, seen in several polls. */
+    Optional<Loss> lost(int nodeId) {
+        if (before.isEmpty() || !isAskable()) {
+            return Optional.empty();
+        }
+        Evidence evidence = new Evidence(nodeId);
+        return context.signals()
+                .poller((polls, elapsed) -> POLL)
+                .until("the effect of a stop", evidence::poll, loss -> loss.isEmpty() || evidence.isFinal)
+                .last();
+    }
+
+    /** What the polls after one stop have shown so far. */
+    private final class Evidence {
+        private final int nodeId;
+        private final Stopwatch waited = new Stopwatch(context.time());
+        private final Set<String> offline = new TreeSet<>();
+        private int polls;
+        private int topicReads;
+        private boolean wasProbed;
+        private boolean isFinal;
+
+        Evidence(int nodeId) {
+            this.nodeId = nodeId;
+        }
+
+        Optional<Loss> poll() {
+            List<Gap> gaps = new ArrayList<>();
+            Optional<String> quorum = Optional.empty();
+            try {
+                ClusterState now = context.gateway().observeReplicas();
+                if (!wasProbed && stillResponds(now)) {
+                    isFinal = true;
+                    return Optional.of(
+                            new Loss(
+                                    "broker " + nodeId + " of cluster " + now.clusterId() + " still responds",
+                                    "The lifecycle stopped another process: check that its hosts and node ids are those of this cluster."));
+                }
+                now.topics().gaps().stream()
+                        .filter(gap -> gap.kind() != Gap.Kind.VANISHED)
+                        .forEach(gaps::add);
+                if (gaps.isEmpty()) {
+                    count(offline(now, nodeId));
+                }
+                quorum = lostQuorum(now, nodeId);
+                if (quorum.isPresent()) {
+                    gaps.addAll(now.quorum().gaps());
+                }
+            } catch (ClusterObservationException e) {
+                gaps.add(e.gap());
+            }
+            Optional<Gap> denied = RunStoppedException.denial(gaps);
+            if (denied.isPresent()) {
+                isFinal = true;
+                return Optional.of(
+                        new Loss("a read was denied: " + denied.get().describe(), RunStoppedException.GRANT));
+            }
+            int needed = context.settings().polling().agreeing();
+            polls++;
+            isFinal = (topicReads >= needed && !offline.isEmpty()) || (polls >= needed && waited.hasLasted(ELECTION));
+            Optional<String> cause = offline.isEmpty()
+                    ? quorum.or(() -> gaps.stream()
+                            .findFirst()
+                            .map(gap -> "the cluster cannot be seen any more: " + gap.describe()))
+                    : Optional.of(offline.size() + " partitions have no leader any more: "
+                            + offline.stream().limit(SHOWN).toList());
+            return cause.map(
+                    text -> new Loss(
+                            text,
+                            "Find out which other node failed at the same time; when every node is back in sync, start the same plan again, or roll back."));
+        }
+
+        /** Usually a stopped broker is no longer listed. It can be during a migration, or if it was the ZooKeeper controller. */
+        private boolean stillResponds(ClusterState now) {
+            wasProbed = true;
+            return now.onlineBrokers().contains(nodeId)
+                    && context.gateway().answers(nodeId, PROBE)
+                    && context.lifecycle().status(nodeId).isStopped();
+        }
+
+        private void count(Set<String> seen) {
+            if (topicReads++ == 0) {
+                offline.addAll(seen);
+            } else {
+                offline.retainAll(seen);
+            }
+        }
+    }
+
+    private boolean isAskable() {
+        RestartPolicy policy = context.plan().request().policy();
+        Set<Integer> left =
+                new TreeSet<>(before.map(ClusterState::onlineBrokers).orElse(Set.of()));
+        left.removeAll(wave);
+        return policy.level() != SafetyLevel.NONE && !left.isEmpty();
+    }
+
+    private Set<String> offline(ClusterState now, int nodeId) {
+        Set<String> offline = new TreeSet<>();
+        RestartPolicy policy = context.plan().request().policy();
+        if (!policy.level().demands(SafetyLevel.HEALTHY_PARTITIONS_STAY_HEALTHY)) {
+            return offline;
+        }
+        for (Topic topic : now.topics().orElse(Map.of()).values()) {
+            Optional<Topic> earlier = before.flatMap(state -> state.topic(topic.name()))
+                    .filter(same -> same.id().equals(topic.id()));
+            if (earlier.isEmpty() || policy.interruptibleTopics().contains(topic.name())) {
+                continue;
+            }
+            for (int index = 0;
+                    index < Math.min(topic.partitionCount(), earlier.get().partitionCount());
+                    index++) {
+                if (topic.leader(index) < 0
+                        && earlier.get().leader(index) >= 0
+                        && earlier.get().isInSync(index, nodeId)) {
+                    offline.add(topic.topicPartition(index).toString());
+                }
+            }
+        }
+        return offline;
+    }
+
+    private Optional<String> lostQuorum(ClusterState now, int nodeId) {
+        boolean isVoter = before.flatMap(state -> state.quorum().value())
+                .map(quorum -> quorum.isVoter(nodeId))
+                .orElse(false);
+        if (!isVoter
+                || context.plan().era() != Era.KRAFT
+                || context.plan().request().policy().quorumRule() == RestartPolicy.QuorumRule.MAY_BE_LOST) {
+            return Optional.empty();
+        }
+        boolean isLed = now.quorum()
+                .value()
+                .map(MetadataQuorum::leadership)
+                .map(leadership -> leadership.leaderId() >= 0 && !wave.contains(leadership.leaderId()))
+                .orElse(false);
+        return isLed
+                ? Optional.empty()
+                : Optional.of("the quorum has no leader any more"
+                        + now.quorum().gaps().stream()
+                                .map(Gap::describe)
+                                .findFirst()
+                                .map(why -> ": " + why)
+                                .orElse(""));
+    }
+}

@@ -1,0 +1,224 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.upgrade.internal.roll;
+
+import io.quorate.cluster.ClusterState;
+import io.quorate.cluster.Gap;
+import io.quorate.cluster.MetadataQuorum;
+import io.quorate.observe.ClusterObservationException;
+import io.quorate.upgrade.internal.run.ClusterIdCheck;
+import io.quorate.upgrade.internal.run.PollSettings;
+import io.quorate.upgrade.internal.run.RunContext;
+import io.quorate.upgrade.internal.run.RunStoppedException;
+import io.quorate.upgrade.internal.run.Stopwatch;
+import io.quorate.upgrade.plan.GateReason;
+import io.quorate.upgrade.plan.GateVerdict;
+import io.quorate.upgrade.plan.NextWave;
+import io.quorate.upgrade.plan.PreflightCheck;
+import io.quorate.upgrade.plan.RestartGate;
+import io.quorate.upgrade.plan.Roll;
+import io.quorate.upgrade.plan.Wave;
+import io.quorate.upgrade.progress.UpgradeResult.Outcome;
+import io.quorate.upgrade.state.RunControl;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/**
+ * Lets nodes be stopped when several looks in a row agree that it is safe, and never before. The looks follow each other quickly
+ * while all is well. After a refusal, or an election that the run did not cause, they are far apart, so that the cluster has to stay
+ * well for a while.
+ */
+final class PreStopCheck {
+    private final RunContext context;
+    private final RestartGate gate;
+    private final RecentPolls recent;
+
+    /** The quorum's epoch before the previous stop; empty if its leader was stopped, or nothing yet. */
+    private Optional<Integer> expectedEpoch = Optional.empty();
+
+    PreStopCheck(RunContext context, RecentPolls recent) {
+        this.context = context;
+        this.gate = context.plan().gate();
+        this.recent = recent;
+    }
+
+    /** Nodes that may be stopped, and the look that said so. */
+    record Admitted(Wave wave, ClusterState state) {}
+
+    /** Waits until the next wave may be stopped. */
+    Admitted await(Roll roll, Set<Integer> done) {
+        PollSettings polling = context.settings().polling();
+        Agreement agreement = new Agreement();
+        return context.signals()
+                .poller((polls, elapsed) -> agreement.isCalm ? polling.shortest() : polling.longest())
+                .until("the next wave", () -> agreement.poll(roll, done), Optional::isPresent)
+                .last()
+                .orElseThrow();
+    }
+
+    /** What the polls of one wait have agreed on so far. */
+    private final class Agreement {
+        private final Stopwatch waited = new Stopwatch(context.time());
+        private Optional<Poll> last = Optional.empty();
+        private boolean isCalm = true;
+        private int agreed;
+
+        Optional<Admitted> poll(Roll roll, Set<Integer> done) {
+            if (context.signals().isPaused()) {
+                context.signals().safePoint(context.tracker());
+                waited.restart();
+                agreed = 0;
+            }
+            context.signals().safePoint(context.tracker());
+            Poll look = look(roll, done);
+            Optional<Poll> other = last.filter(earlier -> !look.agreesWith(earlier));
+            isCalm &=
+                    look.isOpen() && other.isEmpty() && expectedEpoch.orElse(look.quorumEpoch()) == look.quorumEpoch();
+            agreed = 1 + (other.isPresent() ? 0 : agreed) + (isCalm ? agreeingRecently(look, roll, done) : 0);
+            recent.forget();
+            if (look.isOpen() && agreed >= context.settings().polling().agreeing()) {
+                context.tracker().control(RunControl.RUNNING, "");
+                return Optional.of(new Admitted(
+                        look.next().wave().orElseThrow(), look.state().orElseThrow()));
+            }
+            GateVerdict verdict = other.filter(earlier -> earlier.isOpen() && look.isOpen())
+                    .map(look::unlike)
+                    .orElse(look.next().verdict());
+            last = Optional.of(look);
+            if (!look.isOpen() || !verdict.isSafe()) {
+                context.tracker().control(RunControl.AT_GATE, verdict.describe());
+                if (waited.hasLasted(context.settings().timeouts().gate())) {
+                    throw blocked(verdict);
+                }
+            }
+            return Optional.empty();
+        }
+    }
+
+    /** How many looks right before this one allow the same. They are judged with the configs of this one. */
+    private int agreeingRecently(Poll look, Roll roll, Set<Integer> done) {
+        int agreed = 0;
+        for (ClusterState earlier : recent.inARow()) {
+            ClusterState whole = look.state().orElseThrow().toBuilder()
+                    .brokers(earlier.brokers())
+                    .topics(earlier.topics())
+                    .quorum(earlier.quorum())
+                    .build();
+            agreed = judge(whole, roll, done).agreesWith(look) ? agreed + 1 : 0;
+        }
+        return agreed;
+    }
+
+    private RunStoppedException blocked(GateVerdict verdict) {
+        List<String> reasons = new ArrayList<>();
+        reasons.add("The next node could not be stopped safely within "
+                + context.settings().timeouts().gate() + ". No node is down because of this run.");
+        verdict.reasons().stream().limit(10).forEach(reason -> reasons.add(reason.describe()));
+        return new RunStoppedException(Outcome.BLOCKED, reasons);
+    }
+
+    private Poll look(Roll roll, Set<Integer> done) {
+        try {
+            ClusterState state = context.gateway().observe();
+            ClusterIdCheck.haltIfOther(context.plan(), state);
+            Poll look = judge(state, roll, done);
+            // Only the gaps that keep the gate closed: the policy may not need the others.
+            Set<GateReason> reasons = Set.copyOf(look.next().verdict().reasons());
+            RunStoppedException.ifDenied(
+                    Stream.of(state.topics(), state.topicConfigs(), state.quorum(), state.reassignments())
+                            .flatMap(section -> section.gaps().stream())
+                            .filter(gap -> reasons.contains(GateReason.notObserved(gap)))
+                            .toList());
+            return look;
+        } catch (ClusterObservationException e) {
+            RunStoppedException.ifDenied(List.of(e.gap()));
+            return new Poll(new NextWave(Optional.empty(), unseen(e)), Optional.empty());
+        }
+    }
+
+    private Poll judge(ClusterState state, Roll roll, Set<Integer> done) {
+        List<GateReason> moving = reassignments(state);
+        return new Poll(
+                moving.isEmpty()
+                        ? NextWave.choose(gate, roll, state, done)
+                        : new NextWave(Optional.empty(), new GateVerdict(moving)),
+                Optional.of(state));
+    }
+
+    /** Looks agree on the nodes, and on who leads the quorum since when: one that elects again and again is not well. */
+    private record Poll(NextWave next, Optional<ClusterState> state) {
+        boolean isOpen() {
+            return next.wave().isPresent();
+        }
+
+        int quorumEpoch() {
+            return state.flatMap(seen -> seen.quorum().value())
+                    .map(quorum -> quorum.leadership().epoch())
+                    .orElse(-1);
+        }
+
+        boolean agreesWith(Poll other) {
+            return nodes().equals(other.nodes()) && quorumEpoch() == other.quorumEpoch();
+        }
+
+        /** Why nothing is stopped although each look alone would allow it. */
+        GateVerdict unlike(Poll other) {
+            return new GateVerdict(List.of(new GateReason(
+                    GateReason.Kind.QUORUM,
+                    "cluster",
+                    "changes between looks: nodes " + other.nodes() + " and epoch " + other.quorumEpoch()
+                            + " of the quorum's leader, then nodes " + nodes() + " and epoch " + quorumEpoch() + ".",
+                    "Wait until it is quiet, or find out what keeps changing it.")));
+        }
+
+        private Set<Integer> nodes() {
+            return next.wave().map(Wave::nodeIds).orElse(Set.of());
+        }
+    }
+
+    /** The last look, right before the stop. */
+    LastPoll check(Set<Integer> nodes) {
+        try {
+            ClusterState state = context.gateway().observe();
+            List<GateReason> reasons = new ArrayList<>(reassignments(state));
+            reasons.addAll(gate.check(state, new TreeSet<>(nodes), Set.of()).reasons());
+            expectedEpoch = state.quorum()
+                    .value()
+                    .map(MetadataQuorum::leadership)
+                    .filter(leadership -> !nodes.contains(leadership.leaderId()))
+                    .map(MetadataQuorum.Leadership::epoch);
+            return new LastPoll(new GateVerdict(reasons), PostStopCheck.of(context, state, nodes));
+        } catch (ClusterObservationException e) {
+            return new LastPoll(unseen(e), PostStopCheck.open(context));
+        }
+    }
+
+    /** Whether nodes may be stopped, and how to tell afterwards what that took away. */
+    record LastPoll(GateVerdict verdict, PostStopCheck exit) {}
+
+    private static GateVerdict unseen(ClusterObservationException e) {
+        return new GateVerdict(List.of(GateReason.notObserved(e.gap())));
+    }
+
+    /** While replicas move, ISRs shrink and grow by themselves, so no look at them means much. */
+    private List<GateReason> reassignments(ClusterState state) {
+        if (context.plan().request().overrides().containsKey(PreflightCheck.REASSIGNMENTS)) {
+            return List.of();
+        }
+        List<GateReason> reasons = new ArrayList<>();
+        state.reassignments().orElse(List.of()).stream()
+                .limit(10)
+                .forEach(ongoing -> reasons.add(new GateReason(
+                        GateReason.Kind.UNDER_REPLICATED,
+                        ongoing.partition().toString(),
+                        "is being reassigned.",
+                        "Wait until that is over, or cancel it.")));
+        state.reassignments().gaps().stream()
+                .filter(gap -> gap.kind() != Gap.Kind.UNSUPPORTED)
+                .forEach(gap -> reasons.add(GateReason.notObserved(gap)));
+        return reasons;
+    }
+}

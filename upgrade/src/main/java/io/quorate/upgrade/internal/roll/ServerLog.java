@@ -1,0 +1,129 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.upgrade.internal.roll;
+
+import io.quorate.cluster.Observed;
+import io.quorate.upgrade.lifecycle.BrokerLifecycle;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Finds in a broker's log why it ended, whatever the layout: an error, and the exception below it. */
+final class ServerLog {
+    /** Written by every release at its start; what stands above it is about an earlier process. */
+    private static final String START = "Log4jControllerRegistration";
+
+    private static final Pattern LEVEL = Pattern.compile("\\b(?:TRACE|DEBUG|INFO|WARN|(ERROR|FATAL))\\b[\\s:]*");
+    /** What the JVM says when it does not get as far as to Kafka's log, or is at its end. */
+    private static final Pattern JVM = Pattern.compile("(?:Error|Exception in thread|Terminating due to).*");
+
+    private static final Pattern EXCEPTION =
+            Pattern.compile("\\s*(?:Caused by: )?((?:[a-z]\\w*\\.)+)([A-Z][\\w$]*)((?:: .*)?)");
+    /** The logger, after the message as in Kafka's own layout, or before it as in others. */
+    private static final Pattern LOGGER = Pattern.compile(" \\([\\w.$]+\\)$|^(?:\\[[^]]*] )?[\\w.$]+ - ");
+
+    private static final int LONGEST = 500;
+
+    private ServerLog() {}
+
+    private record Failure(boolean isFatal, String message, List<String> exceptions, Optional<String> ofKafka) {
+        String describe() {
+            if (exceptions.isEmpty()) {
+                return shortened(message);
+            }
+            String root = exceptions.get(exceptions.size() - 1);
+            String said = ofKafka.orElse(root);
+            String rootMessage = root.substring(root.indexOf(':') + 1).strip();
+            return shortened(message) + ": " + shortened(said)
+                    + (said.contains(rootMessage) ? "" : ", caused by " + shortened(root));
+        }
+
+        private static String shortened(String text) {
+            return text.length() <= LONGEST ? text : text.substring(0, LONGEST) + "...";
+        }
+    }
+
+    /** A sentence on what the log of a node says, or on why nobody knows. */
+    static String explain(BrokerLifecycle lifecycle, int nodeId) {
+        Observed<List<String>> log = lifecycle.serverLog(nodeId);
+        Observed<List<String>> errors = log.value().isPresent() ? log : lifecycle.loggedErrors(nodeId);
+        if (errors.value().isEmpty()) {
+            return "Look into its log for the cause; it was not read: "
+                    + log.gaps().get(0).describe() + ".";
+        }
+        return cause(errors.value().get())
+                .map(cause -> "Its log says: " + cause + (cause.endsWith(".") ? "" : "."))
+                .orElse("Its log names no error.");
+    }
+
+    /**
+     * The first fatal error of the last start, as those behind it follow from it. Where no start is seen, the log may be one of
+     * several, and the last counts. Without a fatal one it is the last error of all.
+     */
+    static Optional<String> cause(List<String> lines) {
+        int start = lastStart(lines);
+        List<Failure> failures = failures(lines.subList(start, lines.size()));
+        List<Failure> fatal = failures.stream().filter(Failure::isFatal).toList();
+        List<Failure> from = fatal.isEmpty() ? failures : fatal;
+        if (from.isEmpty()) {
+            return Optional.empty();
+        }
+        boolean first = start > 0 && !fatal.isEmpty();
+        return Optional.of(from.get(first ? 0 : from.size() - 1).describe());
+    }
+
+    private static int lastStart(List<String> lines) {
+        for (int i = lines.size() - 1; i >= 0; i--) {
+            if (lines.get(i).contains(START)) {
+                return i + 1;
+            }
+        }
+        return 0;
+    }
+
+    private static List<Failure> failures(List<String> lines) {
+        List<Failure> failures = new ArrayList<>();
+        for (int i = 0; i < lines.size(); i++) {
+            Optional<String> message = message(lines.get(i));
+            if (message.isPresent()) {
+                boolean isFatal = lines.get(i).toLowerCase(Locale.ROOT).contains("fatal")
+                        || JVM.matcher(lines.get(i)).matches();
+                failures.add(failure(isFatal, message.get(), lines.subList(i + 1, lines.size())));
+            }
+        }
+        return failures;
+    }
+
+    private static Optional<String> message(String line) {
+        if (JVM.matcher(line).matches()) {
+            return Optional.of(line);
+        }
+        Matcher level = LEVEL.matcher(line);
+        return level.find()
+                        && level.group(1) != null
+                        && !EXCEPTION.matcher(line).matches()
+                ? Optional.of(LOGGER.matcher(line.substring(level.end()))
+                        .replaceAll("")
+                        .strip())
+                : Optional.empty();
+    }
+
+    /** The exception begins right below its error, and its causes stand between the lines of its stack. */
+    private static Failure failure(boolean isFatal, String message, List<String> below) {
+        List<String> exceptions = new ArrayList<>();
+        Optional<String> ofKafka = Optional.empty();
+        for (String line : below) {
+            Matcher exception = EXCEPTION.matcher(line);
+            if (exception.matches()) {
+                String text = exception.group(2) + exception.group(3);
+                exceptions.add(text);
+                ofKafka = exception.group(1).contains("kafka.") ? Optional.of(text) : ofKafka;
+            } else if (exceptions.isEmpty() || LEVEL.matcher(line).find()) {
+                break;
+            }
+        }
+        return new Failure(isFatal, message, exceptions, ofKafka);
+    }
+}

@@ -1,0 +1,136 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.upgrade.internal.roll;
+
+import io.quorate.cluster.ClusterState;
+import io.quorate.cluster.Partition;
+import io.quorate.cluster.Topic;
+import io.quorate.internal.admin.AdminErrors;
+import io.quorate.upgrade.internal.run.RunContext;
+import io.quorate.upgrade.internal.run.RunStoppedException;
+import io.quorate.upgrade.plan.Roll;
+import io.quorate.upgrade.plan.Wave;
+import io.quorate.upgrade.version.KafkaVersion;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
+
+/**
+ * Lets the first node of a role work before the others follow, for as long as the risk of the roll asks:
+ *
+ * <ul>
+ *   <li>A restart or a patch release changes no protocol. That the node is back in sync is the proof.
+ *   <li>With another release line, clients and the other brokers have to get along with the node. That is proven when the high
+ *       watermark of a partition that it leads advances: a producer has written to it, and every follower in the ISR has fetched from it.
+ *       If nobody writes to its partitions, waiting would show nothing.
+ *   <li>A new protocol between brokers, or a step between ZooKeeper and KRaft, is hard or impossible to undo, and gets the full minute.
+ * </ul>
+ */
+public final class Soak {
+    /** Twice {@code replica.lag.time.max.ms}: followers that cannot fetch have left the ISR by then, and the gate sees it. */
+    private static final Duration LONGEST = Duration.ofMinutes(1);
+
+    private final RunContext context;
+    private final Wave wave;
+    private final Duration fixed;
+    private final Optional<Map<TopicPartition, Long>> before;
+
+    /** Call before the stop: what is written while the node is away tells which partitions are in use. */
+    Soak(RunContext context, Roll roll, Wave wave, ClusterState state) {
+        this.context = context;
+        this.wave = wave;
+        Optional<Duration> known = wave.kind() == Wave.Kind.CANARY
+                ? context.settings().pauses().canarySoak().or(() -> byRisk(roll, wave))
+                : Optional.of(Duration.ZERO);
+        this.fixed = known.orElse(LONGEST);
+        this.before = known.isPresent() ? Optional.empty() : highWatermarks(preferredBy(wave, state));
+    }
+
+    /** Empty if it lasts until records have passed through the node. */
+    private static Optional<Duration> byRisk(Roll roll, Wave wave) {
+        return switch (roll.purpose()) {
+            case RESTART -> Optional.of(Duration.ZERO);
+            case BINARIES, BACK -> isPatch(roll, wave) ? Optional.of(Duration.ZERO) : Optional.empty();
+            default -> Optional.of(LONGEST);
+        };
+    }
+
+    /** The steps of a way back name the release before the upgrade, so they do not tell how far it goes. */
+    private static boolean isPatch(Roll roll, Wave wave) {
+        return roll.purpose() == Roll.Purpose.BINARIES
+                && wave.steps().stream()
+                        .allMatch(
+                                step -> step.from().line().equals(roll.version().map(KafkaVersion::line)));
+    }
+
+    private static Set<TopicPartition> preferredBy(Wave wave, ClusterState state) {
+        Set<Integer> nodes = wave.nodeIds();
+        Set<TopicPartition> partitions = new HashSet<>();
+        for (Topic topic : state.topics().orElse(Map.of()).values()) {
+            for (int index = 0; index < topic.partitionCount(); index++) {
+                if (!topic.isInternal()
+                        && topic.leader(index) != Partition.NO_LEADER
+                        && topic.replicationFactor(index) > 1
+                        && nodes.contains(topic.replica(index, 0))) {
+                    partitions.add(topic.topicPartition(index));
+                }
+            }
+        }
+        return partitions;
+    }
+
+    /** Waits, given the partitions that the node leads again. What cannot be read proves nothing: then it takes the full time. */
+    void await(Set<TopicPartition> led) {
+        Optional<Map<TopicPartition, Long>> back = before.flatMap(known -> highWatermarks(known.keySet()));
+        if (back.isEmpty()) {
+            awaitProof(() -> false);
+            return;
+        }
+        Set<TopicPartition> inUse = advanced(before.orElseThrow(), back.get());
+        if (inUse.isEmpty()) {
+            return;
+        }
+        inUse.retainAll(led);
+        if (!awaitProof(() -> highWatermarks(inUse)
+                .filter(now -> !advanced(back.get(), now).isEmpty())
+                .isPresent())) {
+            context.tracker()
+                    .warn(
+                            "No record was seen to pass through nodes " + wave.nodeIds() + " within "
+                                    + fixed.toSeconds()
+                                    + " s, although their partitions were written to while they were away. Check the producers.");
+        }
+    }
+
+    private boolean awaitProof(BooleanSupplier isProven) {
+        return context.poller()
+                .timeout(fixed)
+                .until("the soak", isProven::getAsBoolean, proven -> proven)
+                .isMet();
+    }
+
+    private static Set<TopicPartition> advanced(Map<TopicPartition, Long> earlier, Map<TopicPartition, Long> later) {
+        Set<TopicPartition> partitions = new HashSet<>();
+        later.forEach((partition, offset) -> {
+            if (offset > earlier.getOrDefault(partition, Long.MAX_VALUE)) {
+                partitions.add(partition);
+            }
+        });
+        return partitions;
+    }
+
+    private Optional<Map<TopicPartition, Long>> highWatermarks(Set<TopicPartition> partitions) {
+        try {
+            return Optional.of(
+                    partitions.isEmpty() ? Map.of() : context.gateway().highWatermarks(partitions));
+        } catch (KafkaException e) {
+            RunStoppedException.ifDenied(List.of(AdminErrors.gap("high watermarks", e)));
+            return Optional.empty();
+        }
+    }
+}

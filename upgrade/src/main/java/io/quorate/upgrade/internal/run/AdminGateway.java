@@ -1,0 +1,251 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.upgrade.internal.run;
+
+import io.quorate.Quorate;
+import io.quorate.cluster.ClusterState;
+import io.quorate.cluster.ConfigSet;
+import io.quorate.cluster.ConfigValue;
+import io.quorate.cluster.Endpoint;
+import io.quorate.cluster.Observed;
+import io.quorate.group.ConsumerGroup;
+import io.quorate.group.ConsumerGroups;
+import io.quorate.internal.admin.AdminCalls;
+import io.quorate.internal.admin.AdminErrors;
+import io.quorate.internal.admin.ConfigCalls;
+import io.quorate.internal.admin.OffsetQuery;
+import io.quorate.internal.admin.WriteMode;
+import io.quorate.observe.ClusterObserver;
+import io.quorate.observe.KafkaVersionProbe;
+import io.quorate.observe.Section;
+import io.quorate.upgrade.lifecycle.BrokerLifecycle;
+import io.quorate.upgrade.plan.UpgradePlan;
+import io.quorate.upgrade.version.DetectedVersion;
+import io.quorate.upgrade.version.Era;
+import io.quorate.upgrade.version.ReleaseTable;
+import io.quorate.upgrade.version.VersionDetection;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.FeatureUpdate;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
+
+/** Calls the brokers. No write is repeated here: the run reads again first. */
+public final class AdminGateway implements ClusterGateway {
+
+    private static final String MIN_INSYNC_REPLICAS = "min.insync.replicas";
+
+    private final AdminCalls calls;
+    private final BrokerLifecycle lifecycle;
+    private final Set<Integer> brokers;
+
+    private final Era era;
+    private final boolean assumeVisible;
+
+    public AdminGateway(Quorate quorate, BrokerLifecycle lifecycle, UpgradePlan plan) {
+        this.calls = new AdminCalls(quorate.admin(), quorate.callTimeout());
+        this.assumeVisible = quorate.assumesAllTopicsVisible();
+        this.lifecycle = lifecycle;
+        this.brokers = plan.brokerIds();
+        this.era = plan.era();
+    }
+
+    @Override
+    public ClusterState observe() {
+        return read(Section.TOPICS, Section.TOPIC_CONFIGS, Section.REASSIGNMENTS, Section.QUORUM, Section.FEATURES);
+    }
+
+    @Override
+    public ClusterState observeReplicas() {
+        return read(Section.TOPICS, Section.QUORUM);
+    }
+
+    @Override
+    public ClusterState observeBrokers() {
+        return read();
+    }
+
+    private ClusterState read(Section... wanted) {
+        Set<Section> sections = new HashSet<>(List.of(wanted));
+        if (era != Era.KRAFT) {
+            sections.removeAll(Set.of(Section.QUORUM, Section.FEATURES));
+        }
+        return observer()
+                .sections(sections)
+                .withoutVisibilityCheck()
+                .assumeAllTopicsVisible()
+                .build()
+                .observe();
+    }
+
+    @Override
+    public ClusterState observeVisibility() {
+        // The check needs the listing, but no description of any topic.
+        ClusterObserver.Builder observer =
+                observer().sections(Set.of(Section.TOPICS)).topics(name -> false);
+        return (assumeVisible ? observer.assumeAllTopicsVisible() : observer)
+                .build()
+                .observe();
+    }
+
+    private ClusterObserver.Builder observer() {
+        return ClusterObserver.builder(calls.admin()).callTimeout(calls.callTimeout());
+    }
+
+    /** Every client sends a question about a broker's configs to that broker, and every release knows it. */
+    @Override
+    public boolean answers(int brokerId) {
+        return answers(calls, brokerId);
+    }
+
+    @Override
+    public boolean answers(int brokerId, Duration limit) {
+        return answers(calls.within(limit), brokerId);
+    }
+
+    private static boolean answers(AdminCalls calls, int brokerId) {
+        // A refusal is a response too.
+        return calls.withoutRetries()
+                .configs()
+                .describe(ConfigCalls.broker(brokerId))
+                .error()
+                .map(AdminErrors::classify)
+                .map(kind -> kind == AdminErrors.Kind.DENIED || kind == AdminErrors.Kind.UNSUPPORTED)
+                .orElse(true);
+    }
+
+    @Override
+    public Map<TopicPartition, Long> highWatermarks(Set<TopicPartition> partitions) {
+        Map<TopicPartition, Long> found = new HashMap<>();
+        calls.leaders(List.of()).offsets(OffsetQuery.END, partitions).forEach((partition, reply) -> {
+            if (reply.error()
+                    .filter(error -> AdminErrors.classify(error) == AdminErrors.Kind.NOT_FOUND)
+                    .isEmpty()) {
+                found.put(partition, reply.get());
+            }
+        });
+        return found;
+    }
+
+    /** Metadata responses carry the controller's leader epoch; only ListOffsets shows the leader's own. */
+    @Override
+    public Map<TopicPartition, Integer> leaderEpochs(Set<TopicPartition> partitions) {
+        Map<TopicPartition, Integer> found = new HashMap<>();
+        calls.leaders(List.of())
+                .offsets(OffsetQuery.END, partitions, end -> end.leaderEpoch().orElse(-1))
+                .forEach((partition, reply) -> {
+                    KafkaException error = reply.error().orElse(null);
+                    if (error == null || AdminErrors.classify(error) != AdminErrors.Kind.NOT_FOUND) {
+                        found.put(partition, error != null && AdminErrors.isTransient(error) ? -1 : reply.get());
+                    }
+                });
+        return found;
+    }
+
+    @Override
+    public Map<Integer, DetectedVersion> versions(Set<Integer> nodeIds) {
+        KafkaVersionProbe.Builder probe =
+                KafkaVersionProbe.builder(calls.admin()).callTimeout(calls.callTimeout());
+        Set<Integer> byAdmin = new HashSet<>();
+        Set<Integer> direct = new HashSet<>();
+        for (int node : nodeIds) {
+            if (brokers.contains(node)) {
+                byAdmin.add(node);
+            } else {
+                direct.add(node);
+                Optional<Endpoint> endpoint = lifecycle.controllerEndpoint(node).value();
+                endpoint.ifPresent(found -> probe.endpoint(node, found));
+            }
+        }
+        Map<Integer, DetectedVersion> found = new TreeMap<>();
+        probe.build()
+                .observe(byAdmin, direct)
+                .forEach((node, software) -> found.put(
+                        node, VersionDetection.using(ReleaseTable.builtIn()).detect(software)));
+        return found;
+    }
+
+    @Override
+    public Map<TopicPartition, KafkaException> electPreferredLeaders(Set<TopicPartition> partitions) {
+        return calls.replicas().electPreferredLeaders(partitions);
+    }
+
+    @Override
+    public Observed<Map<String, Integer>> finalizedFeatures(int brokerId) {
+        return KafkaVersionProbe.builder(calls.admin())
+                .callTimeout(calls.callTimeout())
+                .build()
+                .finalizedFeatures(brokerId);
+    }
+
+    @Override
+    public void changeFeature(String feature, int level, FeatureChange how) {
+        FeatureUpdate.UpgradeType type = how == FeatureChange.LOWER_SAFELY
+                ? FeatureUpdate.UpgradeType.SAFE_DOWNGRADE
+                : FeatureUpdate.UpgradeType.UPGRADE;
+        calls.cluster()
+                .updateFeature(
+                        feature,
+                        new FeatureUpdate((short) level, type),
+                        how == FeatureChange.TRY ? WriteMode.VALIDATE_ONLY : WriteMode.APPLY);
+    }
+
+    @Override
+    public Observed<Map<Integer, Integer>> minIsrDefaults() {
+        ClusterState state = read(Section.BROKER_CONFIGS);
+        if (state.brokerConfigs().value().isEmpty()
+                || state.clusterDefaults().value().isEmpty()) {
+            return Observed.unavailable(
+                    state.brokerConfigs().value().isEmpty()
+                            ? state.brokerConfigs().gaps().get(0)
+                            : state.clusterDefaults().gaps().get(0));
+        }
+        Map<Integer, Integer> found = new HashMap<>();
+        state.brokerConfigs().orElse(Map.of()).forEach((node, configs) -> configs.intValue(MIN_INSYNC_REPLICAS)
+                .ifPresent(value -> found.put(node, value)));
+        ConfigSet defaults = state.clusterDefaults().orElse(new ConfigSet(Map.of()));
+        ConfigValue set = defaults.values().get(MIN_INSYNC_REPLICAS);
+        if (set != null && set.source() == ConfigValue.Source.DYNAMIC_CLUSTER_DEFAULT) {
+            found.put(-1, Integer.parseInt(set.value()));
+        }
+        List<io.quorate.cluster.Gap> gaps =
+                new ArrayList<>(state.brokerConfigs().gaps());
+        gaps.addAll(state.clusterDefaults().gaps());
+        return Observed.of(Map.copyOf(found), gaps);
+    }
+
+    @Override
+    public void setClusterMinIsr(int minInSyncReplicas) {
+        AlterConfigOp op = new AlterConfigOp(
+                new ConfigEntry(MIN_INSYNC_REPLICAS, String.valueOf(minInSyncReplicas)), AlterConfigOp.OpType.SET);
+        AdminErrors.throwFirst(calls.configs()
+                .alter(Map.of(new ConfigResource(ConfigResource.Type.BROKER, ""), List.of(op)), WriteMode.APPLY));
+    }
+
+    @Override
+    public Observed<Map<String, ConsumerGroup>> groups() {
+        return ConsumerGroups.builder(calls.admin())
+                .callTimeout(calls.callTimeout())
+                .build()
+                .observe();
+    }
+
+    @Override
+    public List<String> brokersNotFollowing(Set<Integer> brokerIds) {
+        return new ControllerProbe(calls).missing(brokerIds);
+    }
+
+    @Override
+    public void deleteProbeTopic() {
+        new ControllerProbe(calls).end();
+    }
+}

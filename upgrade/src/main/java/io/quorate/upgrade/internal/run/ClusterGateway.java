@@ -1,0 +1,84 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.upgrade.internal.run;
+
+import io.quorate.cluster.ClusterState;
+import io.quorate.cluster.Observed;
+import io.quorate.group.ConsumerGroup;
+import io.quorate.upgrade.version.DetectedVersion;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
+
+/**
+ * Everything that a run asks and tells the cluster. Every method may throw what Kafka says as a {@code KafkaException}; those
+ * that read a part of the cluster rather leave a gap.
+ */
+public interface ClusterGateway {
+    /** How a feature level is to be changed. */
+    enum FeatureChange {
+        /** Only asks whether it could be raised. */
+        TRY,
+        /** Raises it. */
+        RAISE,
+        /** Lowers it, if the controllers know that nothing is lost. */
+        LOWER_SAFELY
+    }
+
+    /** Reads all that gates need: brokers, topics with their configs, reassignments; the quorum and features with KRaft. */
+    ClusterState observe();
+
+    /** Reads only what a restart changes: brokers, leaders and ISRs, and the quorum with KRaft. */
+    ClusterState observeReplicas();
+
+    /** Reads only the brokers, which costs the same on a cluster of any size. */
+    ClusterState observeBrokers();
+
+    /** Reads the brokers, and checks whether topics are hidden. The other reads are too frequent for that, and assume that none is. */
+    ClusterState observeVisibility();
+
+    /** Whether this very broker answers a request, whatever the others still say of it. */
+    boolean answers(int brokerId);
+
+    /** Like {@link #answers(int)}, for a broker that is expected to be silent: gives up after the limit. */
+    default boolean answers(int brokerId, Duration limit) {
+        return answers(brokerId);
+    }
+
+    /** Omits partitions that no longer exist. */
+    Map<TopicPartition, Long> highWatermarks(Set<TopicPartition> partitions);
+
+    /** The leader epoch that each leader itself uses; -1 if it does not answer as the leader. Omits partitions that no longer exist. */
+    Map<TopicPartition, Integer> leaderEpochs(Set<TopicPartition> partitions);
+
+    /** Finds out what each node runs; one that does not tell is unknown. */
+    Map<Integer, DetectedVersion> versions(Set<Integer> nodeIds);
+
+    /** Returns the error of each partition whose election failed. */
+    Map<TopicPartition, KafkaException> electPreferredLeaders(Set<TopicPartition> partitions);
+
+    /** What a broker itself takes for finalized, level by feature; a gap while it does not know. */
+    Observed<Map<String, Integer>> finalizedFeatures(int brokerId);
+
+    void changeFeature(String feature, int level, FeatureChange how);
+
+    /** The {@code min.insync.replicas} that brokers have in their own files, by node id, and the cluster-wide one as -1. */
+    Observed<Map<Integer, Integer>> minIsrDefaults();
+
+    void setClusterMinIsr(int minInSyncReplicas);
+
+    Observed<Map<String, ConsumerGroup>> groups();
+
+    /**
+     * Proves that every broker follows the controller of now, by a topic with a replica on each: names those that do not yet. Only a
+     * broker that uses ZooKeeper can be behind with that.
+     */
+    default List<String> brokersNotFollowing(Set<Integer> brokerIds) {
+        return List.of();
+    }
+
+    /** Takes the traces of that proof away. */
+    default void deleteProbeTopic() {}
+}

@@ -1,0 +1,72 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.upgrade.internal.run;
+
+import io.quorate.internal.admin.AdminCalls;
+import io.quorate.internal.admin.AdminErrors;
+import io.quorate.internal.admin.Recheck;
+import io.quorate.internal.admin.WriteMode;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.apache.kafka.clients.admin.LogDirDescription;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.Uuid;
+
+/** Finds out which brokers obey the controller: each is given a partition of a topic that is there for nothing else. */
+public final class ControllerProbe {
+    public static final String TOPIC = "quorate-roll-call";
+
+    private final AdminCalls calls;
+
+    public ControllerProbe(AdminCalls calls) {
+        this.calls = calls;
+    }
+
+    /** Reads before it writes, so it can be repeated after any error. */
+    public List<String> missing(Set<Integer> brokerIds) {
+        Set<Integer> brokers = new TreeSet<>(brokerIds);
+        if (!exists()) {
+            create(brokers);
+        }
+        return calls.replicas().logDirs(brokers, ControllerProbe::hasTopic).all().entrySet().stream()
+                .filter(broker -> !broker.getValue())
+                .map(broker -> "broker " + broker.getKey() + " has not heard of the new controller")
+                .toList();
+    }
+
+    /** Deletes the topic. */
+    public void end() {
+        try {
+            AdminCalls.writeAndRecheck(
+                    () -> calls.topics().delete(TOPIC, Uuid.ZERO_UUID), () -> Recheck.appliedIf(!exists()));
+        } catch (KafkaException e) {
+            if (AdminErrors.classify(e) != AdminErrors.Kind.NOT_FOUND) {
+                throw e;
+            }
+        }
+    }
+
+    private boolean exists() {
+        return calls.topics().names().get().contains(TOPIC);
+    }
+
+    private void create(Set<Integer> brokers) {
+        Map<Integer, List<Integer>> assignment = new TreeMap<>();
+        brokers.forEach(broker -> assignment.put(assignment.size(), List.of(broker)));
+        KafkaException error = calls.topics()
+                .create(List.of(new NewTopic(TOPIC, assignment)), WriteMode.APPLY)
+                .get(TOPIC);
+        if (error != null && AdminErrors.classify(error) != AdminErrors.Kind.ALREADY_DONE) {
+            throw error;
+        }
+    }
+
+    private static boolean hasTopic(Map<String, LogDirDescription> dirs) {
+        return dirs.values().stream()
+                .flatMap(dir -> dir.replicaInfos().keySet().stream())
+                .anyMatch(partition -> partition.topic().equals(TOPIC));
+    }
+}

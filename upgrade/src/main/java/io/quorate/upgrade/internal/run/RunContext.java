@@ -1,0 +1,77 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.upgrade.internal.run;
+
+import io.quorate.internal.poll.Poller;
+import io.quorate.observe.ClusterObservationException;
+import io.quorate.time.Time;
+import io.quorate.upgrade.lifecycle.BrokerLifecycle;
+import io.quorate.upgrade.plan.UpgradePlan;
+import io.quorate.upgrade.progress.UpgradeResult.Outcome;
+import io.quorate.upgrade.state.RunControl;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+
+/** Everything that the parts of a run share. */
+public record RunContext(
+        UpgradePlan plan,
+        ClusterGateway gateway,
+        BrokerLifecycle lifecycle,
+        NodeUpdate update,
+        RunJournal journal,
+        RunSettings settings,
+        RunSignals signals,
+        ProgressTracker tracker) {
+    private static final int SHOWN = 10;
+
+    /** The same run with other nodes or another kind of update, as each step of a migration needs. */
+    public RunContext with(UpgradePlan otherPlan, ClusterGateway otherGateway, NodeUpdate otherUpdate) {
+        return new RunContext(otherPlan, otherGateway, lifecycle, otherUpdate, journal, settings, signals, tracker);
+    }
+
+    public Time time() {
+        return signals.time();
+    }
+
+    /** The nodes that this run has begun to restart and that are down now. */
+    public List<Integer> stoppedNodes() {
+        return journal.touched().stream()
+                .filter(node -> lifecycle.status(node).isStopped())
+                .toList();
+    }
+
+    /** A poller with the intervals of this run. */
+    public Poller poller() {
+        return signals.poller((polls, elapsed) -> settings.polling().pauseAfter(elapsed));
+    }
+
+    /** Polls until nothing is missing, or ends the run. Only for waits in which every node is up: they can be paused and aborted. */
+    public void await(String what, Duration timeout, Supplier<List<String>> check) {
+        List<String> missing = poller().timeout(timeout)
+                .until(what, () -> poll(what, check), List::isEmpty)
+                .last();
+        if (!missing.isEmpty()) {
+            List<String> reasons = new ArrayList<>();
+            reasons.add("Waited " + timeout + " for " + what + ".");
+            missing.stream().limit(SHOWN).forEach(reason -> reasons.add(reason + "."));
+            throw new RunStoppedException(Outcome.BLOCKED, reasons);
+        }
+        tracker.control(RunControl.RUNNING, "");
+    }
+
+    private List<String> poll(String what, Supplier<List<String>> check) {
+        signals.safePoint(tracker);
+        List<String> missing;
+        try {
+            missing = check.get();
+        } catch (ClusterObservationException e) {
+            RunStoppedException.ifDenied(List.of(e.gap()));
+            missing = List.of(e.gap().describe());
+        }
+        if (!missing.isEmpty()) {
+            tracker.control(RunControl.AT_GATE, what + ": " + missing.get(0));
+        }
+        return missing;
+    }
+}

@@ -1,0 +1,123 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.upgrade.internal.run;
+
+import io.quorate.error.OperationInterruptedException;
+import io.quorate.internal.poll.Poller;
+import io.quorate.time.Time;
+import io.quorate.upgrade.progress.UpgradeResult.Outcome;
+import io.quorate.upgrade.state.RunControl;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.function.BooleanSupplier;
+
+/** What somebody outside wants of a run. Any thread may ask; the thread of the run obeys where that is safe. */
+public final class RunSignals {
+    private final Time time;
+    private final Duration poll;
+    private volatile boolean paused;
+    private volatile boolean aborted;
+    private volatile boolean detached;
+    private volatile boolean approved;
+
+    public RunSignals(Time time, Duration poll) {
+        this.time = time;
+        this.poll = poll;
+    }
+
+    Time time() {
+        return time;
+    }
+
+    public void pause() {
+        paused = true;
+    }
+
+    public void resume() {
+        paused = false;
+    }
+
+    public void abort() {
+        aborted = true;
+    }
+
+    public void detach() {
+        detached = true;
+    }
+
+    public void approve() {
+        approved = true;
+    }
+
+    public boolean isPaused() {
+        return paused;
+    }
+
+    /** Every node is up here: this is where a run pauses and aborts. */
+    public void safePoint(ProgressTracker tracker) {
+        throwIfDetached();
+        if (paused && !aborted) {
+            tracker.control(RunControl.PAUSED, "until it is resumed");
+            awaitSignal(() -> !paused || aborted);
+            tracker.control(RunControl.RUNNING, "");
+        }
+        if (aborted) {
+            throw new RunStoppedException(Outcome.ABORTED, "The run was aborted. No node is down because of it.");
+        }
+    }
+
+    /** Waits until somebody approves; every node is up here. */
+    public void awaitApproval(ProgressTracker tracker, String of) {
+        tracker.control(RunControl.AWAITING_APPROVAL, of);
+        awaitSignal(() -> approved || aborted);
+        if (!approved) {
+            throw new RunStoppedException(Outcome.ABORTED, "The run was aborted instead of approving " + of + ".");
+        }
+        approved = false;
+        tracker.control(RunControl.RUNNING, "");
+    }
+
+    /** Throws if this process is to let go of the run, wherever it is. */
+    void throwIfDetached() {
+        if (detached) {
+            throw new RunStoppedException(
+                    Outcome.DETACHED,
+                    "This process let go of the run. Start the same plan again soon: nodes may be down.");
+        }
+    }
+
+    /** A poller whose pauses end the run if it is detached. */
+    public Poller poller(Poller.Backoff backoff) {
+        return Poller.pacedBy(backoff, new Time() {
+            @Override
+            public Instant now() {
+                return time.now();
+            }
+
+            @Override
+            public long nanos() {
+                return time.nanos();
+            }
+
+            @Override
+            public void sleep(Duration duration) {
+                waitFor(duration);
+            }
+        });
+    }
+
+    private void awaitSignal(BooleanSupplier signal) {
+        poller((polls, elapsed) -> poll).until("a signal", signal::getAsBoolean, given -> given);
+    }
+
+    public void waitFor(Duration duration) {
+        throwIfDetached();
+        try {
+            Poller.pause(time, duration, "an upgrade");
+        } catch (OperationInterruptedException e) {
+            // The thread is the run's own, so this is the end of the process.
+
+            detach();
+        }
+        throwIfDetached();
+    }
+}

@@ -1,0 +1,50 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.upgrade.internal.run;
+
+import io.quorate.cluster.Gap;
+import io.quorate.upgrade.progress.UpgradeResult.Outcome;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Ends a run where it stands: everything that was done is written down, and nothing more is done. */
+public final class RunStoppedException extends RuntimeException {
+    public static final String GRANT = "Fix the principal's ACLs or credentials, then repeat the call to continue.";
+
+    private static final long serialVersionUID = 1L;
+
+    private final Outcome outcome;
+
+    /** Sentences. */
+    private final ArrayList<String> reasons;
+
+    public RunStoppedException(Outcome outcome, List<String> reasons) {
+        super(outcome + ": " + String.join(" ", reasons));
+        this.outcome = outcome;
+        this.reasons = new ArrayList<>(reasons);
+    }
+
+    public RunStoppedException(Outcome outcome, String reason) {
+        this(outcome, List.of(reason));
+    }
+
+    public Outcome outcome() {
+        return outcome;
+    }
+
+    public List<String> reasons() {
+        return List.copyOf(reasons);
+    }
+
+    /** Ends the run if a gap is an authorization error, because waiting does not help. Never call it between a stop and a start. */
+    public static void ifDenied(List<Gap> gaps) {
+        Optional<Gap> denied = denial(gaps);
+        if (denied.isPresent()) {
+            throw new RunStoppedException(Outcome.BLOCKED, List.of(denied.get().describe() + ".", GRANT));
+        }
+    }
+
+    public static Optional<Gap> denial(List<Gap> gaps) {
+        return gaps.stream().filter(gap -> gap.kind() == Gap.Kind.DENIED).findFirst();
+    }
+}
