@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.client;
 
-import java.util.Locale;
+import io.quorate.internal.SecretKeys;
 import java.util.Map;
-import java.util.regex.Pattern;
 import org.apache.kafka.common.config.types.Password;
 import org.jspecify.annotations.Nullable;
 
@@ -11,14 +10,12 @@ import org.jspecify.annotations.Nullable;
 final class Secrets {
     static final String HIDDEN = Password.HIDDEN;
 
-    private static final Pattern SECRET = Pattern.compile(
-            "passw|pasw|pwd|secret|jaas|jass|token(?!\\.endpoint)|credential|passphrase|keystore\\.key|user\\.info|api\\.?key");
     private static final int LONG = 120;
 
     private Secrets() {}
 
     static boolean isSecret(String key) {
-        return SECRET.matcher(key.toLowerCase(Locale.ROOT)).find();
+        return SecretKeys.isSecret(key);
     }
 
     /** The value of a key for people. What cannot be turned into text has only a class. */

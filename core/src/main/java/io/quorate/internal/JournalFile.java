@@ -10,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.zip.CRC32;
@@ -26,7 +27,7 @@ public final class JournalFile implements AutoCloseable {
     private static final int BLOCK = 1 << 16;
 
     private final Path file;
-    private final FileChannel channel;
+    private FileChannel channel;
     private final FileLease lease;
     private final Failure failure;
     private boolean broken;
@@ -211,6 +212,18 @@ public final class JournalFile implements AutoCloseable {
                     "Did not write to the journal " + file + ": " + e + ". The step that it announces was not taken.",
                     e);
         }
+    }
+
+    /** Replaces all lines, atomically: after a crash the file has the old ones or the new ones. */
+    public void replace(List<String> texts) throws IOException {
+        Path next = file.resolveSibling(file.getFileName() + ".next");
+        FileChannel old = channel;
+        channel = FileChannel.open(
+                next, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE);
+        old.close();
+        append(texts);
+        Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
+        forceNames(file.toAbsolutePath().resolveSibling(""));
     }
 
     /** Deletes the file. Nothing can be written after it. */

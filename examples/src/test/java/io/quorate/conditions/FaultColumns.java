@@ -62,7 +62,7 @@ final class FaultColumns {
                                     .filteredOn(entry -> entry.key().contains("throttled"))
                                     .hasSize(2);
                         })
-                        .refuses("(?i)reassign", "plan-restart", "plan-upgrade")
+                        .refuses("(?i)reassign", "plan-restart", "plan-upgrade", "rolling-restart")
                         .notCovered("throttled-move", "decommission", "durability", "export"));
     }
 
@@ -70,7 +70,7 @@ final class FaultColumns {
         return new Condition(id, description)
                 .partial("broker 3", "backup", "sweep-throttles")
                 .refuses("shop-orders", "restart-safety")
-                .refuses("\\b3\\b", "durability", "plan-restart", "plan-upgrade");
+                .refuses("\\b3\\b", "durability", "plan-restart", "plan-upgrade", "rolling-restart");
     }
 
     private static void recover(Environment e) throws Exception {

@@ -57,7 +57,8 @@ final class PlanColumns {
                                 "apply-access",
                                 "throttled-move",
                                 "decommission",
-                                "durability")
+                                "durability",
+                                "rolling-restart")
                         .refuses("\\bid\\b", "delete-topic")
                         .refuses("reported", "sweep-throttles"),
                 new Condition(
@@ -65,6 +66,7 @@ final class PlanColumns {
                                 "A second run starts and ends while the first is about to send its first write. One of them must succeed; the other may say that the work is done or the journal locked.")
                         .only(row -> row.is(Operation.Trait.WRITES))
                         .notCovered(StartUpRows.SPRING)
+                        .notCovered("rolling-restart")
                         .each(PlanColumns::overtake),
                 new Condition(
                                 "killed",

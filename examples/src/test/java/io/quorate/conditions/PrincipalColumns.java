@@ -45,7 +45,8 @@ final class PrincipalColumns {
                                 "durability",
                                 "restart-safety",
                                 "plan-restart",
-                                "plan-upgrade"),
+                                "plan-upgrade",
+                                "rolling-restart"),
                 new Condition("quota", "The principal has overdrawn its `controller_mutation_rate`.")
                         .only(row -> row.is(Operation.Trait.MUTATES_PARTITIONS))
                         .each(PrincipalColumns::overdrawQuota));

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.conditions;
 
+import static org.apache.kafka.common.acl.AclOperation.ALTER;
 import static org.apache.kafka.common.acl.AclOperation.DESCRIBE;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -11,20 +12,26 @@ import io.quorate.upgrade.Upgrades;
 import io.quorate.upgrade.journal.MemoryUpgradeJournal;
 import io.quorate.upgrade.lifecycle.BrokerLifecycle;
 import io.quorate.upgrade.plan.RestartPolicy;
+import io.quorate.upgrade.plan.Roll;
 import io.quorate.upgrade.plan.UpgradePlan;
 import io.quorate.upgrade.plan.UpgradeRequest;
 import io.quorate.upgrade.testcluster.TestClusterLifecycle;
 import io.quorate.upgrade.version.KafkaVersion;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 
-/** Decisions to stop brokers. A positive one must leave every partition with an in-sync replica. */
+/** Restarts, and decisions to stop brokers. A positive one must leave every partition with an in-sync replica. */
 final class RestartRows {
     /** The clusters have one controller. */
     private static final RestartPolicy POLICY =
             new RestartPolicy(RestartPolicy.DEFAULT.level(), 0, RestartPolicy.QuorumRule.MAY_BE_LOST, Set.of());
+
+    private static final String LED_BY_THREE = Names.PREFIX + "led-by-three";
 
     private RestartRows() {}
 
@@ -50,7 +57,56 @@ final class RestartRows {
                         .calls(user -> plan(
                                 user,
                                 UpgradeRequest.to(KafkaVersion.of(
-                                        user.environment.kind == Environment.Kind.ZOOKEEPER ? "2.8.2" : "4.4.0")))));
+                                        user.environment.kind == Environment.Kind.ZOOKEEPER ? "2.8.2" : "4.4.0")))),
+                new Operation("rolling-restart", "Upgrades.start(plan)")
+                        .needs(Acl.Scope.CLUSTER, ALTER)
+                        .needsToObserve()
+                        .with(Operation.Trait.SELF_HOSTED)
+                        .given(f -> f.oracle.create(LED_BY_THREE, Map.of(0, List.of(3, 1))))
+                        .plans(RestartRows::restart)
+                        .achieves(f -> {
+                            f.assertRecordsIntact(1);
+                            assertThat(f.oracle.partitions())
+                                    .allMatch(partition -> partition.isr().size()
+                                            == partition.replicas().size());
+                        }));
+    }
+
+    /** Restarts only broker 3, because the other cells need nodes 1 and 2 to stay up. */
+    private static Operation.Call restart(User planner) {
+        TestCluster cluster = planner.environment.cluster;
+        UpgradePlan plan =
+                onlyBrokerThree(Upgrades.of(planner.quorate(), statusOnly(cluster), new MemoryUpgradeJournal())
+                        .plan(UpgradeRequest.restart().policy(POLICY).build()));
+        return user -> {
+            OptionalLong before = cluster.node(3).pid();
+            try (var run = Upgrades.of(user.quorate(), new TestClusterLifecycle(cluster), new MemoryUpgradeJournal())
+                    .start(plan)) {
+                return Result.of(run.await(Duration.ofMinutes(5)))
+                        .implying(f ->
+                                assertThat(cluster.node(3).pid()).isPresent().isNotEqualTo(before));
+            }
+        };
+    }
+
+    private static UpgradePlan onlyBrokerThree(UpgradePlan plan) {
+        return UpgradePlan.builder(plan.clusterId(), plan.era(), plan.request())
+                .versions(plan.versions())
+                .path(plan.path())
+                .rolls(plan.rolls().stream()
+                        .map(roll -> new Roll(
+                                roll.purpose(),
+                                roll.version(),
+                                roll.change(),
+                                roll.waves().stream()
+                                        .filter(wave -> wave.nodeIds().contains(3))
+                                        .toList()))
+                        .toList())
+                .pointOfNoReturn(plan.pointOfNoReturn())
+                .preflight(plan.preflight())
+                .rounds(plan.rounds())
+                .rollback(plan.rollbackBeforeFinalization(), plan.rollbackAfterFinalization())
+                .build();
     }
 
     private static Result plan(User user, UpgradeRequest.Builder request) {

@@ -29,6 +29,7 @@ final class ServiceColumns {
                 .partial("(?i)quorum", "observe", "health", "monitor")
                 .partial("fenced brokers", "sweep-throttles")
                 .fails("BY_TIMESTAMP", "restore")
+                .notCovered("rolling-restart")
                 .refuses("quorum", "topology")
                 .refuses("message.timestamp.after.max.ms", "cutover")
                 .refuses("topic ids", "delete-topic")
@@ -99,7 +100,7 @@ final class ServiceColumns {
                                         "plan-restart",
                                         "plan-upgrade")
                                 .contains(row.id))
-                        .notCovered("monitor", "cutover", "sweep-throttles")
+                        .notCovered("monitor", "cutover", "sweep-throttles", "rolling-restart")
                         .each(cell -> {
                             User user = AdminCall.intercept(
                                     cell.fixture().user(), without("describeLogDirs|describeAcls", AdminCall::send));

@@ -21,7 +21,7 @@ final class TimeoutColumn {
                         "timeout",
                         "Each `Admin` call of a run times out in turn: a write once with its request lost, and once with its response lost. In moves and `unregister`, all reads time out in one run.")
                 .eachRun(TimeoutColumn::enumerate)
-                .notCovered("monitor", "probe")
+                .notCovered("monitor", "probe", "rolling-restart")
                 .notCovered(StartUpRows.SPRING);
     }
 

@@ -4,14 +4,25 @@ package io.quorate.upgrade;
 import io.quorate.Quorate;
 import io.quorate.upgrade.execute.RollingUpgradeCoordinator;
 import io.quorate.upgrade.execute.UpgradeExecution;
+import io.quorate.upgrade.execute.UpgradeStatus;
+import io.quorate.upgrade.execute.ZooKeeperMigration;
 import io.quorate.upgrade.journal.UpgradeJournal;
 import io.quorate.upgrade.lifecycle.BrokerLifecycle;
+import io.quorate.upgrade.lifecycle.ZooKeeperNodes;
+import io.quorate.upgrade.migration.observe.MigrationObserver;
+import io.quorate.upgrade.migration.plan.MigrationRequest;
 import io.quorate.upgrade.observe.UpgradeObserver;
 import io.quorate.upgrade.plan.UpgradePlan;
 import io.quorate.upgrade.plan.UpgradePlanner;
 import io.quorate.upgrade.plan.UpgradeRequest;
+import io.quorate.upgrade.progress.UpgradeListener;
 import io.quorate.upgrade.version.KafkaVersion;
+import java.time.Duration;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import org.apache.kafka.clients.admin.Admin;
 
 /**
  * Upgrades a cluster, or restarts all of it, node by node and without an outage.
@@ -26,21 +37,19 @@ import java.util.Objects;
  * upgrades.finalizeUpgrade(plan).await(Duration.ofHours(1)).throwIfFailed();     // feature levels; cannot be undone
  * }</pre>
  *
- * <p>If the process dies, call the same method again with the same journal: it looks at the cluster and continues. For time-outs,
- * pauses, approval between nodes and a listener, use {@link RollingUpgradeCoordinator#builder(Quorate, BrokerLifecycle,
- * UpgradeJournal)}; it takes the same plans.
+ * <p>If the process dies, call the same method again with the same journal: it continues from the state of the cluster.
  *
- * <p>Thread-safe.
+ * <p>Immutable and thread-safe: methods such as {@link #listener} return a changed copy.
  */
 public final class Upgrades {
     private final Quorate quorate;
     private final BrokerLifecycle lifecycle;
-    private final UpgradeJournal journal;
+    private final Supplier<RollingUpgradeCoordinator.Builder> builder;
 
-    private Upgrades(Quorate quorate, BrokerLifecycle lifecycle, UpgradeJournal journal) {
-        this.quorate = Objects.requireNonNull(quorate, "quorate");
-        this.lifecycle = Objects.requireNonNull(lifecycle, "lifecycle");
-        this.journal = Objects.requireNonNull(journal, "journal");
+    private Upgrades(Quorate quorate, BrokerLifecycle lifecycle, Supplier<RollingUpgradeCoordinator.Builder> builder) {
+        this.quorate = quorate;
+        this.lifecycle = lifecycle;
+        this.builder = builder;
     }
 
     /**
@@ -53,7 +62,65 @@ public final class Upgrades {
      * @return the entry to planning and upgrading
      */
     public static Upgrades of(Quorate quorate, BrokerLifecycle lifecycle, UpgradeJournal journal) {
-        return new Upgrades(quorate, lifecycle, journal);
+        Objects.requireNonNull(quorate, "quorate");
+        Objects.requireNonNull(lifecycle, "lifecycle");
+        Objects.requireNonNull(journal, "journal");
+        return new Upgrades(quorate, lifecycle, () -> RollingUpgradeCoordinator.builder(quorate, lifecycle, journal));
+    }
+
+    /**
+     * Sets a listener for the events of every run.
+     *
+     * @param value the listener
+     * @return a copy with this setting
+     */
+    public Upgrades listener(UpgradeListener value) {
+        return with(coordinator -> coordinator.listener(value));
+    }
+
+    /**
+     * Makes a run wait for {@link UpgradeExecution#approve()} after the first node of each role.
+     *
+     * @return a copy with this setting
+     */
+    public Upgrades awaitApproval() {
+        return with(coordinator -> coordinator.awaitApproval());
+    }
+
+    /**
+     * Sets how long the first node of each role works before the others follow. If not set, that depends on the risk of the roll.
+     *
+     * @param value zero or more
+     * @return a copy with this setting
+     */
+    public Upgrades canarySoak(Duration value) {
+        return with(coordinator -> coordinator.canarySoak(value));
+    }
+
+    /**
+     * Sets how long a started node may make no progress in log recovery or catch-up. If not set, 10 min.
+     *
+     * @param value more than zero
+     * @return a copy with this setting
+     */
+    public Upgrades nodeTimeout(Duration value) {
+        return with(coordinator -> coordinator.nodeTimeout(value));
+    }
+
+    /**
+     * Sets how long to wait until the next node may be stopped. If not set, 30 min.
+     *
+     * @param value more than zero
+     * @return a copy with this setting
+     */
+    public Upgrades gateTimeout(Duration value) {
+        return with(coordinator -> coordinator.gateTimeout(value));
+    }
+
+    private Upgrades with(UnaryOperator<RollingUpgradeCoordinator.Builder> setting) {
+        Supplier<RollingUpgradeCoordinator.Builder> changed = () -> setting.apply(builder.get());
+        changed.get(); // rejects an invalid value now
+        return new Upgrades(quorate, lifecycle, changed);
     }
 
     /**
@@ -110,18 +177,66 @@ public final class Upgrades {
     }
 
     /**
-     * Starts, or resumes, the way back to the old release, node by node.
+     * Starts, or resumes, the rollback to the previous release and settings, node by node.
      *
      * @param plan the plan to undo
      * @return the run, which continues in a thread of its own
-     * @throws io.quorate.upgrade.execute.UpgradeRefusedException if there is no way back any more, and why; nothing was changed
+     * @throws io.quorate.upgrade.execute.UpgradeRefusedException if no rollback is possible, and why; nothing was changed
      * @throws io.quorate.upgrade.journal.JournalOwnershipException if another process is upgrading this cluster
      */
     public UpgradeExecution rollBack(UpgradePlan plan) {
         return coordinator().rollBack(plan);
     }
 
+    /**
+     * Returns the status of the cluster's latest run, also while another process runs it. Changes nothing.
+     *
+     * @return empty if the journal has no run
+     * @throws io.quorate.observe.ClusterObservationException if no broker responds
+     */
+    public Optional<UpgradeStatus> status() {
+        return coordinator().status();
+    }
+
+    /**
+     * Gives up the unfinished run, so that the journal accepts another plan. It keeps its fencing token. No node is changed or started.
+     *
+     * @param reason why, for the journal
+     * @return the abandoned run, which names the nodes that may be down; empty if there was no unfinished run
+     * @throws io.quorate.upgrade.journal.JournalOwnershipException if a process is running it; abort that first
+     * @throws io.quorate.observe.ClusterObservationException if no broker responds
+     */
+    public Optional<UpgradeStatus> abandon(String reason) {
+        return coordinator().abandon(reason);
+    }
+
+    /**
+     * Returns the migration of this cluster from ZooKeeper to KRaft, with the same lifecycle, journal and settings. Changes nothing.
+     *
+     * @param request the new controllers, which the lifecycle must know too
+     * @param controllers creates a client with {@code bootstrap.controllers}; the migration closes each one
+     * @param zooKeeper the brokers' ZooKeeper, with their chroot
+     * @return the entry to planning and running it
+     */
+    public ZooKeeperMigration migration(
+            MigrationRequest request, Supplier<Admin> controllers, ZooKeeperNodes zooKeeper) {
+        MigrationObserver.Builder observer = MigrationObserver.builder(quorate.admin(), request, controllers)
+                .lifecycle(lifecycle)
+                .zooKeeper(zooKeeper)
+                .callTimeout(quorate.callTimeout());
+        return ZooKeeperMigration.using(
+                coordinator(),
+                (quorate.assumesAllTopicsVisible() ? observer.assumeAllTopicsVisible() : observer).build(),
+                controllers,
+                zooKeeper);
+    }
+
+    /** {@return a builder with the settings made here, for those that only a coordinator has; it takes the same plans} */
+    public RollingUpgradeCoordinator.Builder coordinatorBuilder() {
+        return builder.get();
+    }
+
     private RollingUpgradeCoordinator coordinator() {
-        return RollingUpgradeCoordinator.builder(quorate, lifecycle, journal).build();
+        return builder.get().build();
     }
 }

@@ -4,35 +4,26 @@ package io.quorate.upgrade.execute;
 import io.quorate.Quorate;
 import io.quorate.internal.Durations;
 import io.quorate.time.Time;
-import io.quorate.upgrade.internal.phase.ReleaseUpdate;
 import io.quorate.upgrade.internal.phase.UpgradeRun;
 import io.quorate.upgrade.internal.roll.Verifier;
 import io.quorate.upgrade.internal.run.AdminGateway;
 import io.quorate.upgrade.internal.run.Canary;
 import io.quorate.upgrade.internal.run.ClusterGateway;
-import io.quorate.upgrade.internal.run.ClusterIdCheck;
 import io.quorate.upgrade.internal.run.KafkaCanary;
 import io.quorate.upgrade.internal.run.ParallelRunner;
 import io.quorate.upgrade.internal.run.PollSettings;
-import io.quorate.upgrade.internal.run.ProgressTracker;
 import io.quorate.upgrade.internal.run.RunContext;
-import io.quorate.upgrade.internal.run.RunJournal;
 import io.quorate.upgrade.internal.run.RunJournal.Mode;
 import io.quorate.upgrade.internal.run.RunSettings;
-import io.quorate.upgrade.internal.run.RunSignals;
-import io.quorate.upgrade.journal.JournalSession;
 import io.quorate.upgrade.journal.UpgradeJournal;
 import io.quorate.upgrade.lifecycle.BrokerLifecycle;
 import io.quorate.upgrade.plan.UpgradePlan;
 import io.quorate.upgrade.progress.UpgradeListener;
-import io.quorate.upgrade.progress.UpgradeResult;
 import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.Admin;
@@ -48,24 +39,22 @@ import org.apache.kafka.clients.admin.Admin;
  * }</pre>
  *
  * <ol>
- *   <li>{@link #start} takes the nodes through their turns, wave after wave. No node is stopped before several looks at the
- *       cluster in a row agree that it is safe, and the next one not before this one is back in every ISR. All of it can be
- *       taken back.
- *   <li>{@link #finalizeUpgrade} does what cannot be taken back, and is a decision of its own.
- *   <li>{@link #rollBack} goes back to the old release, as long as there is a way.
+ *   <li>{@link #start} restarts the nodes, wave after wave. No node is stopped before several polls in a row agree that it is safe,
+ *       and the next one not before this one is back in every ISR. All of it can be rolled back.
+ *   <li>{@link #finalizeUpgrade} does what cannot be rolled back, and is a separate decision.
+ *   <li>{@link #rollBack} restores the previous release and settings, as long as that is possible.
  * </ol>
  *
- * <p>Whatever is done is written to a journal before. After a crash, at whatever moment, the same call with the same plan and
- * journal looks at what is there and continues. A second coordinator for the same cluster is refused; one that lost the journal
- * to another cannot touch a node any more.
+ * <p>Every step is journaled before it is taken. After a crash the same call with the same plan and journal continues. A second
+ * coordinator for the same cluster is refused; one that lost the journal to another cannot touch a node any more.
  *
  * <p>Thread-safe. The caller owns {@code Admin}, which must be able to reach the cluster while any one node is down.
  */
 public final class RollingUpgradeCoordinator {
-    private final Builder settings;
+    private final RunLauncher launcher;
 
-    private RollingUpgradeCoordinator(Builder settings) {
-        this.settings = settings;
+    private RollingUpgradeCoordinator(RunLauncher launcher) {
+        this.launcher = launcher;
     }
 
     /**
@@ -78,10 +67,10 @@ public final class RollingUpgradeCoordinator {
      */
     public static Builder builder(Admin admin, BrokerLifecycle lifecycle, UpgradeJournal journal) {
         Objects.requireNonNull(admin, "admin");
-        return new Builder(lifecycle, journal, settings -> plan -> {
+        return new Builder(lifecycle, journal, settings -> {
             Quorate.Builder client = Quorate.builder(admin).callTimeout(settings.callTimeout);
-            return new AdminGateway(
-                    (settings.assumeVisible ? client.assumeAllTopicsVisible() : client).build(), lifecycle, plan);
+            Quorate quorate = (settings.assumeVisible ? client.assumeAllTopicsVisible() : client).build();
+            return plan -> new AdminGateway(quorate, lifecycle, plan);
         });
     }
 
@@ -106,7 +95,7 @@ public final class RollingUpgradeCoordinator {
     }
 
     /**
-     * Begins, or resumes, the part of an upgrade that can be taken back: the nodes' turns. Where the plan has nothing that
+     * Begins, or resumes, the part of an upgrade that can be rolled back: the restarts. Where the plan has nothing that
      * cannot, that is all of it.
      *
      * @param plan what to do; after a crash, the same or one that was made again for the same target
@@ -119,7 +108,7 @@ public final class RollingUpgradeCoordinator {
     }
 
     /**
-     * Begins, or resumes, what cannot be taken back: feature levels, one by one; in the ZooKeeper era the roll that takes the
+     * Begins, or resumes, what cannot be rolled back: feature levels, one by one; in the ZooKeeper era the roll that takes the
      * pin of the protocol away. Every node is proven to run the target first.
      *
      * @param plan the plan that was rolled
@@ -132,15 +121,37 @@ public final class RollingUpgradeCoordinator {
     }
 
     /**
-     * Begins, or resumes, the way back to the old release.
+     * Begins, or resumes, the rollback to the previous release and settings.
      *
      * @param plan the plan to take back
      * @return the run, which continues in a thread of its own
-     * @throws UpgradeRefusedException if there is no way back any more, and why; nothing was changed
+     * @throws UpgradeRefusedException if no rollback is possible, and why; nothing was changed
      * @throws io.quorate.upgrade.journal.JournalOwnershipException if another coordinator is at work
      */
     public UpgradeExecution rollBack(UpgradePlan plan) {
         return begin(plan, Mode.ROLL_BACK);
+    }
+
+    /**
+     * Returns the status of the cluster's latest run, also while another process runs it. Changes nothing.
+     *
+     * @return empty if the journal has no run
+     * @throws io.quorate.observe.ClusterObservationException if no broker responds, so that the cluster id is unknown
+     */
+    public Optional<UpgradeStatus> status() {
+        return launcher.status();
+    }
+
+    /**
+     * Gives up the unfinished run, so that the journal accepts another plan. It keeps its fencing token. No node is changed or started.
+     *
+     * @param reason why, for the journal
+     * @return the abandoned run, which names the nodes that may be down; empty if there was no unfinished run
+     * @throws io.quorate.upgrade.journal.JournalOwnershipException if a coordinator is running it; abort that first
+     * @throws io.quorate.observe.ClusterObservationException if no broker responds
+     */
+    public Optional<UpgradeStatus> abandon(String reason) {
+        return launcher.abandon(reason);
     }
 
     private UpgradeExecution begin(UpgradePlan plan, Mode mode) {
@@ -150,38 +161,15 @@ public final class RollingUpgradeCoordinator {
         });
     }
 
-    /** Opens the journal, lets {@code opening} refuse or return the work, and runs that in a thread of its own. */
     UpgradeExecution launch(UpgradePlan plan, Function<RunContext, Function<Verifier, Outcome>> opening) {
-        ClusterGateway gateway = settings.gateways.apply(settings).apply(plan);
-        ClusterIdCheck.mismatch(plan, gateway).ifPresent(reason -> {
-            throw new UpgradeRefusedException("run the plan", List.of(reason));
-        });
-        JournalSession session = settings.journal.open(plan.clusterId());
-        try {
-            RunJournal journal = new RunJournal(session, settings.time);
-            RunSettings run = settings.settings();
-            RunSignals signals = new RunSignals(settings.time, run.polling().longest());
-            ProgressTracker tracker = new ProgressTracker(settings.time, settings.listener);
-            RunContext context = new RunContext(
-                    plan, gateway, settings.lifecycle, new ReleaseUpdate(), journal, run, signals, tracker);
-            UpgradeRun upgrade = new UpgradeRun(context, settings.canary.get(), opening.apply(context));
-            CompletableFuture<UpgradeResult> completion = new CompletableFuture<>();
-            Thread thread =
-                    new Thread(() -> upgrade.complete(session, completion), "quorate-upgrade-" + journal.runId());
-            thread.setDaemon(true);
-            thread.start();
-            return new UpgradeExecution(journal.runId(), signals, tracker, completion);
-        } catch (RuntimeException | Error e) {
-            session.close();
-            throw e;
-        }
+        return launcher.launch(plan, opening);
     }
 
     /** Builds a {@link RollingUpgradeCoordinator}. Not thread-safe. */
     public static final class Builder {
         private final BrokerLifecycle lifecycle;
         private final UpgradeJournal journal;
-        private final Function<Builder, Function<UpgradePlan, ClusterGateway>> gateways;
+        private final Function<Builder, Function<Optional<UpgradePlan>, ClusterGateway>> gateways;
         private Duration stopTimeout = Duration.ofMinutes(5);
         private Duration nodeTimeout = Duration.ofMinutes(10);
         private Duration gateTimeout = Duration.ofMinutes(30);
@@ -202,14 +190,15 @@ public final class RollingUpgradeCoordinator {
         private Builder(
                 BrokerLifecycle lifecycle,
                 UpgradeJournal journal,
-                Function<Builder, Function<UpgradePlan, ClusterGateway>> gateways) {
+                Function<Builder, Function<Optional<UpgradePlan>, ClusterGateway>> gateways) {
             this.lifecycle = Objects.requireNonNull(lifecycle, "lifecycle");
             this.journal = Objects.requireNonNull(journal, "journal");
             this.gateways = gateways;
         }
 
         /**
-         * Sets how long a controlled shutdown may take. If not set, 5 min. It is never cut short by a kill.
+         * Sets how long a controlled shutdown may take. If not set, 5 min. The node is never killed: after a warning, the
+         * run waits up to {@link #nodeTimeout} longer.
          *
          * @param value more than zero
          * @return this builder
@@ -220,8 +209,7 @@ public final class RollingUpgradeCoordinator {
         }
 
         /**
-         * Sets how long a node may take from its start until it is back in every ISR. If not set, 10 min. A node that
-         * recovers its logs may take longer, if the lifecycle can tell that.
+         * Sets how long a started node may make no progress in log recovery or catch-up. If not set, 10 min.
          *
          * @param value more than zero
          * @return this builder
@@ -265,17 +253,17 @@ public final class RollingUpgradeCoordinator {
         }
 
         /**
-         * Sets how often to look at the cluster, and how many looks in a row must agree before a node is stopped or counts as
-         * back. If not set, three looks: 0.1 s apart while all is well, up to 2 s apart in a long wait or after trouble.
+         * Sets how often to poll the cluster, and how many polls in a row must agree before a node is stopped or counts as
+         * back. If not set, three polls: 0.1 s apart while all is well, up to 2 s apart in a long wait or after trouble.
          *
-         * @param interval from one look to the next, more than zero
+         * @param interval from one poll to the next, more than zero
          * @param agreeing 1 or more
          * @return this builder
          * @throws IllegalArgumentException if {@code agreeing} is less than 1
          */
         public Builder looks(Duration interval, int agreeing) {
             if (agreeing < 1) {
-                throw new IllegalArgumentException("At least one look is needed, not " + agreeing);
+                throw new IllegalArgumentException("At least one poll is needed, not " + agreeing);
             }
             this.polling = new PollSettings(Durations.positive("interval", interval), interval, agreeing);
             return this;
@@ -391,18 +379,16 @@ public final class RollingUpgradeCoordinator {
             return this;
         }
 
-        private RunSettings settings() {
-            return new RunSettings(
+        /** {@return the coordinator} */
+        public RollingUpgradeCoordinator build() {
+            RunSettings settings = new RunSettings(
                     new RunSettings.Timeouts(stopTimeout, nodeTimeout, gateTimeout, leadersTimeout),
                     polling,
                     new RunSettings.Pauses(coolDown, canarySoak, approval),
                     new RunSettings.SnapshotWait(seenSnapshotWait, unseenSnapshotWait),
                     runner);
-        }
-
-        /** {@return the coordinator} */
-        public RollingUpgradeCoordinator build() {
-            return new RollingUpgradeCoordinator(this);
+            return new RollingUpgradeCoordinator(
+                    new RunLauncher(gateways.apply(this), lifecycle, journal, settings, canary, listener, time));
         }
     }
 }

@@ -4,12 +4,17 @@ package io.quorate.upgrade.execute;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Observed;
 import io.quorate.upgrade.internal.phase.Downgrade;
+import io.quorate.upgrade.internal.phase.PreviousSettings;
 import io.quorate.upgrade.internal.phase.UpgradeRun;
-import io.quorate.upgrade.internal.run.ClusterGateway;
 import io.quorate.upgrade.internal.run.RequiredReads;
 import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.internal.run.RunJournal;
+import io.quorate.upgrade.internal.run.RunJournal.Action;
 import io.quorate.upgrade.internal.run.RunJournal.Mode;
+import io.quorate.upgrade.internal.secret.PlanKeys;
+import io.quorate.upgrade.internal.secret.Secrets;
+import io.quorate.upgrade.plan.PreflightCheck;
+import io.quorate.upgrade.plan.PreflightFinding;
 import io.quorate.upgrade.plan.Roll;
 import io.quorate.upgrade.plan.Rollback;
 import io.quorate.upgrade.plan.UpgradePlan;
@@ -18,19 +23,35 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 
-/** Decides whether a part of an upgrade may begin now, by what is written about the runs before it, and writes that it does. */
+/** Decides from the journal whether a call begins a new run, continues the unfinished one, or is refused. */
 final class RunOpening {
+    private static final String START = "start the upgrade";
+    private static final String FINALIZE = "finalize the upgrade";
+    private static final String ROLL_BACK = "roll back";
+
+    private final RunContext context;
     private final UpgradePlan plan;
     private final RunJournal journal;
-    private final ClusterGateway gateway;
+    private final Secrets secrets;
+    private final String key;
+    private final boolean isSamePlan;
 
     RunOpening(RunContext context) {
+        this.context = context;
         this.plan = context.plan();
         this.journal = context.journal();
-        this.gateway = context.gateway();
+        this.secrets = new Secrets(plan.request().change().set());
+        this.key = plan.clusterId() + " " + plan.era() + " to "
+                + plan.request().target().map(Object::toString).orElse("restart") + ", nodes " + plan.nodeIds() + ", "
+                + plan.request().change().describe();
+        this.isSamePlan = hasSameGoal()
+                && PlanKeys.change(key).equals(PlanKeys.change(journal.begun(PlanKeys.PLAN)))
+                && (!secrets.missing().isEmpty()
+                        || secrets.digest(journal.runId()).equals(journal.begun(PlanKeys.SECRETS)));
     }
 
     void open(Mode mode) {
@@ -43,75 +64,169 @@ final class RunOpening {
     }
 
     private void openRoll() {
-        if (!journal.isSettled()) {
-            refuseOtherPlan("start the upgrade");
-            if (!journal.mode().orElse(Mode.ROLL).equals(Mode.ROLL)) {
-                throw new UpgradeRefusedException(
-                        "start the upgrade",
-                        List.of("Run " + journal.runId() + " of the same plan is at "
-                                + journal.mode().orElse(Mode.ROLL) + ". Call the matching method to continue it."));
-            }
+        if (!secrets.missing().isEmpty()) {
+            throw refusal(
+                    START,
+                    "The plan has no values for the secrets " + secrets.missing()
+                            + ". Pass them to UpgradePlanJson.read(in, secrets), or plan again.");
+        }
+        boolean isRolling =
+                mode() == Mode.ROLL || (mode() == Mode.FINALIZE && !Downgrade.hasBegunFinalization(journal));
+        if (journal.isSettled() || (!(isSamePlan && isRolling) && hasLeftNoTrace(context))) {
+            requireExecutable();
+            begin();
             return;
         }
-        if (!plan.isExecutable()) {
-            List<String> reasons = new ArrayList<>();
-            plan.preflight().blocking().forEach(finding -> reasons.add(finding.describe()));
-            if (!plan.path().isOpen()) {
-                reasons.add(plan.path().describe());
-            }
-            if (plan.rolls().isEmpty()) {
-                reasons.add("The plan has nothing to do.");
-            }
-            throw new UpgradeRefusedException("start the upgrade", reasons);
+        if (!isSamePlan && !(isRolling && correctsSettings())) {
+            throw otherPlan(START);
         }
-        begin();
+        if (!isRolling) {
+            throw refusal(
+                    START, "Run " + journal.runId() + " of the same plan is at " + mode() + ". " + remedy(journal));
+        }
+        requireInterruptedNodes(START);
+        // Nodes that are down or upgraded already fail the preflight of a plan that was made again.
+        if (plan.rolls().isEmpty() || journal.touched().isEmpty()) {
+            requireExecutable();
+        }
+        if (!isSamePlan) {
+            refuseIfAny(plan.preflight().blocking().stream()
+                    .filter(finding -> finding.check() == PreflightCheck.CONFIGS)
+                    .map(PreflightFinding::describe)
+                    .toList());
+            journal.intend(
+                    Action.AMEND, "", Map.of(PlanKeys.PLAN, key, PlanKeys.SECRETS, secrets.digest(journal.runId())));
+        }
     }
 
     private void openFinalization() {
-        if (journal.isSettled()) {
+        if (journal.isSettled() || (!isSamePlan && hasLeftNoTrace(context))) {
             if (!UpgradeRun.hasMore(plan)) {
-                throw new UpgradeRefusedException("finalize the upgrade", List.of("The plan has nothing to finalize."));
+                throw refusal(FINALIZE, "The plan has nothing to finalize.");
             }
-            // Its journal is lost, or somebody upgraded by hand. That every node is proven first makes it safe all the
-            // same.
+            // The journal is lost, or the nodes were upgraded by hand. Every node's release is checked first.
             begin();
             return;
         }
-        refuseOtherPlan("finalize the upgrade");
-        boolean rolled = journal.mode().equals(Optional.of(Mode.FINALIZE))
-                || journal.outcome().equals(Optional.of(Outcome.ROLLED));
-        if (!rolled) {
-            throw new UpgradeRefusedException(
-                    "finalize the upgrade",
-                    List.of("Its rolls are not finished: run " + journal.runId() + " is at "
-                            + journal.mode().orElse(Mode.ROLL)
-                            + journal.outcome().map(how -> ", " + how).orElse("")
-                            + ". Start the plan again to finish them."));
+        if (!isSamePlan) {
+            throw otherPlan(FINALIZE);
         }
+        if (mode() != Mode.FINALIZE && !journal.outcome().equals(Optional.of(Outcome.ROLLED))) {
+            throw refusal(
+                    FINALIZE,
+                    "Its rolls are not finished: run " + journal.runId() + " is at " + state() + ". "
+                            + remedy(journal));
+        }
+        if (plan.rolls().isEmpty()) {
+            throw refusal(FINALIZE, plan.path().describe());
+        }
+        requireInterruptedNodes(FINALIZE);
     }
 
     private void openRollback() {
-        if (!journal.isSettled()) {
-            refuseOtherPlan("roll back");
+        if (!isSamePlan && !journal.isSettled() && !hasLeftNoTrace(context)) {
+            throw otherPlan(ROLL_BACK);
         }
-        ClusterState state = RequiredReads.attempt(() -> Observed.present(gateway.observe()))
-                .value()
-                .filter(seen -> plan.finalization().isEmpty() || seen.features().isComplete())
-                .orElseGet(gateway::observe);
-        Rollback way = Downgrade.available(plan, journal, state);
-        if (way instanceof Rollback.Refused refused) {
-            throw new UpgradeRefusedException("roll back", refused.reasons());
+        // A finished run of the same target is the one to roll back. Another run says nothing about this plan.
+        RunJournal own = isSamePlan ? journal : new RunJournal(List.of(), context.time());
+        Optional<ClusterState> state = RequiredReads.attempt(
+                        () -> Observed.present(context.gateway().observe()))
+                .value();
+        if (Downgrade.available(plan, own, state) instanceof Rollback.Refused refused) {
+            List<String> reasons = new ArrayList<>(refused.reasons());
+            if (!own.isSettled()) {
+                reasons.add("Complete the run, or call abandon(reason).");
+            }
+            throw new UpgradeRefusedException(ROLL_BACK, reasons);
         }
-        if (!isSamePlan()) {
+        if (plan.request().target().isEmpty()) {
+            requirePreviousSettings();
+        }
+        if (isSamePlan) {
+            requireInterruptedNodes(ROLL_BACK);
+        } else {
             begin();
+        }
+    }
+
+    private void requirePreviousSettings() {
+        String remedy = "Start a plan that sets the previous values.";
+        if (!isSamePlan) {
+            throw refusal(
+                    ROLL_BACK,
+                    "The journal's latest run is not of this plan, so the previous settings are unknown. " + remedy);
+        }
+        List<String> reasons = new ArrayList<>();
+        journal.touched().stream()
+                .filter(journal::isUpdated)
+                .forEach(node -> new PreviousSettings(context, node).obstacle().ifPresent(reasons::add));
+        if (!reasons.isEmpty()) {
+            reasons.add(remedy);
+            throw new UpgradeRefusedException(ROLL_BACK, reasons);
+        }
+    }
+
+    /** Whether the unfinished run has changed nothing, or has restored what it changed. */
+    static boolean hasLeftNoTrace(RunContext context) {
+        RunJournal journal = context.journal();
+        return !Downgrade.hasBegunFinalization(journal)
+                && !journal.hasBegun(Action.MIGRATION)
+                && journal.touched().stream()
+                        .allMatch(node ->
+                                !journal.isUpdated(node) && context.status(node).isRunning());
+    }
+
+    /** A plan for the same target that names every setting of the unfinished one overwrites all that this has written. */
+    private boolean correctsSettings() {
+        Set<String> first = PlanKeys.settings(journal.begun(PlanKeys.PLAN));
+        return hasSameGoal()
+                && journal.outcome().equals(Optional.of(Outcome.BLOCKED))
+                && PlanKeys.settings(key).containsAll(first);
+    }
+
+    private boolean hasSameGoal() {
+        return PlanKeys.goal(key).equals(PlanKeys.goal(journal.begun(PlanKeys.PLAN)));
+    }
+
+    /** Kafka may not list a broker that is down, so a plan that was made meanwhile would leave it down. */
+    private void requireInterruptedNodes(String what) {
+        Set<Integer> missing = journal.interrupted();
+        missing.removeAll(plan.nodeIds());
+        if (!missing.isEmpty()) {
+            throw refusal(
+                    what,
+                    "The restart of nodes " + missing + " was interrupted, and this plan does not have them."
+                            + " Use the plan that the run was started with, or start them and plan again. If they are gone, call abandon(reason).");
+        }
+    }
+
+    private void requireExecutable() {
+        List<String> reasons = new ArrayList<>();
+        plan.preflight().blocking().forEach(finding -> reasons.add(finding.describe()));
+        if (!plan.path().isOpen()) {
+            reasons.add(plan.path().describe());
+        }
+        if (plan.rolls().isEmpty()) {
+            reasons.add("The plan has nothing to do.");
+        }
+        refuseIfAny(reasons);
+    }
+
+    private static void refuseIfAny(List<String> reasons) {
+        if (!reasons.isEmpty()) {
+            throw new UpgradeRefusedException(START, reasons);
         }
     }
 
     private void begin() {
+        String runId = UUID.randomUUID().toString();
         Map<String, String> values = new TreeMap<>();
-        values.put("runId", UUID.randomUUID().toString());
-        values.put("plan", key(plan));
+        values.put("runId", runId);
+        values.put(PlanKeys.PLAN, key);
         values.put("clusterId", plan.clusterId());
+        if (!secrets.isEmpty()) {
+            values.put(PlanKeys.SECRETS, secrets.digest(runId));
+        }
         Downgrade.roll(plan.rollbackBeforeFinalization())
                 .flatMap(Roll::version)
                 .ifPresent(version -> values.put(Downgrade.BACK, version.toString()));
@@ -120,26 +235,43 @@ final class RunOpening {
         new TreeMap<>(plan.request().overrides()).forEach((check, reason) -> journal.override(check.id(), reason));
     }
 
-    private boolean isSamePlan() {
-        return journal.begun("plan").equals(key(plan));
+    private UpgradeRefusedException otherPlan(String what) {
+        String other = journal.begun(PlanKeys.PLAN);
+        Set<String> omitted = PlanKeys.settings(other);
+        omitted.removeAll(PlanKeys.settings(key));
+        return refusal(
+                what,
+                "Run " + journal.runId() + " of another plan is not finished: " + other + ", at " + state() + ". "
+                        + remedy(journal) + " This plan: " + key
+                        + (other.equals(key) ? ", with other secret values." : ".")
+                        + (hasSameGoal() && !omitted.isEmpty()
+                                ? " To correct that run, a plan must also set or remove " + omitted + "."
+                                : ""));
     }
 
-    private void refuseOtherPlan(String what) {
-        if (!isSamePlan()) {
-            throw new UpgradeRefusedException(
-                    what,
-                    List.of("Run " + journal.runId() + " of another plan is not finished: " + journal.begun("plan")
-                            + ", at "
-                            + journal.mode().orElse(Mode.ROLL)
-                            + journal.outcome().map(how -> ", " + how).orElse("")
-                            + ". Finish it or roll it back first. This plan: " + key(plan) + "."));
-        }
+    /** The calls that lead on from an unfinished run. */
+    static String remedy(RunJournal journal) {
+        String next =
+                switch (journal.mode().orElse(Mode.ROLL)) {
+                    case ROLL ->
+                        journal.outcome().equals(Optional.of(Outcome.ROLLED))
+                                ? "Finalize it or roll it back"
+                                : "Start its plan again or roll it back";
+                    case FINALIZE -> "Repeat its finalization";
+                    case ROLL_BACK -> "Repeat its rollback";
+                };
+        return next + ", or call abandon(reason).";
     }
 
-    /** What makes it the same upgrade for somebody who resumes it after planning again on the half upgraded cluster. */
-    private static String key(UpgradePlan plan) {
-        return plan.clusterId() + " " + plan.era() + " to "
-                + plan.request().target().map(Object::toString).orElse("restart") + ", nodes " + plan.nodeIds() + ", "
-                + plan.request().change().describe();
+    private Mode mode() {
+        return journal.mode().orElse(Mode.ROLL);
+    }
+
+    private String state() {
+        return mode() + journal.outcome().map(how -> ", " + how).orElse("");
+    }
+
+    private static UpgradeRefusedException refusal(String what, String reason) {
+        return new UpgradeRefusedException(what, List.of(reason));
     }
 }

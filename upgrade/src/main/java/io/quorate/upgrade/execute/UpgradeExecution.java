@@ -60,7 +60,7 @@ public final class UpgradeExecution implements AutoCloseable {
     }
 
     /**
-     * Approves going on after the first node of a role, where the coordinator was told to wait for that. Returns at once; an
+     * Approves continuing after the first node of a role, where the coordinator was told to wait for that. Returns at once; an
      * approval that is given early counts for the next wait.
      */
     public void approve() {
@@ -106,14 +106,14 @@ public final class UpgradeExecution implements AutoCloseable {
     }
 
     /**
-     * Lets go of a run that has not ended, wherever it is: nodes may be down. Starting the same plan again, with the same
+     * Detaches from a run that has not ended, wherever it is: nodes may be down. Starting the same plan again, with the same
      * journal, brings them back and continues. Does nothing after the end.
      */
     @Override
     public void close() {
         if (!completion.isDone()) {
             LOGGER.warn(
-                    "Letting go of an unfinished upgrade; start the same plan again soon, nodes may be down (runId: {}, progress: {})",
+                    "Detaching from an unfinished upgrade; start the same plan again soon, nodes may be down (runId: {}, progress: {})",
                     runId,
                     progress().describe());
             control.detach();

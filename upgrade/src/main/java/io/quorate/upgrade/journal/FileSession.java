@@ -2,20 +2,30 @@
 package io.quorate.upgrade.journal;
 
 import io.quorate.internal.JournalFile;
+import io.quorate.upgrade.internal.secret.PlanKeys;
+import io.quorate.upgrade.internal.secret.Secrets;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFileAttributeView;
+import java.nio.file.attribute.PosixFilePermission;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
 
 /** The file of one cluster, in the hands of its owner. */
 final class FileSession implements JournalSession {
+    private static final String FILE = "upgrade.journal";
+
     private final JournalFile file;
     private final Path tokenFile;
     private final long token;
@@ -28,11 +38,20 @@ final class FileSession implements JournalSession {
     }
 
     static FileSession open(Path cluster) throws IOException {
-        JournalFile file = JournalFile.open(cluster.resolve("upgrade.journal"), "upgrade", JournalException::new);
+        Path path = cluster.resolve(FILE);
+        JournalFile file = JournalFile.open(path, "upgrade", JournalException::new);
         try {
+            List<RecordLine> lines = lines(path);
+            List<RecordLine> migrated = withoutSecrets(lines);
+            if (!migrated.equals(lines)) {
+                file.replace(migrated.stream().map(RecordLine::write).toList());
+            }
+            hideFromOthers(path);
             Path tokenFile = cluster.resolve("token");
-            FileSession session = new FileSession(file, tokenFile, owners(tokenFile) + 1);
-            file.read(session::remember);
+            // The lines still know the token if only its file was lost.
+            long used = lines.stream().mapToLong(RecordLine::token).max().orElse(0);
+            FileSession session = new FileSession(file, tokenFile, Math.max(owners(tokenFile), used) + 1);
+            migrated.forEach(line -> session.records.add(line.record()));
             replace(tokenFile, String.valueOf(session.token));
             return session;
         } catch (IOException | RuntimeException e) {
@@ -41,15 +60,62 @@ final class FileSession implements JournalSession {
         }
     }
 
-    private void remember(String text, String where) {
-        RecordLine line = RecordLine.read(text, where);
-        if (line.sequence() != records.size() + 1) {
-            throw new JournalException(
-                    "Did not read the journal: " + where + " has the number " + line.sequence()
-                            + ", so lines are missing. Restore the file from a copy.",
-                    null);
+    /** Needs no lock: a line that is being written is not a record yet. */
+    static List<UpgradeRecord> peek(Path cluster) {
+        return withoutSecrets(lines(cluster.resolve(FILE))).stream()
+                .map(RecordLine::record)
+                .toList();
+    }
+
+    private static List<RecordLine> lines(Path file) {
+        List<RecordLine> lines = new ArrayList<>();
+        JournalFile.read(file, JournalException::new, (text, where) -> {
+            RecordLine line = RecordLine.read(text, where);
+            if (line.sequence() != lines.size() + 1) {
+                throw new JournalException(
+                        "Did not read the journal: " + where + " has the number " + line.sequence()
+                                + ", so lines are missing. Restore the file from a copy.",
+                        null);
+            }
+            lines.add(line);
+        });
+        return lines;
+    }
+
+    /** Earlier releases wrote the values of a config change into the first record of a run, and could quote them in its last. */
+    private static List<RecordLine> withoutSecrets(List<RecordLine> lines) {
+        List<RecordLine> migrated = new ArrayList<>();
+        Secrets exposed = new Secrets(Map.of());
+        for (RecordLine line : lines) {
+            UpgradeRecord record = line.record();
+            Map<String, String> values = new TreeMap<>(record.values());
+            if (record.kind() == UpgradeRecord.Kind.RUN_BEGUN) {
+                exposed = PlanKeys.exposed(values);
+                values = PlanKeys.migrate(values);
+            } else if (values.containsKey("why")) {
+                values.put("why", exposed.redact(record.value("why")));
+            }
+            migrated.add(new RecordLine(
+                    line.sequence(), line.token(), new UpgradeRecord(record.at(), record.kind(), values)));
         }
-        records.add(line.record());
+        return migrated;
+    }
+
+    /** The group keeps its access, so that a team can share the directory. */
+    private static void hideFromOthers(Path file) throws IOException {
+        PosixFileAttributeView view = Files.getFileAttributeView(file, PosixFileAttributeView.class);
+        if (view == null) {
+            return;
+        }
+        Set<PosixFilePermission> permissions = view.readAttributes().permissions();
+        try {
+            if (permissions.removeAll(Set.of(PosixFilePermission.OTHERS_READ, PosixFilePermission.OTHERS_WRITE))) {
+                view.setPermissions(permissions);
+            }
+        } catch (FileSystemException e) {
+            // Only its owner may change the mode, and some volumes have none. The file holds no secret.
+            return;
+        }
     }
 
     private static long owners(Path file) throws IOException {

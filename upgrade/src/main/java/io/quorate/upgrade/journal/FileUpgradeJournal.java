@@ -5,6 +5,7 @@ import io.quorate.internal.FileLease;
 import io.quorate.internal.JournalFile;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 
 /**
  * A journal in a directory: a directory for each cluster, in it a file with a line for each record, which has a number and a
@@ -32,6 +33,11 @@ public final class FileUpgradeJournal implements UpgradeJournal {
      */
     public static FileUpgradeJournal in(Path directory) {
         return new FileUpgradeJournal(directory.toAbsolutePath());
+    }
+
+    @Override
+    public List<UpgradeRecord> read(String clusterId) {
+        return FileSession.peek(directory.resolve(JournalFile.name(clusterId)));
     }
 
     @Override

@@ -32,7 +32,8 @@ public final class MemoryUpgradeJournal implements UpgradeJournal {
         return session;
     }
 
-    private synchronized List<UpgradeRecord> of(String clusterId) {
+    @Override
+    public synchronized List<UpgradeRecord> read(String clusterId) {
         return List.copyOf(records.getOrDefault(clusterId, List.of()));
     }
 
@@ -66,7 +67,7 @@ public final class MemoryUpgradeJournal implements UpgradeJournal {
 
         @Override
         public List<UpgradeRecord> read() {
-            return of(clusterId);
+            return MemoryUpgradeJournal.this.read(clusterId);
         }
 
         @Override

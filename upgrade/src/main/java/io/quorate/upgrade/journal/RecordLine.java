@@ -41,7 +41,7 @@ record RecordLine(long sequence, long token, UpgradeRecord record) {
         } catch (IOException | IllegalArgumentException e) {
             throw new JournalException(
                     "Did not read the journal: " + where + " is damaged, " + e.getMessage()
-                            + ". Restore the file from a copy, or move it away and start again from what the cluster shows.",
+                            + ". Restore the file from a copy, or move this file away (keep the file token beside it) and plan again.",
                     e);
         }
     }

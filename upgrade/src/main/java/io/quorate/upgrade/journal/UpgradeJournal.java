@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.journal;
 
+import java.util.List;
+
 /**
  * Remembers what an upgrade needs to continue after its process has died. It must not be in the cluster that is
  * upgraded. One coordinator at a time owns the journal of a cluster.
@@ -17,4 +19,19 @@ public interface UpgradeJournal {
      * @throws JournalException if it cannot be opened
      */
     JournalSession open(String clusterId);
+
+    /**
+     * Reads a cluster's journal, to show the status of its run. Override it if you can read while a coordinator owns the journal; if
+     * not overridden, this opens the journal and closes it again.
+     *
+     * @param clusterId the cluster
+     * @return the records in the order in which they were written
+     * @throws JournalOwnershipException if it is not overridden and a coordinator owns the journal
+     * @throws JournalException if the records cannot be read
+     */
+    default List<UpgradeRecord> read(String clusterId) {
+        try (JournalSession session = open(clusterId)) {
+            return session.read();
+        }
+    }
 }

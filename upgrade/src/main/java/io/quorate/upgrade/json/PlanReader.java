@@ -2,6 +2,7 @@
 package io.quorate.upgrade.json;
 
 import io.quorate.internal.JsonTree;
+import io.quorate.upgrade.internal.secret.Secrets;
 import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.plan.FinalizationStep;
 import io.quorate.upgrade.plan.NodeRole;
@@ -34,16 +35,18 @@ import java.util.TreeSet;
 final class PlanReader {
     private PlanReader() {}
 
-    static UpgradePlan plan(JsonTree json) {
+    static UpgradePlan plan(JsonTree json, Map<String, String> secrets) {
         Map<Integer, DetectedVersion> versions = new TreeMap<>();
         json.get("versions").list(PlanReader::version).forEach(version -> versions.put(version.nodeId(), version));
         JsonTree rounds = json.get("rounds");
         JsonTree point = json.get("pointOfNoReturn");
         return UpgradePlan.builder(
-                        json.get("clusterId").text(), json.get("era").constant(Era.class), request(json.get("request")))
+                        json.get("clusterId").text(),
+                        json.get("era").constant(Era.class),
+                        request(json.get("request"), secrets))
                 .versions(versions)
                 .path(path(json.get("path")))
-                .rolls(json.get("rolls").list(PlanReader::roll))
+                .rolls(json.get("rolls").list(roll -> roll(roll, secrets)))
                 .finalization(json.get("finalization").list(PlanReader::finalization))
                 .pointOfNoReturn(new PointOfNoReturn(
                         point.get("where").constant(PointOfNoReturn.Where.class),
@@ -59,7 +62,7 @@ final class PlanReader {
                 .build();
     }
 
-    private static UpgradeRequest request(JsonTree json) {
+    private static UpgradeRequest request(JsonTree json, Map<String, String> secrets) {
         UpgradeRequest.Builder request = json.optional("target", PlanReader::release)
                 .map(UpgradeRequest::to)
                 .orElseGet(UpgradeRequest::restart);
@@ -78,7 +81,7 @@ final class PlanReader {
                         found -> new Parallelism(
                                 found.get("maxNodes").integer(),
                                 found.get("spread").constant(Parallelism.Spread.class))))
-                .change(change(json.get("change")))
+                .change(change(json.get("change"), secrets))
                 .canaryRule(json.get("canaryRule").constant(UpgradeRequest.CanaryRule.class));
         texts(json.get("optionalFeatures")).forEach(request::alsoFinalize);
         json.get("controllers").list(JsonTree::integer).forEach(request::controller);
@@ -90,10 +93,10 @@ final class PlanReader {
         return request.build();
     }
 
-    private static ConfigChange change(JsonTree json) {
-        return json.translate(
-                "a change",
-                found -> ConfigChange.of(found.get("set").fields(JsonTree::text), texts(found.get("unset"))));
+    private static ConfigChange change(JsonTree json, Map<String, String> secrets) {
+        Map<String, String> set = new TreeMap<>(json.get("set").fields(JsonTree::text));
+        set.replaceAll((key, value) -> value.equals(Secrets.HIDDEN) ? secrets.getOrDefault(key, value) : value);
+        return json.translate("a change", found -> ConfigChange.of(set, texts(found.get("unset"))));
     }
 
     private static Set<String> texts(JsonTree json) {
@@ -138,11 +141,11 @@ final class PlanReader {
         };
     }
 
-    private static Roll roll(JsonTree json) {
+    private static Roll roll(JsonTree json, Map<String, String> secrets) {
         return new Roll(
                 json.get("purpose").constant(Roll.Purpose.class),
                 json.optional("version", PlanReader::release),
-                change(json.get("change")),
+                change(json.get("change"), secrets),
                 json.get("waves").list(PlanReader::wave));
     }
 
@@ -199,7 +202,7 @@ final class PlanReader {
                         json.get("from").integer(),
                         json.get("to").integer());
             case "awaitSnapshots" -> new RollbackStep.AwaitSnapshots();
-            case "roll" -> new RollbackStep.RollBack(roll(json.get("roll")));
+            case "roll" -> new RollbackStep.RollBack(roll(json.get("roll"), Map.of()));
             default -> throw type.wrong("lower, awaitSnapshots or roll");
         };
     }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.json;
 
+import io.quorate.upgrade.internal.secret.Secrets;
 import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.plan.FinalizationStep;
 import io.quorate.upgrade.plan.NodeStep;
@@ -28,7 +29,10 @@ final class PlanWriter {
 
     static Map<String, Object> plan(UpgradePlan plan) {
         return fields(
-                "format", UpgradePlanJson.FORMAT,
+                "format",
+                        new Secrets(plan.request().change().set()).isEmpty()
+                                ? UpgradePlanJson.FORMAT
+                                : UpgradePlanJson.WITHOUT_SECRETS,
                 "clusterId", plan.clusterId(),
                 "era", plan.era().name(),
                 "request", request(plan.request()),
@@ -83,7 +87,7 @@ final class PlanWriter {
     }
 
     private static Map<String, Object> change(ConfigChange change) {
-        return fields("set", change.set(), "unset", change.unset());
+        return fields("set", Secrets.hide(change.set()), "unset", change.unset());
     }
 
     private static Map<String, Object> version(DetectedVersion version) {

@@ -9,21 +9,25 @@ import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.core.StreamWriteFeature;
 import io.quorate.internal.JsonText;
 import io.quorate.internal.JsonTree;
+import io.quorate.upgrade.internal.secret.Secrets;
 import io.quorate.upgrade.plan.UpgradePlan;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.util.List;
+import java.util.Map;
 
 /**
- * Writes plans as JSON and reads them again: UTF-8, everything that a plan holds, and the same bytes for the same plan. A plan
- * that was read is the plan that was written. Streams are not closed.
+ * Writes plans as JSON and reads them again: UTF-8, and the same bytes for the same plan. Streams are not closed.
  *
- * <p>A plan says what was seen when it was made. A run looks again before every stop, so a plan that was kept for a while does
- * no harm; it may be refused because the cluster is another one now.
+ * <p>The JSON holds everything except the secrets of a config change, which {@link #read(InputStream, Map)} takes from the caller.
+ * A run checks the preconditions of a saved plan again before it stops the first node.
  */
 public final class UpgradePlanJson {
     /** Rises when a reader of the older form could not read the newer one. */
     static final int FORMAT = 1;
+    /** Format 1 with secrets left out. An earlier release must refuse it, because it would configure the placeholder. */
+    static final int WITHOUT_SECRETS = 2;
 
     private static final JsonFactory JSON = JsonFactory.builder()
             .disable(StreamWriteFeature.AUTO_CLOSE_TARGET)
@@ -47,7 +51,7 @@ public final class UpgradePlanJson {
     }
 
     /**
-     * Reads a plan.
+     * Reads a plan. If it sets secrets, it can be described, finalized and rolled back, but not started.
      *
      * @param in where from; one document
      * @return the plan
@@ -55,14 +59,38 @@ public final class UpgradePlanJson {
      * @throws IOException if it cannot be read
      */
     public static UpgradePlan read(InputStream in) throws IOException {
+        return parse(in, Map.of());
+    }
+
+    /**
+     * Reads a plan whose config change has secrets.
+     *
+     * @param in where from; one document
+     * @param secrets the value of each setting that the JSON shows as {@code [hidden]}; other entries are ignored
+     * @return the plan
+     * @throws UpgradePlanJsonException if it is not a plan, or a secret is missing
+     * @throws IOException if it cannot be read
+     */
+    public static UpgradePlan read(InputStream in, Map<String, String> secrets) throws IOException {
+        UpgradePlan plan = parse(in, secrets);
+        List<String> missing = new Secrets(plan.request().change().set()).missing();
+        if (!missing.isEmpty()) {
+            IllegalArgumentException cause =
+                    new IllegalArgumentException("no value was given for the secrets " + missing);
+            throw new UpgradePlanJsonException(String.valueOf(cause.getMessage()), cause);
+        }
+        return plan;
+    }
+
+    private static UpgradePlan parse(InputStream in, Map<String, String> secrets) throws IOException {
         try (JsonParser json = JSON.createParser(in)) {
             JsonTree document = JsonTree.parse(json);
             int format = document.get("format").integer();
-            if (format != FORMAT) {
+            if (format != FORMAT && format != WITHOUT_SECRETS) {
                 throw new IllegalArgumentException("its format is " + format + " and this release reads " + FORMAT
-                        + ". Read it with the release that wrote it, or plan again");
+                        + " and " + WITHOUT_SECRETS + ". Read it with the release that wrote it, or plan again");
             }
-            return PlanReader.plan(document);
+            return PlanReader.plan(document, secrets);
         } catch (JsonProcessingException e) {
             throw new UpgradePlanJsonException("it is not JSON, " + e.getOriginalMessage(), e);
         } catch (IllegalArgumentException e) {

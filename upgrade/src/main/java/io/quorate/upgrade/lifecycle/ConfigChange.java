@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.lifecycle;
 
+import io.quorate.upgrade.internal.secret.Secrets;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -82,7 +83,7 @@ public record ConfigChange(SortedMap<String, String> set, SortedSet<String> unse
     }
 
     /**
-     * Returns this in words for people.
+     * Returns a human-readable text. Passwords, keys and JAAS configs are shown as {@code [hidden]}.
      *
      * @return for example {@code set inter.broker.protocol.version=2.8}
      */
@@ -91,8 +92,14 @@ public record ConfigChange(SortedMap<String, String> set, SortedSet<String> unse
             return "no config changes";
         }
         List<String> parts = new ArrayList<>();
-        set.forEach((key, value) -> parts.add("set " + key + "=" + value));
+        Secrets.hide(set).forEach((key, value) -> parts.add("set " + key + "=" + value));
         unset.forEach(key -> parts.add("remove " + key));
         return String.join(", ", parts);
+    }
+
+    /** {@return the components, without secrets} */
+    @Override
+    public String toString() {
+        return "ConfigChange[set=" + Secrets.hide(set) + ", unset=" + unset + "]";
     }
 }

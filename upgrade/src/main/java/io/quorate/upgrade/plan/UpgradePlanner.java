@@ -212,6 +212,13 @@ public final class UpgradePlanner {
     }
 
     private Rollback after(UpgradeSurvey survey, List<Roll> rolls, List<FinalizationStep> done) {
+        if (request.target().isEmpty() && !request.change().isEmpty()) {
+            return new Rollback.Possible(List.of(new RollbackStep.RollBack(new Roll(
+                    Purpose.BACK,
+                    Optional.empty(),
+                    ConfigChange.NONE,
+                    rolls.get(0).waves()))));
+        }
         if (request.target().isEmpty() || rolls.isEmpty()) {
             return new Rollback.Refused(List.of("No binaries are replaced, so there are none to put back."));
         }

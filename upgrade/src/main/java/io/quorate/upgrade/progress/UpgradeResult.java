@@ -83,6 +83,12 @@ public record UpgradeResult(
     }
 
     @Override
+    public UpgradeResult throwIfFailed() {
+        OperationResult.super.throwIfFailed();
+        return this;
+    }
+
+    @Override
     public String describe() {
         StringBuilder text = new StringBuilder(
                 "Run " + runId + ": " + outcome + " after " + duration().toSeconds() + " s");

@@ -154,7 +154,7 @@ class RollingUpgradeTest {
         UpgradeResult blocked = simulation.run(coordinator -> coordinator.start(plan));
 
         assertThat(blocked.outcome()).as(blocked.describe()).isEqualTo(Outcome.BLOCKED);
-        assertThat(blocked.describe()).contains("changes between looks");
+        assertThat(blocked.describe()).contains("changes between polls");
         assertThat(simulation.cluster().rounds).isEmpty();
     }
 

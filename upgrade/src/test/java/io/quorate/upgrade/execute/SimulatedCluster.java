@@ -17,7 +17,10 @@ import io.quorate.group.ConsumerGroup;
 import io.quorate.time.Time;
 import io.quorate.upgrade.internal.run.ClusterGateway;
 import io.quorate.upgrade.plan.NodeRole;
+import io.quorate.upgrade.plan.UpgradeRequest;
+import io.quorate.upgrade.plan.UpgradeSurvey;
 import io.quorate.upgrade.version.DetectedVersion;
+import io.quorate.upgrade.version.Era;
 import io.quorate.upgrade.version.KafkaVersion;
 import java.time.Duration;
 import java.time.Instant;
@@ -25,8 +28,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -75,14 +78,17 @@ final class SimulatedCluster implements ClusterGateway, Time {
     Optional<KafkaException> electionError = Optional.empty();
     Supplier<TopicVisibility> visibility = TopicVisibility::complete;
     String clusterId = ID;
+    LongSupplier bytesBehind = () -> 0;
+    ConfigValue.Source minIsrSource = ConfigValue.Source.DYNAMIC_TOPIC;
 
     /** Each broker's own min.insync.replicas, and the cluster-wide one as -1. */
     final Map<Integer, Integer> minIsrDefaults = new TreeMap<>();
 
-    private int minIsr = 2;
+    int minIsr = 2;
     private long now;
     private int leader = -1;
     private boolean open;
+    private int lastId;
 
     /** What happens to the cluster beside the upgrade. */
     interface Weather {
@@ -97,13 +103,17 @@ final class SimulatedCluster implements ClusterGateway, Time {
     }
 
     SimulatedNode add(NodeRole role, Optional<String> rack, KafkaVersion version) {
-        SimulatedNode node = new SimulatedNode(nodes.size() + 1, role, rack, version);
+        SimulatedNode node = new SimulatedNode(++lastId, role, rack, version);
         nodes.put(node.nodeId, node);
         return node;
     }
 
     SimulatedNode node(int nodeId) {
-        return Objects.requireNonNull(nodes.get(nodeId), "node");
+        SimulatedNode node = nodes.get(nodeId);
+        if (node == null) {
+            throw new IllegalArgumentException("No node " + nodeId);
+        }
+        return node;
     }
 
     void addPartition(List<Integer> replicas) {
@@ -137,6 +147,10 @@ final class SimulatedCluster implements ClusterGateway, Time {
     /** ISRs and leaders follow what runs. */
     void settle() {
         for (SimulatedNode node : nodes.values()) {
+            if (node.exitsAt.filter(at -> at <= now).isPresent()) {
+                node.running = false;
+                node.exitsAt = Optional.empty();
+            }
             if (node.lostUntil.isPresent() && node.lostUntil.get() <= now) {
                 node.start(now);
             }
@@ -218,9 +232,8 @@ final class SimulatedCluster implements ClusterGateway, Time {
                             .build());
             configs.put(
                     partition.topic,
-                    new ConfigSet(Map.of(
-                            "min.insync.replicas",
-                            new ConfigValue(String.valueOf(minIsr), ConfigValue.Source.DYNAMIC_TOPIC))));
+                    new ConfigSet(
+                            Map.of("min.insync.replicas", new ConfigValue(String.valueOf(minIsr), minIsrSource))));
         }
         return ClusterState.builder(clusterId, now())
                 .brokers(brokers())
@@ -269,6 +282,26 @@ final class SimulatedCluster implements ClusterGateway, Time {
     }
 
     @Override
+    public UpgradeSurvey observeSurvey(UpgradeRequest request) {
+        Map<Integer, DetectedVersion> versions = new TreeMap<>();
+        nodes.forEach((id, node) -> versions.put(id, DetectedVersion.ofExact(id, node.runs, "simulated")));
+        return UpgradeSurvey.builder(observe(), Era.KRAFT).versions(versions).build();
+    }
+
+    @Override
+    public Map<String, Optional<String>> staticSettings(int brokerId, Set<String> keys) {
+        Map<String, Optional<String>> found = new TreeMap<>();
+        keys.forEach(
+                key -> found.put(key, Optional.ofNullable(node(brokerId).loaded.get(key))));
+        return found;
+    }
+
+    @Override
+    public OptionalLong bytesBehind(int brokerId, ClusterState state) {
+        return OptionalLong.of(bytesBehind.getAsLong());
+    }
+
+    @Override
     public boolean answers(int brokerId) {
         return node(brokerId).isOnline(now);
     }
@@ -301,7 +334,7 @@ final class SimulatedCluster implements ClusterGateway, Time {
                         Uuid.ZERO_UUID,
                         new QuorumReplica.Progress(
                                 100,
-                                Optional.of(now()),
+                                Optional.of(voter.running ? now() : EPOCH),
                                 Optional.of(voter.isCaughtUp(now) ? now() : now().minusSeconds(60)))))
                 .toList();
         return new MetadataQuorum(new MetadataQuorum.Leadership(leader, epoch, logEnd), voters, List.of(), Map.of());

@@ -11,6 +11,7 @@ import io.quorate.upgrade.lifecycle.NodeStatus;
 import io.quorate.upgrade.lifecycle.StopRequest;
 import io.quorate.upgrade.lifecycle.SwapOrder;
 import io.quorate.upgrade.version.KafkaVersion;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,12 +21,22 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.IntConsumer;
 
-/** Hands on a simulated cluster. */
+/** The hosts of a simulated cluster. */
 final class SimulatedLifecycle implements BrokerLifecycle {
+    /** A node exits at its start if any of its settings has this value. */
+    static final String FATAL = "fatal-typo";
+    /** With this value it runs, and never joins. */
+    static final String UNREACHABLE = "wrong-listener";
+
     /** Nodes on which the new release ends right after its start. */
     final Set<Integer> broken = new TreeSet<>();
     /** Nodes on which nothing can be installed. */
     final Set<Integer> full = new TreeSet<>();
+    /** How long a controlled shutdown takes. */
+    Duration shutdown = Duration.ZERO;
+
+    boolean keepsSettings = true;
+    Optional<String> storageOf = Optional.empty();
     /** Settings that were kept. */
     private final Map<String, Map<String, String>> kept = new HashMap<>();
     /** What happens to others at the very moment when a node is stopped. */
@@ -59,6 +70,12 @@ final class SimulatedLifecycle implements BrokerLifecycle {
         SimulatedNode node = cluster.node(nodeId);
         if (!node.running || !node.startId().equals(request.startId())) {
             return;
+        }
+        if (shutdown.compareTo(request.timeout()) > 0) {
+            cluster.stopped(nodeId);
+            node.exitsAt = Optional.of(cluster.nanos() + shutdown.toNanos());
+            cluster.sleep(request.timeout());
+            throw new LifecycleException(nodeId, "The process is still there.", null);
         }
         cluster.stopped(nodeId);
         node.running = false;
@@ -101,7 +118,7 @@ final class SimulatedLifecycle implements BrokerLifecycle {
                 cluster.violations.add("node " + nodeId + " went back before it had a snapshot");
             }
             node.start(cluster.nanos());
-            if (broken.contains(nodeId) && node.installed.major() >= 4) {
+            if ((broken.contains(nodeId) && node.installed.major() >= 4) || node.files.containsValue(FATAL)) {
                 node.running = false;
             }
         }
@@ -109,9 +126,18 @@ final class SimulatedLifecycle implements BrokerLifecycle {
 
     @Override
     public Observed<List<String>> serverLog(int nodeId) {
+        if (cluster.node(nodeId).loaded.containsValue(FATAL)) {
+            return Observed.present(
+                    List.of("ERROR Exiting Kafka due to fatal exception", "a.ConfigException: Invalid value " + FATAL));
+        }
         return broken.contains(nodeId)
                 ? Observed.present(List.of("ERROR Exiting Kafka due to fatal exception", "a.ConfigException: too new"))
                 : BrokerLifecycle.super.serverLog(nodeId);
+    }
+
+    @Override
+    public Observed<String> clusterId(int nodeId) {
+        return storageOf.map(Observed::present).orElseGet(() -> BrokerLifecycle.super.clusterId(nodeId));
     }
 
     @Override
@@ -135,6 +161,9 @@ final class SimulatedLifecycle implements BrokerLifecycle {
     @Override
     public void keepSettings(Fence fence, int nodeId, String name) {
         guard.check(fence, nodeId);
+        if (!keepsSettings) {
+            BrokerLifecycle.super.keepSettings(fence, nodeId, name);
+        }
         kept.putIfAbsent(nodeId + name, Map.copyOf(cluster.node(nodeId).files));
     }
 

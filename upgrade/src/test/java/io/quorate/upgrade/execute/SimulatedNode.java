@@ -29,6 +29,9 @@ final class SimulatedNode {
     /** Set if the process was lost without anybody's doing, until its supervisor starts it again. */
     Optional<Long> lostUntil = Optional.empty();
 
+    /** Set during a slow shutdown. */
+    Optional<Long> exitsAt = Optional.empty();
+
     SimulatedNode(int nodeId, NodeRole role, Optional<String> rack, KafkaVersion version) {
         this.nodeId = nodeId;
         this.role = role;
@@ -48,11 +51,11 @@ final class SimulatedNode {
     }
 
     boolean isOnline(long now) {
-        return running && now - startedAt >= BOOT.toNanos();
+        return running && !loaded.containsValue(SimulatedLifecycle.UNREACHABLE) && now - startedAt >= BOOT.toNanos();
     }
 
     boolean isCaughtUp(long now) {
-        return running && now - startedAt >= BOOT.plus(CATCH_UP).toNanos();
+        return isOnline(now) && now - startedAt >= BOOT.plus(CATCH_UP).toNanos();
     }
 
     String startId() {

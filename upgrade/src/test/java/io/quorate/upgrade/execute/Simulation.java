@@ -3,6 +3,7 @@ package io.quorate.upgrade.execute;
 
 import io.quorate.upgrade.journal.MemoryUpgradeJournal;
 import io.quorate.upgrade.journal.UpgradeJournal;
+import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.lifecycle.SwapOrder;
 import io.quorate.upgrade.plan.NodeRole;
 import io.quorate.upgrade.plan.PreflightCheck;
@@ -11,18 +12,14 @@ import io.quorate.upgrade.plan.UpgradePlanner;
 import io.quorate.upgrade.plan.UpgradeRequest;
 import io.quorate.upgrade.plan.UpgradeSurvey;
 import io.quorate.upgrade.progress.UpgradeResult;
-import io.quorate.upgrade.version.DetectedVersion;
-import io.quorate.upgrade.version.Era;
 import io.quorate.upgrade.version.KafkaVersion;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
-/** A simulated cluster with hands on it and a journal. */
+/** A simulated cluster with its lifecycle and a journal. */
 record Simulation(SimulatedCluster cluster, SimulatedLifecycle lifecycle, UpgradeJournal journal) {
     static final KafkaVersion OLD = KafkaVersion.of("3.9.2");
     static final KafkaVersion NEW = KafkaVersion.of("4.3.1");
@@ -84,15 +81,31 @@ record Simulation(SimulatedCluster cluster, SimulatedLifecycle lifecycle, Upgrad
     }
 
     UpgradeSurvey survey() {
-        Map<Integer, DetectedVersion> versions = new TreeMap<>();
-        cluster.nodes.forEach((id, node) -> versions.put(id, DetectedVersion.ofExact(id, node.runs, "simulated")));
-        return UpgradeSurvey.builder(cluster.observe(), Era.KRAFT)
-                .versions(versions)
-                .build();
+        return cluster.observeSurvey(UpgradeRequest.restart().build());
     }
 
     UpgradePlan plan() {
         return plan(request -> request);
+    }
+
+    UpgradePlan restart(String key, String value) {
+        return UpgradePlanner.targeting(careless(UpgradeRequest.restart())
+                        .change(ConfigChange.setting(key, value))
+                        .build())
+                .plan(survey());
+    }
+
+    /** A broker without replicas that has been running for a while. */
+    SimulatedNode addBroker(KafkaVersion version) {
+        return cluster.add(NodeRole.BROKER, Optional.empty(), version);
+    }
+
+    UpgradeResult start(UpgradePlan plan) {
+        return run(coordinator -> coordinator.start(plan));
+    }
+
+    UpgradeResult rollBack(UpgradePlan plan) {
+        return run(coordinator -> coordinator.rollBack(plan));
     }
 
     RollingUpgradeCoordinator.Builder coordinator() {

@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.upgrade.internal.run.RunJournal;
+import io.quorate.upgrade.plan.NodeRole;
 import io.quorate.upgrade.plan.UpgradePlan;
 import io.quorate.upgrade.progress.UpgradeResult;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -50,6 +52,37 @@ class WrongClusterTest {
 
         assertThat(result.describe()).contains("BLOCKED", "production");
         assertThat(simulation.cluster().rounds).isEmpty();
+    }
+
+    @Test
+    void refusesHostsWhoseStorageIsOfAnotherCluster() {
+        simulation.lifecycle().storageOf = Optional.of("staging");
+
+        assertThatThrownBy(() -> simulation.start(plan))
+                .isInstanceOf(UpgradeRefusedException.class)
+                .hasMessageContaining("1=staging");
+    }
+
+    @Test
+    void noticesADedicatedControllerThatStillFetches() {
+        Simulation watched = separate();
+        Simulation other = separate();
+
+        UpgradeResult result =
+                new Simulation(watched.cluster(), other.lifecycle(), watched.journal()).start(watched.plan());
+
+        assertThat(result.describe()).contains("BLOCKED", "still responds");
+        assertThat(other.cluster().rounds).hasSize(1);
+        assertThat(other.cluster().nodes.values()).allMatch(node -> node.running);
+    }
+
+    private static Simulation separate() {
+        SimulatedCluster cluster = new SimulatedCluster(SimulatedCluster.Weather.CALM);
+        for (int node = 0; node < 6; node++) {
+            cluster.add(node < 3 ? NodeRole.BROKER : NodeRole.CONTROLLER, Optional.empty(), Simulation.OLD);
+        }
+        cluster.addPartition(List.of(1, 2, 3));
+        return Simulation.of(cluster);
     }
 
     @Test

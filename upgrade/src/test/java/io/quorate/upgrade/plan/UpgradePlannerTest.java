@@ -316,7 +316,7 @@ class UpgradePlannerTest {
         });
         assertThat(plan.finalization()).isEmpty();
         assertThat(plan.isExecutable()).isTrue();
-        assertThat(plan.rollbackBeforeFinalization().isPossible()).isFalse();
+        assertThat(plan.rollbackBeforeFinalization().isPossible()).isTrue();
         assertThat(plan.identity()).contains("restart").contains("num.network.threads=4");
     }
 

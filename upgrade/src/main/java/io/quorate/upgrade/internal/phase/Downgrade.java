@@ -14,7 +14,9 @@ import io.quorate.upgrade.internal.run.RunJournal;
 import io.quorate.upgrade.internal.run.RunJournal.Action;
 import io.quorate.upgrade.internal.run.RunStoppedException;
 import io.quorate.upgrade.lifecycle.ConfigChange;
+import io.quorate.upgrade.lifecycle.NodeStatus;
 import io.quorate.upgrade.plan.FinalizationStep;
+import io.quorate.upgrade.plan.NodeStep;
 import io.quorate.upgrade.plan.Roll;
 import io.quorate.upgrade.plan.Rollback;
 import io.quorate.upgrade.plan.RollbackStep;
@@ -31,7 +33,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** The way back to the old release, as far as there is one. */
+/** The rollback to the previous release and settings, as far as there is one. */
 public final class Downgrade {
     /** Under which name the journal keeps what nodes ran before. */
     public static final String BACK = "back";
@@ -46,33 +48,52 @@ public final class Downgrade {
         this.verifier = verifier;
     }
 
-    /** Which way back holds now: something irreversible may have been done since the plan was made. */
-    public static Rollback available(UpgradePlan plan, RunJournal journal, ClusterState state) {
-        boolean protocolRolled = plan.rolls().stream()
-                .filter(roll -> !UpgradeRun.isReversible(roll))
-                .flatMap(roll -> roll.steps().stream()
-                        .map(step -> RunJournal.restartKey(roll.purpose().name(), step.nodeId())))
-                .anyMatch(turn -> journal.isIntended(Action.STOP, turn));
-        boolean raised = plan.finalization().stream()
-                .anyMatch(step -> journal.isIntended(Action.FEATURE, step.feature()) || isRaised(step, state));
-        return protocolRolled || raised ? plan.rollbackAfterFinalization() : before(plan, journal);
+    /** The rollback that is possible now: something irreversible may have been done since the plan was made. */
+    public static Rollback available(UpgradePlan plan, RunJournal journal, Optional<ClusterState> state) {
+        boolean raised = state.filter(seen -> plan.finalization().stream().anyMatch(step -> isRaised(step, seen)))
+                .isPresent();
+        if (!raised && !hasBegunFinalization(journal)) {
+            return before(plan, journal);
+        }
+        Rollback after = plan.rollbackAfterFinalization();
+        return after.isPossible() && !leadsToJournaledRelease(after, journal)
+                ? new Rollback.Refused(List.of(
+                        "This plan was made after nodes had been upgraded, so it does not know which feature levels "
+                                + journal.begun(BACK)
+                                + " needs. Roll back with the plan that the run was started with."))
+                : after;
     }
 
-    /** A plan that was made again on a half upgraded cluster does not know what nodes ran before; the journal does. */
+    public static boolean hasBegunFinalization(RunJournal journal) {
+        return journal.hasBegun(Action.FEATURE)
+                || journal.touched().stream()
+                        .anyMatch(node -> journal.isIntended(
+                                Action.STOP, RunJournal.restartKey(Roll.Purpose.PROTOCOL.name(), node)));
+    }
+
+    /** A plan that was made again on an upgraded cluster does not know what nodes ran before; the journal does. */
     static Rollback before(UpgradePlan plan, RunJournal journal) {
         Rollback planned = plan.rollbackBeforeFinalization();
-        String back = journal.begun(BACK);
-        if (planned.isPossible() || back.isEmpty() || plan.rolls().isEmpty()) {
+        boolean changesSettingsOnly =
+                plan.request().target().isEmpty() && !plan.request().change().isEmpty();
+        if (plan.rolls().isEmpty()
+                || (planned.isPossible() && leadsToJournaledRelease(planned, journal))
+                || (journal.begun(BACK).isEmpty() && !changesSettingsOnly)) {
             return planned;
         }
         return new Rollback.Possible(List.of(new RollbackStep.RollBack(new Roll(
                 Roll.Purpose.BACK,
-                Optional.of(KafkaVersion.of(back)),
+                changesSettingsOnly ? Optional.empty() : Optional.of(KafkaVersion.of(journal.begun(BACK))),
                 ConfigChange.NONE,
                 plan.rolls().get(0).waves()))));
     }
 
-    /** The pass over the nodes that a way back has, if there is a way back. */
+    private static boolean leadsToJournaledRelease(Rollback rollback, RunJournal journal) {
+        String back = journal.begun(BACK);
+        return back.isEmpty() || roll(rollback).flatMap(Roll::version).equals(Optional.of(KafkaVersion.of(back)));
+    }
+
+    /** The pass over the nodes of a rollback, if it is possible. */
     public static Optional<Roll> roll(Rollback way) {
         return way instanceof Rollback.Possible possible
                 ? possible.steps().stream()
@@ -90,10 +111,14 @@ public final class Downgrade {
     }
 
     void run() {
-        ClusterState state = new RequiredReads(context)
-                .state(
-                        "the finalized features",
-                        seen -> context.plan().finalization().isEmpty() ? List.of() : List.of(seen.features()));
+        // A cluster cannot respond without the node that this run left down. Then the journal decides.
+        Optional<ClusterState> state = context.stoppedNodes().isEmpty()
+                ? Optional.of(new RequiredReads(context)
+                        .state(
+                                "the finalized features",
+                                seen -> context.plan().finalization().isEmpty() ? List.of() : List.of(seen.features())))
+                : RequiredReads.attempt(() -> Observed.present(context.gateway().observe()))
+                        .value();
         Rollback way = available(context.plan(), context.journal(), state);
         context.tracker().phase(RunPhase.ROLLING_BACK, "");
         if (!(way instanceof Rollback.Possible possible)) {
@@ -177,15 +202,19 @@ public final class Downgrade {
         context.signals().waitFor(wait);
     }
 
-    /** Only nodes that were touched go back: the others never ran anything else. */
+    /** Skips the running nodes that this run has not changed. */
     private void roll(Roll roll) {
-        Set<Integer> untouched = new TreeSet<>();
-        Set<Integer> touched = context.journal().touched();
-        roll.steps().stream()
-                .filter(step -> !touched.contains(step.nodeId()))
-                .filter(step ->
-                        context.lifecycle().status(step.nodeId()).version().equals(roll.version()))
-                .forEach(step -> untouched.add(step.nodeId()));
-        new NodeRoller(context, roll, verifier).run(untouched);
+        Set<Integer> unchanged = new TreeSet<>();
+        Set<Integer> interrupted = context.journal().interrupted();
+        for (NodeStep step : roll.steps()) {
+            NodeStatus status = context.status(step.nodeId());
+            boolean hasOldRelease = roll.version().isEmpty() || status.version().equals(roll.version());
+            boolean needsStart = interrupted.contains(step.nodeId()) && !status.isRunning();
+            if (hasOldRelease && !needsStart && !context.journal().isUpdated(step.nodeId())) {
+                unchanged.add(step.nodeId());
+            }
+        }
+        new NodeRoller(context, roll, verifier).run(unchanged);
+        new Membership(context).requireAddedBrokersRun(roll.version(), "Repeat the call to roll it back too.");
     }
 }

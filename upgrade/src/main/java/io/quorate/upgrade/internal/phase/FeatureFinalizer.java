@@ -34,7 +34,7 @@ import java.util.function.Supplier;
 import org.apache.kafka.common.KafkaException;
 
 /**
- * Raises feature levels one by one, or takes the pin of the protocol away node by node: what cannot be taken back. Every node
+ * Raises feature levels one by one, or unpins the protocol node by node, which cannot be rolled back. Every node
  * is proven to run the target before, controllers too: below {@code metadata.version} 3.7-IV0 the active controller checks
  * only itself and the brokers, and a controller that cannot read the new level dies.
  */
@@ -70,9 +70,9 @@ final class FeatureFinalizer {
         }
     }
 
-    /** No replica out of sync, no controller behind, no registration of a node that nobody knows. */
+    /** No replica out of sync, no controller behind, no registration of a node that the plan does not have. */
     private void awaitHealthy() {
-        await("the cluster to be whole before a feature level is raised", () -> {
+        await("every replica to be in sync before a feature level is raised", () -> {
             ClusterState state = context.gateway().observe();
             RunStoppedException.ifDenied(state.topics().gaps());
             RunStoppedException.ifDenied(state.quorum().gaps());
@@ -87,8 +87,8 @@ final class FeatureFinalizer {
                 }
             }
             if (!strangers.isEmpty()) {
-                missing.add(
-                        "brokers " + strangers + " are registered and not in the plan; unregister them, or plan again");
+                missing.add("brokers " + strangers
+                        + " are registered and not in the plan; start or unregister them, then finalize again");
             }
             state.quorum().gaps().forEach(gap -> missing.add(gap.describe()));
             MetadataQuorum quorum = state.quorum().value().orElse(null);
@@ -166,7 +166,7 @@ final class FeatureFinalizer {
         });
     }
 
-    private void await(String what, Supplier<List<String>> look) {
-        context.await(what, context.settings().timeouts().node(), look);
+    private void await(String what, Supplier<List<String>> poll) {
+        context.await(what, context.settings().timeouts().node(), poll);
     }
 }

@@ -15,12 +15,19 @@ import java.util.TreeSet;
 /** The rolls of a plan that can be rolled back. */
 record ForwardRolls(RunContext context, Verifier verifier) {
     void run() {
+        if (context.journal().touched().isEmpty()) {
+            new Preconditions(context).require();
+        }
         for (Roll roll : context.plan().rolls()) {
             if (UpgradeRun.isReversible(roll)) {
                 context.tracker().phase(RunPhase.ROLLING, roll.describe());
                 new NodeRoller(context, roll, verifier).run(alreadyUpgraded(roll));
             }
         }
+        new Membership(context)
+                .requireAddedBrokersRun(
+                        context.plan().request().target(),
+                        "Plan again with the same request and start that plan: it continues this run.");
     }
 
     /** Nodes that run the target without this run having touched them. */

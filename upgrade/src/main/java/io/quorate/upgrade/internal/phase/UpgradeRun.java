@@ -19,13 +19,18 @@ import io.quorate.upgrade.progress.UpgradeResult;
 import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import io.quorate.upgrade.state.RunPhase;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.apache.kafka.common.KafkaException;
 
-/** One part of a run, from its beginning or from where another coordinator left it, to its end or to where it must stop. */
+/** One call of a run (start, finalize or roll back): the baseline, the work, the verification and the result. */
 public final class UpgradeRun {
+    private static final String LOST_TOKEN =
+            "If no other coordinator is running, the nodes have seen a higher token than this journal has:"
+                    + " use the journal of the earlier runs, or write that number into the file token of this one.";
+
     private final RunContext context;
     private final Canary canary;
     private final Verifier verifier;
@@ -38,7 +43,7 @@ public final class UpgradeRun {
         this.work = work;
     }
 
-    /** Whether a roll belongs to the part of an upgrade that can be taken back. */
+    /** Whether a roll belongs to the part of an upgrade that can be rolled back. */
     static boolean isReversible(Roll roll) {
         return roll.purpose() != Roll.Purpose.PROTOCOL && roll.purpose() != Roll.Purpose.MESSAGE_FORMAT;
     }
@@ -55,6 +60,9 @@ public final class UpgradeRun {
             result = run();
         } catch (RuntimeException | Error e) {
             failure = e;
+            context.journal().interrupted().forEach(node -> context.tracker()
+                    .warn("The run failed during the restart of node " + node
+                            + ", which may be down. Repeat the call."));
         }
         try {
             session.close();
@@ -78,7 +86,10 @@ public final class UpgradeRun {
         } catch (RunStoppedException halt) {
             outcome = halt.outcome();
             reasons = halt.reasons();
-        } catch (FencedException | JournalOwnershipException e) {
+        } catch (FencedException e) {
+            outcome = Outcome.FENCED;
+            reasons = List.of(String.valueOf(e.getMessage()), LOST_TOKEN);
+        } catch (JournalOwnershipException e) {
             outcome = Outcome.FENCED;
             reasons = List.of(String.valueOf(e.getMessage()));
         } catch (OperationInterruptedException e) {
@@ -92,9 +103,14 @@ public final class UpgradeRun {
                             ? RunStoppedException.GRANT
                             : "Repeat the call to continue.");
         }
-        if (outcome == Outcome.BLOCKED || outcome == Outcome.ABORTED) {
-            context.stoppedNodes().forEach(node -> context.tracker().warn("Node " + node + " is down."));
+        reasons = new ArrayList<>(reasons);
+        if (outcome != Outcome.FENCED && outcome != Outcome.DETACHED) {
+            List<String> down = warnOfStoppedNodes();
+            if (!reasons.isEmpty()) {
+                reasons.addAll(down);
+            }
         }
+        reasons.replaceAll(context.tracker()::redact);
         end(outcome, reasons);
         return new UpgradeResult(
                 outcome,
@@ -106,9 +122,17 @@ public final class UpgradeRun {
                 context.tracker().timings());
     }
 
+    private List<String> warnOfStoppedNodes() {
+        List<String> down = context.stoppedNodes().stream()
+                .map(node -> "Node " + node + " is down.")
+                .toList();
+        down.forEach(context.tracker()::warn);
+        return down;
+    }
+
     private void end(Outcome outcome, List<String> reasons) {
         try {
-            // Somebody else's journal is not to be written to; and a process that lets go ends as one that was killed.
+            // A fenced run no longer owns the journal, and a detached one ends like a killed one.
             if (outcome != Outcome.FENCED && outcome != Outcome.DETACHED) {
                 context.journal().ended(outcome, String.join(" ", reasons));
             }
@@ -127,7 +151,8 @@ public final class UpgradeRun {
     }
 
     /** The work of an upgrade or a restart. A migration has its own. */
-    public static Outcome work(RunContext context, Mode mode, Verifier verifier) {
+    public static Outcome work(RunContext planned, Mode mode, Verifier verifier) {
+        RunContext context = new Membership(planned).adjust(mode);
         return switch (mode) {
             case ROLL -> {
                 new ForwardRolls(context, verifier).run();

@@ -31,6 +31,8 @@ final class VersionCheck {
             List<String> reasons = new ArrayList<>();
             reasons.add("It is not proven that every node runs the target, so nothing is finalized.");
             reasons.addAll(against);
+            reasons.add(
+                    "Bring these nodes up on the target release (starting a plan for it does that), then finalize again.");
             throw new RunStoppedException(Outcome.BLOCKED, reasons);
         }
     }

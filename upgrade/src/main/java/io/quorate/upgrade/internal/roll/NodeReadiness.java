@@ -25,14 +25,11 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** Waits until the nodes of a wave are back, for several looks in a row. */
+/** Waits until the nodes of a wave are back, for several polls in a row. */
 final class NodeReadiness {
-    /** {@code BrokerState} while a broker recovers its logs after an unclean stop: that may take long, and ends. */
-    private static final double RECOVERY = 2;
-
     private final RunContext context;
     private final Roll roll;
-    private final ReadinessCriteria rejoining;
+    private final ReadinessCriteria criteria;
     private final RecentPolls polls;
     private final Map<Integer, Integer> crashes = new HashMap<>();
 
@@ -40,57 +37,57 @@ final class NodeReadiness {
         this.polls = polls;
         this.context = context;
         this.roll = roll;
-        this.rejoining = new ReadinessCriteria(context.plan().era(), outOfSyncBefore);
+        this.criteria = new ReadinessCriteria(context.plan().era(), outOfSyncBefore);
     }
 
-    /** Returns the last look. The lifecycle is asked seldom, since each question may be a login on the node's host. */
+    /** Returns the last poll. The lifecycle is asked seldom, since each question may be a login on the node's host. */
     ClusterState await(List<NodeStep> steps) {
         steps.forEach(step -> context.tracker().node(step.nodeId(), NodeStage.REJOINING, ""));
-        Progress progress = new Progress();
+        Wait wait = new Wait();
         return context.signals()
-                .poller((polls, elapsed) -> context.settings().polling().pauseAfter(progress.waited.elapsed()))
-                .until("nodes to rejoin", () -> progress.poll(steps), Optional::isPresent)
+                .poller((polls, elapsed) -> context.settings().polling().pauseAfter(wait.waited.elapsed()))
+                .until("nodes to rejoin", () -> wait.poll(steps), Optional::isPresent)
                 .last()
                 .orElseThrow();
     }
 
     /** What the polls of one wait have shown so far. */
-    private final class Progress {
+    private final class Wait {
         private final Stopwatch waited = new Stopwatch(context.time());
         private final Stopwatch processCheck = new Stopwatch(context.time());
-        private final Stopwatch recoveryCheck = new Stopwatch(context.time());
-        private NodeLiveness signs = new NodeLiveness(context);
+        private final Stopwatch progressCheck = new Stopwatch(context.time());
+        private final StartupProgress progress = new StartupProgress(context);
+        private NodeLiveness liveness = new NodeLiveness(context);
         private int agreed;
 
         Optional<ClusterState> poll(List<NodeStep> steps) {
             PollSettings polling = context.settings().polling();
             Duration timeout = context.settings().timeouts().node();
-            Poll look;
+            Poll poll;
             try {
-                look = look(steps, signs);
+                poll = read(steps, liveness);
             } catch (RunStoppedException denied) {
                 // A node that has crashed is still restarted, or rolled back, before the run ends.
                 if (restartCrashed(steps)) {
-                    signs = new NodeLiveness(context);
+                    liveness = new NodeLiveness(context);
                     agreed = 0;
                     return Optional.empty();
                 }
                 throw denied;
             }
-            agreed = look.missing().isEmpty() ? agreed + 1 : 0;
+            agreed = poll.missing().isEmpty() ? agreed + 1 : 0;
             boolean isBack = agreed >= polling.agreeing();
             if ((isBack || processCheck.isDue(polling.longest())) && restartCrashed(steps)) {
-                signs = new NodeLiveness(context);
+                liveness = new NodeLiveness(context);
                 agreed = 0;
             } else if (isBack) {
                 refuseOtherRelease(steps);
-                return look.state();
+                return poll.state();
             } else if (agreed > 0
-                    || (recoveryCheck.isDue(timeout.dividedBy(10))
-                            && steps.stream().anyMatch(NodeReadiness.this::isRecovering))) {
+                    || (progressCheck.isDue(timeout.dividedBy(10)) && progress.hasAdvanced(steps, poll.state()))) {
                 waited.restart();
             } else if (waited.hasLasted(timeout)) {
-                throw late(steps, look.missing());
+                throw late(steps, poll.missing());
             }
             return Optional.empty();
         }
@@ -99,15 +96,15 @@ final class NodeReadiness {
     /** What the nodes lack. Partitions are not read until every node is alive. */
     private record Poll(Optional<ClusterState> state, List<String> missing) {}
 
-    private Poll look(List<NodeStep> steps, NodeLiveness signs) {
+    private Poll read(List<NodeStep> steps, NodeLiveness liveness) {
         try {
             List<String> silent =
-                    missing(steps, step -> signs.missing(step).stream().toList());
+                    missing(steps, step -> liveness.missing(step).stream().toList());
             if (!silent.isEmpty()) {
                 return new Poll(Optional.empty(), silent);
             }
             ClusterState state = polls.observe();
-            return new Poll(Optional.of(state), missing(steps, step -> rejoining.missing(state, step)));
+            return new Poll(Optional.of(state), missing(steps, step -> criteria.missing(state, step)));
         } catch (ClusterObservationException e) {
             RunStoppedException.ifDenied(List.of(e.gap()));
             return new Poll(Optional.empty(), List.of(e.gap().describe()));
@@ -148,37 +145,38 @@ final class NodeReadiness {
             try {
                 new NodeRestart(context, roll, step.nodeId()).start();
             } catch (FencedException e) {
-                throw new RunStoppedException(Outcome.FENCED, String.valueOf(e.getMessage()));
+                throw e;
             } catch (LifecycleException e) {
                 context.tracker().warn(String.valueOf(e.getMessage()));
             }
             context.tracker().node(step.nodeId(), NodeStage.REJOINING, how);
             return;
         }
-        context.tracker().node(step.nodeId(), NodeStage.FAILED, how);
-        throw new NodeCrashedException(
-                step,
-                "Node " + step.nodeId() + " ended by itself " + times + " times after its start: " + how + ". " + why);
+        throw new NodeFailedException(
+                List.of(step),
+                List.of("Node " + step.nodeId() + " ended by itself " + times + " times after its start: " + how + ". "
+                        + why));
     }
 
-    private boolean isRecovering(NodeStep step) {
-        return context.lifecycle()
-                .metric(step.nodeId(), "kafka.server:type=KafkaServer,name=BrokerState", "Value")
-                .value()
-                .filter(state -> state == RECOVERY)
-                .isPresent();
-    }
-
-    private RunStoppedException late(List<NodeStep> steps, List<String> missing) {
-        steps.forEach(step -> context.tracker().node(step.nodeId(), NodeStage.FAILED, missing.get(0)));
+    /** A node that runs but does not join is reverted only if the roll changed its settings, and if it can be stopped safely. */
+    private RuntimeException late(List<NodeStep> steps, List<String> missing) {
+        Set<Integer> ids = NodeRoller.ids(steps);
         List<String> reasons = new ArrayList<>();
-        reasons.add("Not back within " + context.settings().timeouts().node() + " after the start: nodes "
-                + steps.stream().map(step -> String.valueOf(step.nodeId())).collect(Collectors.joining(", ")) + ".");
+        reasons.add("Not back within " + context.settings().timeouts().node()
+                + " after the start or the last progress: nodes "
+                + ids.stream().map(String::valueOf).collect(Collectors.joining(", ")) + ".");
         missing.stream().limit(10).forEach(what -> reasons.add(what + "."));
-        steps.forEach(step ->
-                reasons.add("Now " + context.lifecycle().status(step.nodeId()).describe() + ". "
-                        + ServerLog.explain(context.lifecycle(), step.nodeId())));
-        reasons.add("No other node is touched. Fix the cause and start the same plan again, or roll back.");
+        ids.forEach(node -> reasons.add("Now "
+                + context.lifecycle().status(node).describe() + ". " + ServerLog.explain(context.lifecycle(), node)));
+        boolean hasNewSettings =
+                !roll.change().isEmpty() && !context.plan().request().change().isEmpty();
+        if (hasNewSettings
+                && (context.plan().nodeIds().size() == 1
+                        || new PreStopCheck(context, polls).check(ids).verdict().isSafe())) {
+            return new NodeFailedException(steps, reasons);
+        }
+        ids.forEach(node -> context.tracker().failed(node, missing.get(0)));
+        reasons.add("No other node is touched. Fix the cause and repeat the call, or roll back.");
         return new RunStoppedException(Outcome.BLOCKED, reasons);
     }
 
@@ -206,22 +204,6 @@ final class NodeReadiness {
                         "Node " + step.nodeId() + " is back and runs " + other.get() + ", not "
                                 + roll.version().get() + ". Look at what its lifecycle installs and starts.");
             }
-        }
-    }
-
-    /** A node that cannot run what was installed on it. */
-    static final class NodeCrashedException extends RuntimeException {
-        private static final long serialVersionUID = 1L;
-
-        private final transient NodeStep step;
-
-        NodeCrashedException(NodeStep step, String message) {
-            super(message);
-            this.step = step;
-        }
-
-        NodeStep step() {
-            return step;
         }
     }
 }

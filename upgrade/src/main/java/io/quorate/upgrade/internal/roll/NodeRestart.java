@@ -5,105 +5,179 @@ import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.internal.run.RunJournal;
 import io.quorate.upgrade.internal.run.RunJournal.Action;
 import io.quorate.upgrade.internal.run.RunStoppedException;
+import io.quorate.upgrade.internal.run.Stopwatch;
+import io.quorate.upgrade.journal.JournalException;
 import io.quorate.upgrade.lifecycle.BrokerLifecycle;
 import io.quorate.upgrade.lifecycle.FencedException;
 import io.quorate.upgrade.lifecycle.LifecycleException;
 import io.quorate.upgrade.lifecycle.NodeStatus;
+import io.quorate.upgrade.lifecycle.ProcessState;
 import io.quorate.upgrade.lifecycle.StopMode;
 import io.quorate.upgrade.lifecycle.StopRequest;
 import io.quorate.upgrade.lifecycle.SwapOrder;
 import io.quorate.upgrade.plan.Roll;
 import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import io.quorate.upgrade.state.NodeStage;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.apache.kafka.common.KafkaException;
 
 /**
- * Takes one node through its turn: stops it, replaces what is to be replaced, and starts it. Each step is written down before it
- * begins and after it is done, and can be done again. It does not ask whether that is safe; it was asked before.
+ * Stops one node, updates it and starts it. Each step is journaled before and after, and can be repeated. Whatever fails after the stop,
+ * the node is started again. Whether the stop is safe was decided before.
  */
 final class NodeRestart {
+    /** A stop command that failed early may still have reached the node. */
+    private static final Duration AFTER_FAILED_STOP = Duration.ofSeconds(10);
+
+    private static final int STATUS_ATTEMPTS = 3;
+
     private final RunContext context;
     private final BrokerLifecycle lifecycle;
     private final Roll roll;
     private final int nodeId;
-    private final String turn;
-    private final PostStopCheck exit;
+    private final String key;
+    private final PostStopCheck postStop;
 
     NodeRestart(RunContext context, Roll roll, int nodeId) {
         this(context, roll, nodeId, PostStopCheck.open(context));
     }
 
-    NodeRestart(RunContext context, Roll roll, int nodeId, PostStopCheck exit) {
+    NodeRestart(RunContext context, Roll roll, int nodeId, PostStopCheck postStop) {
         this.context = context;
-        this.exit = exit;
+        this.postStop = postStop;
         this.lifecycle = context.lifecycle();
         this.roll = roll;
         this.nodeId = nodeId;
-        this.turn = RunJournal.restartKey(roll.purpose().name(), nodeId);
+        this.key = RunJournal.restartKey(roll.purpose().name(), nodeId);
     }
 
-    /** Writes down that the process that runs now is going to be stopped. */
+    /** Ends the run unless the node is known to be running or stopped: two processes on one log dir destroy it. */
+    static NodeStatus knownStatus(RunContext context, int nodeId) {
+        NodeStatus status = context.signals()
+                .poller((polls, elapsed) -> context.settings().polling().longest())
+                .maxPolls(STATUS_ATTEMPTS)
+                .until(
+                        "the status of a node",
+                        () -> context.status(nodeId),
+                        found -> found.state() != ProcessState.UNKNOWN)
+                .last();
+        if (status.state() == ProcessState.UNKNOWN) {
+            throw new RunStoppedException(
+                    Outcome.BLOCKED,
+                    "Could not tell whether node " + nodeId + " is running or down (" + status.describe()
+                            + "), so it was neither stopped nor started. Fix the lifecycle's access to it, then repeat the call.");
+        }
+        return status;
+    }
+
+    /** Records which process is going to be stopped. */
     void intend() {
-        NodeStatus status = lifecycle.status(nodeId);
+        NodeStatus status = knownStatus(context, nodeId);
+        context.update().prepare(context, nodeId, roll);
         context.journal()
-                .intend(Action.STOP, turn, Map.of("startId", status.startId().orElse("")));
+                .intend(Action.STOP, key, Map.of("startId", status.startId().orElse("")));
     }
 
-    /** From the process that was meant to be stopped, or from none, to the next one. */
     void perform() {
         try {
             if (lifecycle.swapOrder() == SwapOrder.INSTALL_STOP_START) {
-                swap();
+                update();
                 stop();
+                context.journal().done(Action.STOP, key, Map.of());
             } else {
                 stop();
-                startAsItWasIfSomethingIsLost();
-                swapOrStartAsItIs();
+                whileStopped();
             }
             start();
         } catch (FencedException e) {
-            throw new RunStoppedException(Outcome.FENCED, e.getMessage() == null ? e.toString() : e.getMessage());
+            throw e;
         } catch (LifecycleException e) {
             throw failed(e);
         }
     }
 
     private void stop() {
-        NodeStatus status = lifecycle.status(nodeId);
-        String meant = context.journal()
-                .intent(Action.STOP, turn)
-                .map(values -> values.getOrDefault("startId", ""))
-                .orElse("");
-        if (!status.isStopped()) {
-            context.tracker().node(nodeId, NodeStage.STOPPING, "");
-            String named = meant.isEmpty() ? status.startId().orElse("") : meant;
-            lifecycle.stop(
-                    context.journal().fence(),
-                    nodeId,
-                    new StopRequest(
-                            named,
-                            StopMode.CONTROLLED,
-                            context.settings().timeouts().stop()));
+        NodeStatus status = knownStatus(context, nodeId);
+        if (status.isStopped()) {
+            return;
         }
-        context.journal().done(Action.STOP, turn, Map.of());
+        String startId = context.journal()
+                .intent(Action.STOP, key)
+                .map(values -> values.getOrDefault("startId", ""))
+                .filter(recorded -> !recorded.isEmpty())
+                .orElse(status.startId().orElse(""));
+        Duration timeout = context.settings().timeouts().stop();
+        context.tracker().node(nodeId, NodeStage.STOPPING, "");
+        Stopwatch waited = new Stopwatch(context.time());
+        try {
+            lifecycle.stop(context.journal().fence(), nodeId, new StopRequest(startId, StopMode.CONTROLLED, timeout));
+        } catch (FencedException e) {
+            throw e;
+        } catch (LifecycleException e) {
+            awaitExit(
+                    startId,
+                    waited.hasLasted(timeout) ? context.settings().timeouts().node() : AFTER_FAILED_STOP,
+                    e);
+        }
     }
 
-    /** What went down with the node comes back soonest with the binaries that are known to run it. */
-    private void startAsItWasIfSomethingIsLost() {
-        Optional<PostStopCheck.Loss> lost = exit.lost(nodeId);
+    /** A shutdown continues after its timeout. If the run ended now, nothing would start the node again. */
+    private void awaitExit(String startId, Duration limit, LifecycleException cause) {
+        context.tracker().warn("The stop of node " + nodeId + " was not confirmed in time: " + cause.getMessage());
+        boolean exited = context.poller()
+                .timeout(limit)
+                .until(
+                        "the exit of a node",
+                        () -> lifecycle.status(nodeId),
+                        now -> now.isStopped()
+                                || (now.isRunning() && !now.startId().equals(Optional.of(startId))))
+                .isMet();
+        if (!exited) {
+            context.tracker().failed(nodeId, "did not stop");
+            throw new RunStoppedException(
+                    Outcome.BLOCKED,
+                    List.of(
+                            "Node " + nodeId + " did not stop: " + cause.getMessage(),
+                            "If it is shutting down, it will be down until you repeat the call, which starts it."));
+        }
+    }
+
+    /** A failed install or a full disk under the journal must not keep the node down. */
+    private void whileStopped() {
+        try {
+            context.journal().done(Action.STOP, key, Map.of());
+            startUnchangedIfUnsafe();
+            requireStillStopped();
+            update();
+        } catch (FencedException e) {
+            throw e;
+        } catch (LifecycleException | JournalException | KafkaException e) {
+            startAfter(e);
+            throw e;
+        }
+    }
+
+    private void startAfter(RuntimeException failure) {
+        context.tracker().failed(nodeId, String.valueOf(failure.getMessage()));
+        lifecycle.start(context.journal().fence(), nodeId);
+        context.tracker()
+                .warn("Node " + nodeId + " was started again after an error. Check that it rejoins the cluster.");
+    }
+
+    /** What went offline with the node comes back soonest with the binaries that are known to work. */
+    private void startUnchangedIfUnsafe() {
+        Optional<PostStopCheck.Loss> lost = postStop.lost(nodeId);
         if (lost.isEmpty()) {
             return;
         }
-        context.journal().gate(turn + "/exit", lost.get().cause());
+        context.journal().gate(key + "/exit", lost.get().cause());
         start();
         context.tracker()
-                .node(
-                        nodeId,
-                        NodeStage.FAILED,
-                        "started again as it was, because " + lost.get().cause());
+                .failed(nodeId, "started again as it was, because " + lost.get().cause());
         throw new RunStoppedException(
                 Outcome.BLOCKED,
                 List.of(
@@ -112,43 +186,56 @@ final class NodeRestart {
                         "Nothing was replaced on it. " + lost.get().remedy()));
     }
 
-    /** An install that fails must not keep the node down: what was installed before still is. */
-    private void swapOrStartAsItIs() {
-        try {
-            swap();
-        } catch (FencedException e) {
-            throw e;
-        } catch (LifecycleException e) {
-            lifecycle.start(context.journal().fence(), nodeId);
-            throw e;
+    /** A process that a supervisor has started meanwhile would not read the update, and would still count as restarted. */
+    private void requireStillStopped() {
+        boolean changesNothing =
+                roll.purpose() == Roll.Purpose.RESTART && roll.change().isEmpty();
+        if (!changesNothing && lifecycle.status(nodeId).isRunning()) {
+            context.tracker().failed(nodeId, "was started by something else");
+            throw new RunStoppedException(
+                    Outcome.BLOCKED,
+                    "Node " + nodeId + " was running again before it could be updated, so nothing was changed on it."
+                            + " Turn off automatic restarts (Restart=no in systemd), then repeat the call.");
         }
     }
 
-    private void swap() {
+    private void update() {
         context.tracker().node(nodeId, NodeStage.SWAPPING, "");
-        context.journal().intend(Action.SWAP, turn, Map.of());
+        context.journal().intend(Action.SWAP, key, Map.of());
         context.update().apply(context, nodeId, roll);
-        context.journal().done(Action.SWAP, turn, Map.of());
+        context.journal().done(Action.SWAP, key, Map.of());
     }
 
     void start() {
         context.tracker().node(nodeId, NodeStage.STARTING, "");
-        context.journal().intend(Action.START, turn, Map.of());
+        try {
+            context.journal().intend(Action.START, key, Map.of());
+        } catch (JournalException e) {
+            startAfter(e);
+            throw e;
+        }
         lifecycle.start(context.journal().fence(), nodeId);
-        context.journal().done(Action.START, turn, Map.of());
+        context.journal().done(Action.START, key, Map.of());
     }
 
-    private RunStoppedException failed(LifecycleException e) {
+    /** Some lifecycles notice that the new process exits at once. That is the same failure as a later crash. */
+    private RuntimeException failed(LifecycleException e) {
         NodeStatus status = lifecycle.status(nodeId);
-        String now = status.describe();
-        context.tracker().node(nodeId, NodeStage.FAILED, now);
+        context.tracker().failed(nodeId, status.describe());
         List<String> reasons = new ArrayList<>();
-        reasons.add("Node " + nodeId + " was not taken through its turn: " + e.getMessage());
-        reasons.add("Now " + now + ".");
+        reasons.add("Could not restart node " + nodeId + ": " + e.getMessage());
+        reasons.add("Now " + status.describe() + ".");
         if (status.isStopped()) {
             reasons.add(ServerLog.explain(lifecycle, nodeId));
+            if (context.journal().isDone(Action.SWAP, key)) {
+                return new NodeFailedException(
+                        roll.steps().stream()
+                                .filter(step -> step.nodeId() == nodeId)
+                                .toList(),
+                        reasons);
+            }
         }
-        reasons.add("Fix the cause and start the same plan again, or roll back.");
+        reasons.add("Fix the cause and repeat the call, or roll back.");
         return new RunStoppedException(Outcome.BLOCKED, reasons);
     }
 }

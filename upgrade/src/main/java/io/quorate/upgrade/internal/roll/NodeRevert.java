@@ -5,8 +5,6 @@ import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.internal.run.RunJournal;
 import io.quorate.upgrade.internal.run.RunJournal.Action;
 import io.quorate.upgrade.internal.run.RunStoppedException;
-import io.quorate.upgrade.lifecycle.FencedException;
-import io.quorate.upgrade.lifecycle.LifecycleException;
 import io.quorate.upgrade.plan.NodeStep;
 import io.quorate.upgrade.plan.Roll;
 import io.quorate.upgrade.progress.UpgradeResult.Outcome;
@@ -16,47 +14,83 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 
-/** Puts the old binaries back on a node that cannot run the new ones, so that the run ends with every node up. */
-final class NodeRevert {
-    private final RunContext context;
-    private final Set<String> outOfSyncBefore;
+/** Restores the previous release and settings of nodes that cannot work with the new ones, so that the run ends with every node up. */
+record NodeRevert(RunContext context, Set<String> outOfSyncBefore) {
+    private static final String REMEDY =
+            "Fix the cause and repeat the call, start a plan with corrected settings, or roll back.";
 
-    NodeRevert(RunContext context, Set<String> outOfSyncBefore) {
-        this.context = context;
-        this.outOfSyncBefore = outOfSyncBefore;
+    /** Returns why the run ends. Other nodes of the wave that have exited meanwhile are restored too. */
+    RunStoppedException of(Roll roll, List<NodeStep> wave, NodeFailedException failure) {
+        List<String> reasons = new ArrayList<>(failure.reasons());
+        Optional<Roll> back = context.update().revert(context, roll);
+        Set<Integer> handled = new TreeSet<>();
+        try {
+            for (List<NodeStep> failed = failure.steps(); !failed.isEmpty(); failed = exited(wave, handled)) {
+                failed.forEach(step -> context.tracker()
+                        .failed(step.nodeId(), failure.reasons().get(0)));
+                handled.addAll(NodeRoller.ids(failed));
+                List<NodeStep> steps = failed;
+                back.ifPresent(found -> revert(roll, found, steps, reasons));
+            }
+        } catch (RunStoppedException stopped) {
+            reasons.addAll(stopped.reasons());
+            return new RunStoppedException(stopped.outcome(), reasons);
+        }
+        reasons.add("No other node was touched. " + REMEDY);
+        return new RunStoppedException(Outcome.BLOCKED, reasons);
     }
 
-    /** Always ends in a reason to stop. */
-    RunStoppedException of(Roll roll, NodeReadiness.NodeCrashedException crashed) {
-        NodeStep step = crashed.step();
-        List<String> reasons = new ArrayList<>(List.of(String.valueOf(crashed.getMessage())));
-        Optional<Roll> back = context.update().revert(context, roll);
-        if (back.isEmpty()) {
-            reasons.add("It is down. Fix the cause and start the same plan again, or roll back.");
-            return new RunStoppedException(Outcome.BLOCKED, reasons);
-        }
+    private List<NodeStep> exited(List<NodeStep> wave, Set<Integer> handled) {
+        return wave.stream()
+                .filter(step -> !handled.contains(step.nodeId())
+                        && context.status(step.nodeId()).isStopped())
+                .toList();
+    }
+
+    private void revert(Roll roll, Roll back, List<NodeStep> failed, List<String> reasons) {
+        List<NodeStep> reverted = new ArrayList<>();
         try {
-            context.journal()
-                    .intend(
-                            Action.BACK_OUT,
-                            RunJournal.restartKey(roll.purpose().name(), step.nodeId()),
-                            Map.of());
-            context.tracker().node(step.nodeId(), NodeStage.WAITING, "gets back what it ran before");
-            NodeRestart turn = new NodeRestart(context, back.get(), step.nodeId());
-            turn.intend();
-            turn.perform();
-            new NodeReadiness(context, back.get(), outOfSyncBefore, new RecentPolls(context)).await(List.of(step));
-            reasons.add("It runs " + back.get().version().map(Object::toString).orElse("what it ran before")
-                    + " again and is in sync. Fix the cause and start the same plan again, or roll back.");
-        } catch (FencedException e) {
-            return new RunStoppedException(Outcome.FENCED, String.valueOf(e.getMessage()));
-        } catch (RunStoppedException halt) {
-            reasons.addAll(halt.reasons());
-            return new RunStoppedException(halt.outcome(), reasons);
-        } catch (LifecycleException | NodeReadiness.NodeCrashedException e) {
-            reasons.add("Going back to what it ran before failed, too: " + e.getMessage());
+            for (NodeStep step : failed) {
+                int node = step.nodeId();
+                Optional<String> obstacle = context.update().revertObstacle(context, node);
+                obstacle.ifPresent(reasons::add);
+                if (obstacle.isEmpty() || roll.version().isPresent()) {
+                    context.journal()
+                            .intend(
+                                    Action.BACK_OUT,
+                                    RunJournal.restartKey(roll.purpose().name(), node),
+                                    Map.of());
+                    context.tracker().node(node, NodeStage.WAITING, "restoring its previous release and settings");
+                    NodeRestart restart = new NodeRestart(context, back, node);
+                    restart.intend();
+                    restart.perform();
+                    reverted.add(step);
+                }
+            }
+            if (!reverted.isEmpty()) {
+                new NodeReadiness(context, back, outOfSyncBefore, new RecentPolls(context)).await(reverted);
+            }
+        } catch (NodeFailedException e) {
+            reasons.add("Restoring the node failed too: " + e.getMessage());
+            return;
         }
-        return new RunStoppedException(Outcome.BLOCKED, reasons);
+        reverted.forEach(step -> reasons.add(record(back, step.nodeId())));
+    }
+
+    private String record(Roll back, int nodeId) {
+        if (context.update().revertObstacle(context, nodeId).isEmpty()) {
+            context.journal()
+                    .done(Action.TURN, RunJournal.restartKey(back.purpose().name(), nodeId), Map.of());
+        }
+        context.tracker().failed(nodeId, "restored");
+        return "Node " + nodeId + " runs "
+                + back.version()
+                        .or(() -> context.plan().request().target().flatMap(target -> context.status(nodeId)
+                                .version()))
+                        .map(Object::toString)
+                        .orElse("with its previous settings")
+                + " again and is in sync.";
     }
 }

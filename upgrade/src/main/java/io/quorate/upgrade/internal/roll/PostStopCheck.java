@@ -21,22 +21,18 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The look right after a stop, when the node is down and nothing is replaced yet. Between the last look before and the end of
- * the process another node may have died, and what both held together is offline now. The way out that is known to work is
- * to start the node as it was.
+ * The poll right after a stop, when the node is down and nothing is replaced yet. Another node may have died since the last poll, and
+ * what both held together is offline now. The remedy that is known to work is to start the node unchanged.
  *
- * <p>A partition that is offline counts only if a node of the wave was in its ISR and it had a leader before. Nobody is asked
- * where the policy allows the loss, or where nobody is left to ask.
+ * <p>An offline partition counts only if a node of the wave was in its ISR and it had a leader before. Partitions are not checked
+ * where the policy allows their loss, or where no broker is left to ask.
  */
 final class PostStopCheck {
     /** No election among controllers that are alive takes that long. */
     private static final Duration ELECTION = Duration.ofSeconds(30);
 
-    /** Every second between looks is one more without the node. */
+    /** Every second between polls is one more without the node. */
     private static final Duration POLL = Duration.ofMillis(500);
-
-    /** A stopped broker never answers, and stays down for as long as the probe waits. One that runs answers in milliseconds. */
-    private static final Duration PROBE = Duration.ofSeconds(5);
 
     private static final int SHOWN = 5;
 
@@ -55,7 +51,7 @@ final class PostStopCheck {
         return new PostStopCheck(context, Optional.empty(), Set.of());
     }
 
-    /** For nodes that are stopped together, after a last look. */
+    /** For nodes that are stopped together, after a last poll. */
     static PostStopCheck of(RunContext context, ClusterState before, Set<Integer> wave) {
         return new PostStopCheck(context, Optional.of(before), Set.copyOf(wave));
     }
@@ -65,7 +61,17 @@ final class PostStopCheck {
 
     /** What the stop of this node took away, seen in several polls. */
     Optional<Loss> lost(int nodeId) {
-        if (before.isEmpty() || !isAskable()) {
+        if (before.isEmpty()) {
+            return Optional.empty();
+        }
+        StopProof proof = new StopProof(context, before.get(), wave);
+        if (proof.stillRuns(nodeId)) {
+            return Optional.of(
+                    new Loss(
+                            "node " + nodeId + " of cluster " + before.get().clusterId() + " still responds",
+                            "The lifecycle stopped another process: check that its hosts and node ids are those of this cluster."));
+        }
+        if (!isAskable()) {
             return Optional.empty();
         }
         Evidence evidence = new Evidence(nodeId);
@@ -82,7 +88,7 @@ final class PostStopCheck {
         private final Set<String> offline = new TreeSet<>();
         private int polls;
         private int topicReads;
-        private boolean wasProbed;
+
         private boolean isFinal;
 
         Evidence(int nodeId) {
@@ -94,13 +100,6 @@ final class PostStopCheck {
             Optional<String> quorum = Optional.empty();
             try {
                 ClusterState now = context.gateway().observeReplicas();
-                if (!wasProbed && stillResponds(now)) {
-                    isFinal = true;
-                    return Optional.of(
-                            new Loss(
-                                    "broker " + nodeId + " of cluster " + now.clusterId() + " still responds",
-                                    "The lifecycle stopped another process: check that its hosts and node ids are those of this cluster."));
-                }
                 now.topics().gaps().stream()
                         .filter(gap -> gap.kind() != Gap.Kind.VANISHED)
                         .forEach(gaps::add);
@@ -133,14 +132,6 @@ final class PostStopCheck {
                     text -> new Loss(
                             text,
                             "Find out which other node failed at the same time; when every node is back in sync, start the same plan again, or roll back."));
-        }
-
-        /** Usually a stopped broker is no longer listed. It can be during a migration, or if it was the ZooKeeper controller. */
-        private boolean stillResponds(ClusterState now) {
-            wasProbed = true;
-            return now.onlineBrokers().contains(nodeId)
-                    && context.gateway().answers(nodeId, PROBE)
-                    && context.lifecycle().status(nodeId).isStopped();
         }
 
         private void count(Set<String> seen) {

@@ -27,7 +27,7 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * Lets nodes be stopped when several looks in a row agree that it is safe, and never before. The looks follow each other quickly
+ * Lets nodes be stopped when several polls in a row agree that it is safe, and never before. The polls follow each other quickly
  * while all is well. After a refusal, or an election that the run did not cause, they are far apart, so that the cluster has to stay
  * well for a while.
  */
@@ -45,7 +45,7 @@ final class PreStopCheck {
         this.recent = recent;
     }
 
-    /** Nodes that may be stopped, and the look that said so. */
+    /** Nodes that may be stopped, and the poll that said so. */
     record Admitted(Wave wave, ClusterState state) {}
 
     /** Waits until the next wave may be stopped. */
@@ -73,22 +73,22 @@ final class PreStopCheck {
                 agreed = 0;
             }
             context.signals().safePoint(context.tracker());
-            Poll look = look(roll, done);
-            Optional<Poll> other = last.filter(earlier -> !look.agreesWith(earlier));
+            Poll poll = read(roll, done);
+            Optional<Poll> other = last.filter(earlier -> !poll.agreesWith(earlier));
             isCalm &=
-                    look.isOpen() && other.isEmpty() && expectedEpoch.orElse(look.quorumEpoch()) == look.quorumEpoch();
-            agreed = 1 + (other.isPresent() ? 0 : agreed) + (isCalm ? agreeingRecently(look, roll, done) : 0);
+                    poll.isOpen() && other.isEmpty() && expectedEpoch.orElse(poll.quorumEpoch()) == poll.quorumEpoch();
+            agreed = 1 + (other.isPresent() ? 0 : agreed) + (isCalm ? agreeingRecently(poll, roll, done) : 0);
             recent.forget();
-            if (look.isOpen() && agreed >= context.settings().polling().agreeing()) {
+            if (poll.isOpen() && agreed >= context.settings().polling().agreeing()) {
                 context.tracker().control(RunControl.RUNNING, "");
                 return Optional.of(new Admitted(
-                        look.next().wave().orElseThrow(), look.state().orElseThrow()));
+                        poll.next().wave().orElseThrow(), poll.state().orElseThrow()));
             }
-            GateVerdict verdict = other.filter(earlier -> earlier.isOpen() && look.isOpen())
-                    .map(look::unlike)
-                    .orElse(look.next().verdict());
-            last = Optional.of(look);
-            if (!look.isOpen() || !verdict.isSafe()) {
+            GateVerdict verdict = other.filter(earlier -> earlier.isOpen() && poll.isOpen())
+                    .map(poll::unlike)
+                    .orElse(poll.next().verdict());
+            last = Optional.of(poll);
+            if (!poll.isOpen() || !verdict.isSafe()) {
                 context.tracker().control(RunControl.AT_GATE, verdict.describe());
                 if (waited.hasLasted(context.settings().timeouts().gate())) {
                     throw blocked(verdict);
@@ -98,16 +98,16 @@ final class PreStopCheck {
         }
     }
 
-    /** How many looks right before this one allow the same. They are judged with the configs of this one. */
-    private int agreeingRecently(Poll look, Roll roll, Set<Integer> done) {
+    /** How many polls right before this one allow the same. They are judged with the configs of this one. */
+    private int agreeingRecently(Poll poll, Roll roll, Set<Integer> done) {
         int agreed = 0;
         for (ClusterState earlier : recent.inARow()) {
-            ClusterState whole = look.state().orElseThrow().toBuilder()
+            ClusterState merged = poll.state().orElseThrow().toBuilder()
                     .brokers(earlier.brokers())
                     .topics(earlier.topics())
                     .quorum(earlier.quorum())
                     .build();
-            agreed = judge(whole, roll, done).agreesWith(look) ? agreed + 1 : 0;
+            agreed = judge(merged, roll, done).agreesWith(poll) ? agreed + 1 : 0;
         }
         return agreed;
     }
@@ -120,19 +120,19 @@ final class PreStopCheck {
         return new RunStoppedException(Outcome.BLOCKED, reasons);
     }
 
-    private Poll look(Roll roll, Set<Integer> done) {
+    private Poll read(Roll roll, Set<Integer> done) {
         try {
             ClusterState state = context.gateway().observe();
             ClusterIdCheck.haltIfOther(context.plan(), state);
-            Poll look = judge(state, roll, done);
+            Poll poll = judge(state, roll, done);
             // Only the gaps that keep the gate closed: the policy may not need the others.
-            Set<GateReason> reasons = Set.copyOf(look.next().verdict().reasons());
+            Set<GateReason> reasons = Set.copyOf(poll.next().verdict().reasons());
             RunStoppedException.ifDenied(
                     Stream.of(state.topics(), state.topicConfigs(), state.quorum(), state.reassignments())
                             .flatMap(section -> section.gaps().stream())
                             .filter(gap -> reasons.contains(GateReason.notObserved(gap)))
                             .toList());
-            return look;
+            return poll;
         } catch (ClusterObservationException e) {
             RunStoppedException.ifDenied(List.of(e.gap()));
             return new Poll(new NextWave(Optional.empty(), unseen(e)), Optional.empty());
@@ -148,7 +148,7 @@ final class PreStopCheck {
                 Optional.of(state));
     }
 
-    /** Looks agree on the nodes, and on who leads the quorum since when: one that elects again and again is not well. */
+    /** Polls agree on the nodes, and on who leads the quorum since when: one that elects again and again is not well. */
     private record Poll(NextWave next, Optional<ClusterState> state) {
         boolean isOpen() {
             return next.wave().isPresent();
@@ -164,12 +164,12 @@ final class PreStopCheck {
             return nodes().equals(other.nodes()) && quorumEpoch() == other.quorumEpoch();
         }
 
-        /** Why nothing is stopped although each look alone would allow it. */
+        /** Why nothing is stopped although each poll alone would allow it. */
         GateVerdict unlike(Poll other) {
             return new GateVerdict(List.of(new GateReason(
                     GateReason.Kind.QUORUM,
                     "cluster",
-                    "changes between looks: nodes " + other.nodes() + " and epoch " + other.quorumEpoch()
+                    "changes between polls: nodes " + other.nodes() + " and epoch " + other.quorumEpoch()
                             + " of the quorum's leader, then nodes " + nodes() + " and epoch " + quorumEpoch() + ".",
                     "Wait until it is quiet, or find out what keeps changing it.")));
         }
@@ -179,7 +179,7 @@ final class PreStopCheck {
         }
     }
 
-    /** The last look, right before the stop. */
+    /** The last poll, right before the stop. */
     LastPoll check(Set<Integer> nodes) {
         try {
             ClusterState state = context.gateway().observe();
@@ -203,7 +203,7 @@ final class PreStopCheck {
         return new GateVerdict(List.of(GateReason.notObserved(e.gap())));
     }
 
-    /** While replicas move, ISRs shrink and grow by themselves, so no look at them means much. */
+    /** While replicas move, ISRs shrink and grow by themselves, so no poll at them means much. */
     private List<GateReason> reassignments(ClusterState state) {
         if (context.plan().request().overrides().containsKey(PreflightCheck.REASSIGNMENTS)) {
             return List.of();

@@ -29,7 +29,7 @@ final class PreferredLeaderElection {
         this.polls = polls;
     }
 
-    /** Begins with the look that showed the nodes to be back, and returns the partitions that they lead in the end. */
+    /** Begins with the poll that showed the nodes to be back, and returns the partitions that they lead in the end. */
     Set<TopicPartition> await(Set<Integer> nodes, ClusterState back) {
         Election election = new Election(nodes, back);
         if (!context.poller()

@@ -85,7 +85,7 @@ record ReadinessCriteria(Era era, Set<String> outOfSyncBefore) {
         return false;
     }
 
-    /** How a replica is named in what was written down before the run. */
+    /** How a replica is named in the baseline. */
     static String replica(TopicPartition partition, int nodeId) {
         return partition + "/" + nodeId;
     }

@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The latest looks of a roll at brokers, ISRs and the quorum. The looks that show one node to be back also show whether the next
+ * The latest polls of a roll at brokers, ISRs and the quorum. The polls that show one node to be back also show whether the next
  * may stop, so the gate counts them.
  */
 final class RecentPolls {
@@ -23,7 +23,7 @@ final class RecentPolls {
 
     ClusterState observe() {
         List<ClusterState> row = new ArrayList<>(inARow());
-        states = List.of(); // a look that fails breaks the row
+        states = List.of(); // a poll that fails breaks the row
         ClusterState state = context.gateway().observeReplicas();
         row.add(state);
         int kept = Math.min(row.size(), context.settings().polling().agreeing() - 1);
@@ -32,7 +32,7 @@ final class RecentPolls {
         return state;
     }
 
-    /** Oldest first, and one fewer than have to agree: the gate always looks itself, too. None after a pause or a soak. */
+    /** Oldest first, and one fewer than have to agree: the gate always polls itself, too. None after a pause or a soak. */
     List<ClusterState> inARow() {
         return sinceLatest.hasLasted(context.settings().polling().longest().multipliedBy(2)) ? List.of() : states;
     }

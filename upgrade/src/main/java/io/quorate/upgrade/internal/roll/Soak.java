@@ -7,8 +7,8 @@ import io.quorate.cluster.Topic;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.internal.run.RunStoppedException;
+import io.quorate.upgrade.plan.NodeStep;
 import io.quorate.upgrade.plan.Roll;
-import io.quorate.upgrade.plan.Wave;
 import io.quorate.upgrade.version.KafkaVersion;
 import java.time.Duration;
 import java.util.HashSet;
@@ -36,40 +36,44 @@ public final class Soak {
     private static final Duration LONGEST = Duration.ofMinutes(1);
 
     private final RunContext context;
-    private final Wave wave;
+    private final Set<Integer> nodes;
     private final Duration fixed;
+    private final boolean isResumed;
     private final Optional<Map<TopicPartition, Long>> before;
 
-    /** Call before the stop: what is written while the node is away tells which partitions are in use. */
-    Soak(RunContext context, Roll roll, Wave wave, ClusterState state) {
+    /**
+     * Create it before the stop: what is written while the node is down shows which partitions are in use. Without a {@code length} it
+     * lasts until records have passed through the node.
+     */
+    Soak(RunContext context, Set<Integer> nodes, Optional<Duration> length, Optional<ClusterState> state) {
         this.context = context;
-        this.wave = wave;
-        Optional<Duration> known = wave.kind() == Wave.Kind.CANARY
-                ? context.settings().pauses().canarySoak().or(() -> byRisk(roll, wave))
-                : Optional.of(Duration.ZERO);
-        this.fixed = known.orElse(LONGEST);
-        this.before = known.isPresent() ? Optional.empty() : highWatermarks(preferredBy(wave, state));
+        this.nodes = nodes;
+        this.fixed = length.orElse(LONGEST);
+        this.isResumed = length.isEmpty() && state.isEmpty();
+        this.before = length.isPresent()
+                ? Optional.empty()
+                : state.flatMap(known -> highWatermarks(preferredBy(nodes, known)));
     }
 
     /** Empty if it lasts until records have passed through the node. */
-    private static Optional<Duration> byRisk(Roll roll, Wave wave) {
+    static Optional<Duration> byRisk(Roll roll, List<NodeStep> steps) {
         return switch (roll.purpose()) {
             case RESTART -> Optional.of(Duration.ZERO);
-            case BINARIES, BACK -> isPatch(roll, wave) ? Optional.of(Duration.ZERO) : Optional.empty();
+            case BINARIES, BACK ->
+                roll.version().isEmpty() || isPatch(roll, steps) ? Optional.of(Duration.ZERO) : Optional.empty();
             default -> Optional.of(LONGEST);
         };
     }
 
-    /** The steps of a way back name the release before the upgrade, so they do not tell how far it goes. */
-    private static boolean isPatch(Roll roll, Wave wave) {
+    /** The steps of a rollback name the release before the upgrade, so they do not tell how far it goes. */
+    private static boolean isPatch(Roll roll, List<NodeStep> steps) {
         return roll.purpose() == Roll.Purpose.BINARIES
-                && wave.steps().stream()
+                && steps.stream()
                         .allMatch(
                                 step -> step.from().line().equals(roll.version().map(KafkaVersion::line)));
     }
 
-    private static Set<TopicPartition> preferredBy(Wave wave, ClusterState state) {
-        Set<Integer> nodes = wave.nodeIds();
+    private static Set<TopicPartition> preferredBy(Set<Integer> nodes, ClusterState state) {
         Set<TopicPartition> partitions = new HashSet<>();
         for (Topic topic : state.topics().orElse(Map.of()).values()) {
             for (int index = 0; index < topic.partitionCount(); index++) {
@@ -86,6 +90,13 @@ public final class Soak {
 
     /** Waits, given the partitions that the node leads again. What cannot be read proves nothing: then it takes the full time. */
     void await(Set<TopicPartition> led) {
+        if (isResumed) {
+            // Which partitions are in use is not known any more, so any of them has to advance.
+            Map<TopicPartition, Long> first = highWatermarks(led).orElse(Map.of());
+            awaitProof(() -> led.isEmpty()
+                    || !advanced(first, highWatermarks(led).orElse(Map.of())).isEmpty());
+            return;
+        }
         Optional<Map<TopicPartition, Long>> back = before.flatMap(known -> highWatermarks(known.keySet()));
         if (back.isEmpty()) {
             awaitProof(() -> false);
@@ -101,7 +112,7 @@ public final class Soak {
                 .isPresent())) {
             context.tracker()
                     .warn(
-                            "No record was seen to pass through nodes " + wave.nodeIds() + " within "
+                            "No record was seen to pass through nodes " + nodes + " within "
                                     + fixed.toSeconds()
                                     + " s, although their partitions were written to while they were away. Check the producers.");
         }

@@ -2,6 +2,7 @@
 package io.quorate.upgrade.internal.roll;
 
 import io.quorate.cluster.ClusterState;
+import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.Topic;
@@ -13,6 +14,7 @@ import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.internal.run.RunJournal;
 import io.quorate.upgrade.internal.run.RunStoppedException;
 import io.quorate.upgrade.internal.run.VisibilityGuard;
+import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import io.quorate.upgrade.state.RunPhase;
 import io.quorate.upgrade.version.Era;
@@ -20,18 +22,20 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 
-/** Writes down what the cluster is like before, and compares: nothing that users put there may be less afterwards. */
+/** Journals a baseline of topics, configs and committed offsets before a run, and compares the cluster with it. */
 public final class Verifier {
     private static final String CLUSTER = "cluster";
     private static final String TOPIC = "topic ";
     private static final String MIN_ISR = "min.insync.replicas ";
     private static final String OFFSET = "offset ";
     private static final String OUT = "out of sync ";
+    private static final String REPORTED = "reported ";
     static final String FEATURE = "feature ";
     private static final int SHOWN = 5;
 
@@ -50,10 +54,10 @@ public final class Verifier {
         this.canary = canary;
     }
 
-    /** Takes what an earlier coordinator wrote down, or looks and writes it down. */
+    /** Reads the baseline from the journal, or records it. */
     public void prepare() {
         if (!context.journal().isDone(RunJournal.Action.BASELINE, "")) {
-            context.journal().writeBaseline(look());
+            context.journal().writeBaseline(readBaseline());
         }
         baseline = context.journal().baseline();
         Set<String> out = new HashSet<>();
@@ -64,6 +68,8 @@ public final class Verifier {
         baseline.forEach((name, value) -> {
             if (name.startsWith(OFFSET)) {
                 offsets.put(name, Long.parseLong(value));
+            } else if (name.startsWith(REPORTED)) {
+                context.tracker().warn("Reported earlier in this run: " + value);
             }
         });
         // A canary that fails must not keep down a node that an earlier coordinator stopped.
@@ -86,7 +92,7 @@ public final class Verifier {
         return outOfSync;
     }
 
-    private Map<String, String> look() {
+    private Map<String, String> readBaseline() {
         ClusterState state = new RequiredReads(context)
                 .state(
                         "the cluster before the run",
@@ -169,25 +175,29 @@ public final class Verifier {
                 .toList();
         if (!missing.isEmpty() && committed.gaps().isEmpty()) {
             context.tracker()
-                    .warn(missing.size() + " committed offsets are not there any more; somebody may have deleted the"
-                            + " groups, or they expired: "
+                    .warn(missing.size()
+                            + " committed offsets no longer exist; the groups were deleted, or they expired: "
                             + missing.stream().limit(SHOWN).toList());
         }
     }
 
     /** Between waves: cheap enough to do each time, and soon enough to tell which node it was. */
     void afterWave() {
-        List<String> problems = new ArrayList<>(backwards(committed()));
-        problems.addAll(checkCanary());
-        blockOn(problems);
+        blockOnce(backwards(committed()));
+        blockOn(checkCanary());
     }
 
-    private List<String> backwards(Committed committed) {
-        Map<String, String> problems = new TreeMap<>();
+    private List<Difference> backwards(Committed committed) {
+        Map<String, Difference> problems = new TreeMap<>();
         committed.offsets().forEach((name, offset) -> {
             Long before = offsets.get(name);
             if (before != null && offset < before) {
-                problems.put(name, "The committed " + name + " went back from " + before + " to " + offset + ".");
+                problems.put(
+                        name,
+                        new Difference(
+                                name,
+                                String.valueOf(offset),
+                                "The committed " + name + " went back from " + before + " to " + offset + "."));
             }
             offsets.merge(name, offset, Math::max);
         });
@@ -215,7 +225,7 @@ public final class Verifier {
                         && state.topic(name.substring(TOPIC.length())).isEmpty())) {
             new VisibilityGuard(context).require();
         }
-        List<String> problems = new ArrayList<>();
+        List<Difference> problems = new ArrayList<>();
         baseline.forEach((name, value) -> {
             if (name.startsWith(TOPIC)) {
                 compareId(state, name.substring(TOPIC.length()), value, problems);
@@ -226,20 +236,21 @@ public final class Verifier {
         Committed committed = committed();
         warnOfMissing(committed);
         problems.addAll(backwards(committed));
-        problems.addAll(checkCanary());
-        blockOn(problems);
+        blockOnce(problems);
+        blockOn(checkCanary());
     }
 
-    private void compareId(ClusterState state, String topic, String before, List<String> problems) {
+    private void compareId(ClusterState state, String topic, String before, List<Difference> problems) {
         String now = state.topic(topic).map(found -> found.id().toString()).orElse("");
         if (now.isEmpty()) {
-            context.tracker().warn("Topic " + topic + " is not there any more; somebody may have deleted it.");
+            context.tracker().warn("Topic " + topic + " no longer exists.");
         } else if (isRecreated(state, topic)) {
             context.tracker()
                     .warn("Topic " + topic + " was recreated (id " + before + ", now " + now
                             + "), so its offsets and min.insync.replicas were not compared.");
         } else if (!now.equals(before) && !before.equals(Uuid.ZERO_UUID.toString())) {
-            problems.add("Topic " + topic + " had the id " + before + " and has none now.");
+            problems.add(new Difference(
+                    TOPIC + topic, now, "Topic " + topic + " had the id " + before + " and has none now."));
         }
     }
 
@@ -251,22 +262,58 @@ public final class Verifier {
         return !before.equals(none) && !now.equals(none) && !now.equals(before);
     }
 
-    private void compareMinIsr(ClusterState state, String topic, String before, List<String> problems) {
+    private void compareMinIsr(ClusterState state, String topic, String before, List<Difference> problems) {
         if (state.topic(topic).isPresent()
                 && !isRecreated(state, topic)
                 && state.minInSyncReplicas(topic).isPresent()) {
             int now = state.minInSyncReplicas(topic).getAsInt();
             if (now != Integer.parseInt(before)) {
-                problems.add("The effective min.insync.replicas of topic " + topic + " was " + before + " and is " + now
-                        + ".");
+                String text = "The effective min.insync.replicas of topic " + topic + " was " + before + " and is "
+                        + now + ".";
+                if (isSetOnTopic(state, topic) || changesMinIsr()) {
+                    context.tracker().warn(text);
+                } else {
+                    problems.add(new Difference(MIN_ISR + topic, String.valueOf(now), text));
+                }
             }
         }
+    }
+
+    /** No restart changes a topic's own config. */
+    private static boolean isSetOnTopic(ClusterState state, String topic) {
+        return Optional.ofNullable(state.topicConfigs().orElse(Map.of()).get(topic))
+                .map(configs -> configs.values().get(MIN_ISR.strip()))
+                .filter(value -> value.source() == ConfigValue.Source.DYNAMIC_TOPIC)
+                .isPresent();
+    }
+
+    private boolean changesMinIsr() {
+        ConfigChange change = context.plan().request().change();
+        return change.set().containsKey(MIN_ISR.strip()) || change.unset().contains(MIN_ISR.strip());
+    }
+
+    private record Difference(String name, String now, String text) {}
+
+    /** An operator may have reset a group or changed a default, which cannot be told from damage. So it ends the run, but only once. */
+    private void blockOnce(List<Difference> differences) {
+        if (differences.isEmpty()) {
+            return;
+        }
+        Map<String, String> accepted = new TreeMap<>();
+        differences.forEach(one -> accepted.put(one.name(), one.now()));
+        differences.stream().limit(SHOWN).forEach(one -> accepted.put(REPORTED + one.name(), one.text()));
+        context.journal().writeBaseline(accepted);
+        List<String> reasons =
+                new ArrayList<>(differences.stream().map(Difference::text).toList());
+        reasons.add(
+                "If that was intended, repeat the call: it accepts the new values and continues. Otherwise roll back.");
+        throw new RunStoppedException(Outcome.BLOCKED, reasons);
     }
 
     private static void blockOn(List<String> problems) {
         if (!problems.isEmpty()) {
             List<String> reasons = new ArrayList<>(problems);
-            reasons.add("Every node is up. Find out why before going on.");
+            reasons.add("Find the cause, then repeat the call to continue.");
             throw new RunStoppedException(Outcome.BLOCKED, reasons);
         }
     }

@@ -7,6 +7,7 @@ import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.Endpoint;
 import io.quorate.cluster.Observed;
+import io.quorate.cluster.Topic;
 import io.quorate.group.ConsumerGroup;
 import io.quorate.group.ConsumerGroups;
 import io.quorate.internal.admin.AdminCalls;
@@ -18,7 +19,10 @@ import io.quorate.observe.ClusterObserver;
 import io.quorate.observe.KafkaVersionProbe;
 import io.quorate.observe.Section;
 import io.quorate.upgrade.lifecycle.BrokerLifecycle;
+import io.quorate.upgrade.observe.UpgradeObserver;
 import io.quorate.upgrade.plan.UpgradePlan;
+import io.quorate.upgrade.plan.UpgradeRequest;
+import io.quorate.upgrade.plan.UpgradeSurvey;
 import io.quorate.upgrade.version.DetectedVersion;
 import io.quorate.upgrade.version.Era;
 import io.quorate.upgrade.version.ReleaseTable;
@@ -30,11 +34,14 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.FeatureUpdate;
+import org.apache.kafka.clients.admin.LogDirDescription;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
@@ -46,17 +53,22 @@ public final class AdminGateway implements ClusterGateway {
 
     private final AdminCalls calls;
     private final BrokerLifecycle lifecycle;
-    private final Set<Integer> brokers;
+    private final Set<Integer> controllers = new HashSet<>();
+    private final Quorate quorate;
 
     private final Era era;
     private final boolean assumeVisible;
 
-    public AdminGateway(Quorate quorate, BrokerLifecycle lifecycle, UpgradePlan plan) {
+    public AdminGateway(Quorate quorate, BrokerLifecycle lifecycle, Optional<UpgradePlan> plan) {
+        this.quorate = quorate;
         this.calls = new AdminCalls(quorate.admin(), quorate.callTimeout());
         this.assumeVisible = quorate.assumesAllTopicsVisible();
         this.lifecycle = lifecycle;
-        this.brokers = plan.brokerIds();
-        this.era = plan.era();
+        this.era = plan.map(UpgradePlan::era).orElse(Era.KRAFT);
+        plan.ifPresent(known -> {
+            controllers.addAll(known.nodeIds());
+            controllers.removeAll(known.brokerIds());
+        });
     }
 
     @Override
@@ -95,6 +107,68 @@ public final class AdminGateway implements ClusterGateway {
         return (assumeVisible ? observer.assumeAllTopicsVisible() : observer)
                 .build()
                 .observe();
+    }
+
+    @Override
+    public UpgradeSurvey observeSurvey(UpgradeRequest request) {
+        UpgradeObserver.Builder observer = UpgradeObserver.builder(quorate).lifecycle(lifecycle);
+        request.target().ifPresent(observer::target);
+        return observer.build().observe();
+    }
+
+    @Override
+    public Map<String, Optional<String>> staticSettings(int brokerId, Set<String> keys) {
+        Config config = calls.configs()
+                .describeWithSynonyms(ConfigCalls.broker(brokerId))
+                .get();
+        Map<String, Optional<String>> found = new HashMap<>();
+        for (String key : keys) {
+            ConfigEntry entry = config.get(key);
+            Optional<ConfigEntry.ConfigSynonym> inFile = entry == null
+                    ? Optional.empty()
+                    : entry.synonyms().stream()
+                            .filter(one -> one.name().equals(key)
+                                    && one.source() == ConfigEntry.ConfigSource.STATIC_BROKER_CONFIG)
+                            .findFirst();
+            if (inFile.isEmpty() || inFile.get().value() != null) {
+                found.put(key, inFile.map(ConfigEntry.ConfigSynonym::value));
+            }
+        }
+        return found;
+    }
+
+    /** A follower's own lag is useless here: Kafka computes it from the follower's high watermark. */
+    @Override
+    public OptionalLong bytesBehind(int brokerId, ClusterState state) {
+        Map<TopicPartition, Integer> leaders = new HashMap<>();
+        for (Topic topic : state.topics().orElse(Map.of()).values()) {
+            for (int index = 0; index < topic.partitionCount(); index++) {
+                if (topic.leader(index) >= 0
+                        && !topic.isInSync(index, brokerId)
+                        && topic.partition(index).replicas().contains(brokerId)) {
+                    leaders.put(topic.topicPartition(index), topic.leader(index));
+                }
+            }
+        }
+        Set<Integer> asked = new HashSet<>(leaders.values());
+        asked.add(brokerId);
+        Observed<Map<Integer, Map<TopicPartition, Long>>> read =
+                calls.replicas().logDirs(asked, AdminGateway::sizes).observed(id -> "log dirs of broker " + id);
+        if (!read.isComplete()) {
+            return OptionalLong.empty();
+        }
+        Map<Integer, Map<TopicPartition, Long>> sizes = read.orElse(Map.of());
+        return OptionalLong.of(leaders.entrySet().stream()
+                .mapToLong(led -> sizes.getOrDefault(led.getValue(), Map.of()).getOrDefault(led.getKey(), 0L)
+                        - sizes.getOrDefault(brokerId, Map.of()).getOrDefault(led.getKey(), 0L))
+                .sum());
+    }
+
+    private static Map<TopicPartition, Long> sizes(Map<String, LogDirDescription> dirs) {
+        Map<TopicPartition, Long> sizes = new HashMap<>();
+        dirs.values().forEach(dir -> dir.replicaInfos()
+                .forEach((partition, replica) -> sizes.merge(partition, replica.size(), Math::max)));
+        return sizes;
     }
 
     private ClusterObserver.Builder observer() {
@@ -158,7 +232,7 @@ public final class AdminGateway implements ClusterGateway {
         Set<Integer> byAdmin = new HashSet<>();
         Set<Integer> direct = new HashSet<>();
         for (int node : nodeIds) {
-            if (brokers.contains(node)) {
+            if (!controllers.contains(node)) {
                 byAdmin.add(node);
             } else {
                 direct.add(node);

@@ -4,10 +4,14 @@ package io.quorate.upgrade.internal.run;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Observed;
 import io.quorate.group.ConsumerGroup;
+import io.quorate.upgrade.plan.UpgradeRequest;
+import io.quorate.upgrade.plan.UpgradeSurvey;
 import io.quorate.upgrade.version.DetectedVersion;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
@@ -38,6 +42,21 @@ public interface ClusterGateway {
 
     /** Reads the brokers, and checks whether topics are hidden. The other reads are too frequent for that, and assume that none is. */
     ClusterState observeVisibility();
+
+    /** Reads everything that a plan is made from. */
+    default UpgradeSurvey observeSurvey(UpgradeRequest request) {
+        throw new UnsupportedOperationException("A migration has a survey of its own");
+    }
+
+    /** What a running broker's file says about these keys: empty if it does not set one. Omits values that Kafka does not disclose. */
+    default Map<String, Optional<String>> staticSettings(int brokerId, Set<String> keys) {
+        return Map.of();
+    }
+
+    /** By how many bytes the leaders' logs are larger than the replicas of this broker that are out of sync; empty if unknown. */
+    default OptionalLong bytesBehind(int brokerId, ClusterState state) {
+        return OptionalLong.empty();
+    }
 
     /** Whether this very broker answers a request, whatever the others still say of it. */
     boolean answers(int brokerId);

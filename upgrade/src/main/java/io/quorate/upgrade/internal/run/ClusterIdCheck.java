@@ -3,19 +3,49 @@ package io.quorate.upgrade.internal.run;
 
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Observed;
+import io.quorate.upgrade.lifecycle.BrokerLifecycle;
 import io.quorate.upgrade.plan.UpgradePlan;
 import io.quorate.upgrade.progress.UpgradeResult.Outcome;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /** Keeps a plan from running on a cluster that it was not made for. */
 public final class ClusterIdCheck {
     private ClusterIdCheck() {}
 
-    /** A cluster that does not respond is not refused: a resumed run may have to start its only node. The run checks again. */
-    public static Optional<String> mismatch(UpgradePlan plan, ClusterGateway gateway) {
+    /**
+     * Compares the plan with the client's cluster and with the storage of the lifecycle's nodes. A cluster that does not respond is not
+     * refused: a resumed run may have to start its only node. The run checks again.
+     */
+    public static Optional<String> mismatch(UpgradePlan plan, ClusterGateway gateway, BrokerLifecycle lifecycle) {
         return RequiredReads.attempt(() -> Observed.present(gateway.observeBrokers()))
                 .value()
-                .flatMap(state -> mismatch(plan, state));
+                .flatMap(state -> mismatch(plan, state))
+                .or(() -> mismatch(plan, lifecycle));
+    }
+
+    private static Optional<String> mismatch(UpgradePlan plan, BrokerLifecycle lifecycle) {
+        Map<Integer, String> others = new TreeMap<>();
+        for (int node : plan.nodeIds()) {
+            clusterId(lifecycle, node)
+                    .filter(id -> !id.equals(plan.clusterId()))
+                    .ifPresent(id -> others.put(node, id));
+        }
+        return others.isEmpty()
+                ? Optional.empty()
+                : Optional.of("The plan was made for cluster " + plan.clusterId()
+                        + ", but the lifecycle's nodes belong to other clusters: " + others
+                        + ". Check the hosts of the lifecycle.");
+    }
+
+    /** Empty if the lifecycle cannot tell, or does not have the node. */
+    public static Optional<String> clusterId(BrokerLifecycle lifecycle, int nodeId) {
+        try {
+            return lifecycle.clusterId(nodeId).value();
+        } catch (IllegalArgumentException e) {
+            return Optional.empty();
+        }
     }
 
     public static void haltIfOther(UpgradePlan plan, ClusterState state) {

@@ -6,9 +6,17 @@ import java.util.Optional;
 
 /** What a roll changes on a node between its stop and its start. */
 public interface NodeUpdate {
+    /** Called before the stop, to record what {@link #revert} needs. */
+    default void prepare(RunContext context, int nodeId, Roll roll) {}
+
     /** Can be repeated after a crash in the middle of it. */
     void apply(RunContext context, int nodeId, Roll roll);
 
     /** The roll that restores a node which cannot run what it was given; empty if there is none. */
     Optional<Roll> revert(RunContext context, Roll roll);
+
+    /** Why that roll could not restore this node; empty if it can. */
+    default Optional<String> revertObstacle(RunContext context, int nodeId) {
+        return Optional.empty();
+    }
 }

@@ -4,11 +4,11 @@ package io.quorate.upgrade.internal.run;
 import java.time.Duration;
 
 /**
- * How often a run looks at the cluster.
+ * How often a run polls the cluster.
  *
- * @param shortest the pause between two looks while all is well
+ * @param shortest the pause between two polls while all is well
  * @param longest the pause in a long wait, and once the cluster has shown trouble
- * @param agreeing how many looks in a row must agree, because each broker learns of a change in its own time
+ * @param agreeing how many polls in a row must agree, because each broker learns of a change in its own time
  */
 public record PollSettings(Duration shortest, Duration longest, int agreeing) {
     public static final PollSettings DEFAULT = new PollSettings(Duration.ofMillis(100), Duration.ofSeconds(2), 3);

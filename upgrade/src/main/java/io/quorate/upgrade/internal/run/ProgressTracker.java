@@ -2,6 +2,7 @@
 package io.quorate.upgrade.internal.run;
 
 import io.quorate.time.Time;
+import io.quorate.upgrade.internal.secret.Secrets;
 import io.quorate.upgrade.progress.NodeTiming;
 import io.quorate.upgrade.progress.UpgradeEvent;
 import io.quorate.upgrade.progress.UpgradeListener;
@@ -21,11 +22,12 @@ import java.util.TreeMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Where everything stands, for everybody to see: keeps it, and tells the listener when it changes. Thread-safe. */
+/** Holds the progress of a run and notifies the listener. Every text passes through here, and loses its secrets. Thread-safe. */
 public final class ProgressTracker {
     private static final Logger LOGGER = LoggerFactory.getLogger(ProgressTracker.class);
 
     private final Time time;
+    private final Secrets secrets;
     private final UpgradeListener listener;
     private final Map<Integer, NodeState> nodes = new TreeMap<>();
     private final Set<String> warnings = new LinkedHashSet<>();
@@ -34,12 +36,14 @@ public final class ProgressTracker {
     private RunControl control = RunControl.RUNNING;
     private String waitingFor = "";
 
-    public ProgressTracker(Time time, UpgradeListener listener) {
+    public ProgressTracker(Time time, UpgradeListener listener, Secrets secrets) {
+        this.secrets = secrets;
         this.time = time;
         this.listener = listener;
     }
 
-    public synchronized void phase(RunPhase next, String detail) {
+    public synchronized void phase(RunPhase next, String text) {
+        String detail = redact(text);
         phase = next;
         LOGGER.info("An upgrade entered a phase: {} {}", next, detail);
         tell(new UpgradeEvent.PhaseEntered(time.now(), next, detail));
@@ -54,7 +58,8 @@ public final class ProgressTracker {
         }
     }
 
-    public synchronized void node(int nodeId, NodeStage stage, String detail) {
+    public synchronized void node(int nodeId, NodeStage stage, String text) {
+        String detail = redact(text);
         NodeState before = Objects.requireNonNull(nodes.get(nodeId), "node");
         NodeState after = before.stage() == stage ? before.saying(detail) : before.to(stage, time.now(), detail);
         if (!after.equals(before)) {
@@ -63,7 +68,19 @@ public final class ProgressTracker {
         }
     }
 
-    public synchronized void control(RunControl now, String why) {
+    /** A node can fail in any stage. */
+    public synchronized void failed(int nodeId, String text) {
+        NodeState failed = new NodeState(nodeId, NodeStage.FAILED, time.now(), redact(text));
+        nodes.put(nodeId, failed);
+        tell(new UpgradeEvent.NodeChanged(time.now(), failed));
+    }
+
+    public String redact(String text) {
+        return secrets.redact(text);
+    }
+
+    public synchronized void control(RunControl now, String text) {
+        String why = redact(text);
         boolean news = !why.equals(waitingFor) || control != now;
         control = now;
         waitingFor = why;
@@ -72,15 +89,16 @@ public final class ProgressTracker {
         }
     }
 
-    public synchronized void warn(String what) {
+    public synchronized void warn(String text) {
+        String what = redact(text);
         if (warnings.add(what)) {
-            LOGGER.warn("The upgrade continues despite a warning: {}", what);
+            LOGGER.warn("Upgrade warning: {}", what);
             tell(new UpgradeEvent.Warned(time.now(), what));
         }
     }
 
     public synchronized void note(String what) {
-        tell(new UpgradeEvent.Noted(time.now(), what));
+        tell(new UpgradeEvent.Noted(time.now(), redact(what)));
     }
 
     public synchronized void timing(NodeTiming timing) {

@@ -5,6 +5,7 @@ import io.quorate.internal.poll.Poller;
 import io.quorate.observe.ClusterObservationException;
 import io.quorate.time.Time;
 import io.quorate.upgrade.lifecycle.BrokerLifecycle;
+import io.quorate.upgrade.lifecycle.NodeStatus;
 import io.quorate.upgrade.plan.UpgradePlan;
 import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import io.quorate.upgrade.state.RunControl;
@@ -37,8 +38,21 @@ public record RunContext(
     /** The nodes that this run has begun to restart and that are down now. */
     public List<Integer> stoppedNodes() {
         return journal.touched().stream()
-                .filter(node -> lifecycle.status(node).isStopped())
+                .filter(node -> status(node).isStopped())
                 .toList();
+    }
+
+    /** Unknown for a node that the lifecycle does not have, such as a broker that was added or removed during the run. */
+    public NodeStatus status(int nodeId) {
+        return status(lifecycle, nodeId);
+    }
+
+    public static NodeStatus status(BrokerLifecycle lifecycle, int nodeId) {
+        try {
+            return lifecycle.status(nodeId);
+        } catch (IllegalArgumentException e) {
+            return NodeStatus.unknown(nodeId, "the lifecycle does not have this node");
+        }
     }
 
     /** A poller with the intervals of this run. */

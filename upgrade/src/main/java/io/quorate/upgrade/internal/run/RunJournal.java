@@ -2,23 +2,27 @@
 package io.quorate.upgrade.internal.run;
 
 import io.quorate.time.Time;
+import io.quorate.upgrade.internal.secret.PlanKeys;
 import io.quorate.upgrade.journal.JournalSession;
 import io.quorate.upgrade.journal.UpgradeRecord;
 import io.quorate.upgrade.journal.UpgradeRecord.Kind;
 import io.quorate.upgrade.lifecycle.Fence;
+import io.quorate.upgrade.plan.Roll;
 import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /**
- * What is written about the last run on a cluster, and what follows from it. Everything that is known here was read from the
- * journal or written to it before. Thread-safe.
+ * The state of the latest run on a cluster, folded from the records of its journal. The names of modes and actions are stored. Thread-safe.
  */
 public final class RunJournal {
     /** What a run is for, in the order in which it can turn from one to the next. */
@@ -39,18 +43,27 @@ public final class RunJournal {
         FEATURE,
         MIN_ISR,
         ROLL,
-        MIGRATION
+        MIGRATION,
+        /** What a node's settings were before the run changed them. */
+        SETTINGS,
+        /** A corrected plan has taken the run over. */
+        AMEND,
+        /** The approval and the soak that a roll was started with. */
+        PAUSES
     }
 
     private static final int CHUNK = 1000;
+    private static final List<Roll.Purpose> FORWARD = List.of(Roll.Purpose.BINARIES, Roll.Purpose.RESTART);
 
-    private final JournalSession session;
+    private final @Nullable JournalSession session;
     private final Time time;
     private final Map<String, String> begun = new TreeMap<>();
     private final Map<String, String> baseline = new TreeMap<>();
     private final Map<String, Map<String, String>> intents = new HashMap<>();
     private final Map<String, Map<String, String>> results = new HashMap<>();
     private final Set<String> approvals = new HashSet<>();
+    private final Set<Integer> interrupted = new TreeSet<>();
+    private Map<String, String> ended = Map.of();
     private Optional<Mode> mode = Optional.empty();
     private Optional<Outcome> outcome = Optional.empty();
 
@@ -58,6 +71,13 @@ public final class RunJournal {
         this.session = session;
         this.time = time;
         session.read().forEach(this::fold);
+    }
+
+    /** Read-only, for the status of a run that another process may own. */
+    public RunJournal(List<UpgradeRecord> records, Time time) {
+        this.session = null;
+        this.time = time;
+        records.forEach(this::fold);
     }
 
     private void fold(UpgradeRecord record) {
@@ -68,25 +88,63 @@ public final class RunJournal {
                 intents.clear();
                 results.clear();
                 approvals.clear();
+                interrupted.clear();
+                ended = Map.of();
                 mode = Optional.empty();
                 outcome = Optional.empty();
-                begun.putAll(record.values());
+                begun.putAll(PlanKeys.migrate(record.values()));
             }
             case BASELINE -> baseline.putAll(record.values());
             case PHASE -> {
                 mode = Optional.of(Mode.valueOf(record.value("mode")));
+                ended = Map.of();
                 outcome = Optional.empty();
             }
             case INTENT -> {
                 intents.put(key(record), record.values());
                 // What was done before a second intent says nothing about the second time.
                 results.remove(key(record));
+                foldIntent(record);
             }
-            case RESULT -> results.put(key(record), record.values());
+            case RESULT -> {
+                results.put(key(record), record.values());
+                if (record.value("action").equals(Action.TURN.name())) {
+                    interrupted.remove(nodeOf(key(record)));
+                }
+            }
             case APPROVAL -> approvals.add(record.value("of"));
-            case ENDED -> outcome = Optional.of(Outcome.valueOf(record.value("outcome")));
+            case ENDED -> {
+                outcome = Optional.of(Outcome.valueOf(record.value("outcome")));
+                ended = record.values();
+            }
             case OVERRIDE, GATE -> {}
         }
+    }
+
+    private void foldIntent(UpgradeRecord record) {
+        String action = record.value("action");
+        if (action.equals(Action.STOP.name())) {
+            interrupted.add(nodeOf(key(record)));
+        } else if (action.equals(Action.SWAP.name())) {
+            // An update and its revert undo each other.
+            int node = nodeOf(key(record));
+            boolean isRevert = record.value("of").equals(restartKey(Roll.Purpose.BACK.name(), node));
+            (isRevert ? FORWARD : List.of(Roll.Purpose.BACK)).forEach(roll -> forget(roll, node));
+        } else if (action.equals(Action.AMEND.name())) {
+            begun.put(PlanKeys.PLAN, record.value(PlanKeys.PLAN));
+            begun.put(PlanKeys.SECRETS, record.value(PlanKeys.SECRETS));
+            touched().forEach(node -> FORWARD.forEach(roll -> forget(roll, node)));
+            approvals.clear();
+        }
+    }
+
+    private void forget(Roll.Purpose roll, int nodeId) {
+        results.remove(key(Action.SWAP, restartKey(roll.name(), nodeId)));
+        results.remove(key(Action.TURN, restartKey(roll.name(), nodeId)));
+    }
+
+    private static int nodeOf(String key) {
+        return Integer.parseInt(key.substring(key.lastIndexOf('/') + 1));
     }
 
     private static String key(UpgradeRecord record) {
@@ -97,20 +155,46 @@ public final class RunJournal {
         return action + "/" + of;
     }
 
-    /** How a node's part in a roll is named. */
+    /** Names the restart of a node in a roll. */
     public static String restartKey(String roll, int nodeId) {
         return roll + "/" + nodeId;
     }
 
-    synchronized boolean isBegun() {
+    public synchronized boolean isBegun() {
         return !begun.isEmpty();
     }
 
     /** Tells whether the last run has nothing left to do. */
     public synchronized boolean isSettled() {
         return !isBegun()
+                || isAbandoned()
                 || outcome.equals(Optional.of(Outcome.FINISHED))
                 || outcome.equals(Optional.of(Outcome.ROLLED_BACK));
+    }
+
+    public synchronized boolean isAbandoned() {
+        return ended.containsKey("abandoned");
+    }
+
+    /** Why the last part of the run ended; empty if it has not, or if it succeeded. */
+    public synchronized String reason() {
+        return ended.getOrDefault("why", "");
+    }
+
+    /** Whether the run has begun this action on anything. */
+    public synchronized boolean hasBegun(Action action) {
+        return intents.keySet().stream().anyMatch(key -> key.startsWith(action + "/"));
+    }
+
+    /** Whether a node may have the release or the settings of the plan, because its update was begun and not reverted. */
+    public synchronized boolean isUpdated(int nodeId) {
+        return FORWARD.stream().anyMatch(roll -> isIntended(Action.SWAP, restartKey(roll.name(), nodeId)))
+                && !isDone(Action.TURN, restartKey(Roll.Purpose.BACK.name(), nodeId));
+    }
+
+    /** Nodes whose latest restart was begun and not completed. */
+    public synchronized Set<Integer> interrupted() {
+        return new TreeSet<>(interrupted);
     }
 
     public synchronized Optional<Mode> mode() {
@@ -130,7 +214,7 @@ public final class RunJournal {
     }
 
     public Fence fence() {
-        return new Fence(runId(), session.token());
+        return new Fence(runId(), Objects.requireNonNull(session).token());
     }
 
     public synchronized Map<String, String> baseline() {
@@ -158,9 +242,7 @@ public final class RunJournal {
     public synchronized Set<Integer> touched() {
         Set<Integer> nodes = new TreeSet<>();
         String prefix = Action.STOP + "/";
-        intents.keySet().stream()
-                .filter(key -> key.startsWith(prefix))
-                .forEach(key -> nodes.add(Integer.parseInt(key.substring(key.lastIndexOf('/') + 1))));
+        intents.keySet().stream().filter(key -> key.startsWith(prefix)).forEach(key -> nodes.add(nodeOf(key)));
         return nodes;
     }
 
@@ -196,6 +278,11 @@ public final class RunJournal {
         write(Kind.ENDED, Map.of("outcome", how.name(), "why", why));
     }
 
+    /** Outcomes are released and cannot grow, so this is an abort with a mark. */
+    public void abandon(String why) {
+        write(Kind.ENDED, Map.of("outcome", Outcome.ABORTED.name(), "why", why, "abandoned", "true"));
+    }
+
     /** In pieces, because a line is read into memory whole. */
     public void writeBaseline(Map<String, String> values) {
         Map<String, String> piece = new TreeMap<>();
@@ -219,7 +306,7 @@ public final class RunJournal {
 
     private synchronized void write(Kind kind, Map<String, String> values) {
         UpgradeRecord record = new UpgradeRecord(time.now(), kind, values);
-        session.append(record);
+        Objects.requireNonNull(session).append(record);
         fold(record);
     }
 }

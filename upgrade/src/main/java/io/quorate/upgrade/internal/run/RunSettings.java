@@ -15,7 +15,7 @@ public record RunSettings(
         void all(List<Runnable> tasks);
     }
 
-    /** Whether somebody must approve after the first node of each role. */
+    /** Whether an approval is needed after the first node of each role. */
     public enum Approval {
         NOT_NEEDED,
         NEEDED
@@ -24,7 +24,7 @@ public record RunSettings(
     /** How long things may take. */
     public record Timeouts(Duration stop, Duration node, Duration gate, Duration leaders) {}
 
-    /** What follows a node's turn. Without a {@code canarySoak}, {@link Soak} decides. */
+    /** What follows a node's restart. Without a {@code canarySoak}, {@link Soak} decides. */
     public record Pauses(Duration coolDown, Optional<Duration> canarySoak, Approval approval) {}
 
     /** How long to wait for metadata snapshots: where they can be seen, and where they cannot; zero: refuse then. */

@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Ends a run where it stands: everything that was done is written down, and nothing more is done. */
+/** Ends a run where it stands: everything that was done is in the journal, and nothing more is done. */
 public final class RunStoppedException extends RuntimeException {
     public static final String GRANT = "Fix the principal's ACLs or credentials, then repeat the call to continue.";
 

@@ -1,0 +1,107 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.upgrade.execute;
+
+import io.quorate.time.Time;
+import io.quorate.upgrade.internal.phase.ReleaseUpdate;
+import io.quorate.upgrade.internal.phase.UpgradeRun;
+import io.quorate.upgrade.internal.roll.Verifier;
+import io.quorate.upgrade.internal.run.Canary;
+import io.quorate.upgrade.internal.run.ClusterGateway;
+import io.quorate.upgrade.internal.run.ClusterIdCheck;
+import io.quorate.upgrade.internal.run.ProgressTracker;
+import io.quorate.upgrade.internal.run.RunContext;
+import io.quorate.upgrade.internal.run.RunJournal;
+import io.quorate.upgrade.internal.run.RunSettings;
+import io.quorate.upgrade.internal.run.RunSignals;
+import io.quorate.upgrade.internal.secret.Secrets;
+import io.quorate.upgrade.journal.JournalSession;
+import io.quorate.upgrade.journal.UpgradeJournal;
+import io.quorate.upgrade.lifecycle.BrokerLifecycle;
+import io.quorate.upgrade.plan.UpgradePlan;
+import io.quorate.upgrade.progress.UpgradeListener;
+import io.quorate.upgrade.progress.UpgradeResult;
+import io.quorate.upgrade.progress.UpgradeResult.Outcome;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Opens the journal for the calls of a coordinator, and starts their runs. */
+record RunLauncher(
+        Function<Optional<UpgradePlan>, ClusterGateway> gateways,
+        BrokerLifecycle lifecycle,
+        UpgradeJournal journal,
+        RunSettings settings,
+        Supplier<Canary> canary,
+        UpgradeListener listener,
+        Time time) {
+    private static final Logger LOGGER = LoggerFactory.getLogger(RunLauncher.class);
+
+    /** Lets {@code opening} refuse or return the work, and runs that in a thread of its own. */
+    UpgradeExecution launch(UpgradePlan plan, Function<RunContext, Function<Verifier, Outcome>> opening) {
+        ClusterGateway gateway = gateways.apply(Optional.of(plan));
+        ClusterIdCheck.mismatch(plan, gateway, lifecycle).ifPresent(reason -> {
+            throw new UpgradeRefusedException("run the plan", List.of(reason));
+        });
+        JournalSession session = journal.open(plan.clusterId());
+        try {
+            RunJournal run = requireCluster(new RunJournal(session, time), plan.clusterId());
+            RunSignals signals = new RunSignals(time, settings.polling().longest());
+            ProgressTracker tracker = new ProgressTracker(
+                    time, listener, new Secrets(plan.request().change().set()));
+            RunContext context =
+                    new RunContext(plan, gateway, lifecycle, new ReleaseUpdate(), run, settings, signals, tracker);
+            UpgradeRun upgrade = new UpgradeRun(context, canary.get(), opening.apply(context));
+            CompletableFuture<UpgradeResult> completion = new CompletableFuture<>();
+            Thread thread = new Thread(() -> upgrade.complete(session, completion), "quorate-upgrade-" + run.runId());
+            thread.setDaemon(true);
+            thread.start();
+            return new UpgradeExecution(run.runId(), signals, tracker, completion);
+        } catch (RuntimeException | Error e) {
+            session.close();
+            throw e;
+        }
+    }
+
+    Optional<UpgradeStatus> status() {
+        String clusterId = clusterId();
+        RunJournal run = requireCluster(new RunJournal(journal.read(clusterId), time), clusterId);
+        return run.isBegun() ? Optional.of(new UpgradeStatus(run, lifecycle)) : Optional.empty();
+    }
+
+    Optional<UpgradeStatus> abandon(String reason) {
+        if (reason.isBlank()) {
+            throw new IllegalArgumentException("Did not abandon the run: give a reason for the journal");
+        }
+        String clusterId = clusterId();
+        try (JournalSession session = journal.open(clusterId)) {
+            RunJournal run = requireCluster(new RunJournal(session, time), clusterId);
+            if (run.isSettled()) {
+                return Optional.empty();
+            }
+            run.abandon(reason);
+            UpgradeStatus status = new UpgradeStatus(run, lifecycle);
+            LOGGER.warn("Abandoned a run; its nodes stay as they are. {}", status.describe());
+            return Optional.of(status);
+        }
+    }
+
+    private String clusterId() {
+        return gateways.apply(Optional.empty()).observeBrokers().clusterId();
+    }
+
+    /** The built-in journals keep clusters apart. A user's own might not. */
+    private static RunJournal requireCluster(RunJournal run, String clusterId) {
+        String recorded = run.begun("clusterId");
+        if (!run.isSettled() && !recorded.isEmpty() && !recorded.equals(clusterId)) {
+            throw new UpgradeRefusedException(
+                    "use the journal",
+                    List.of("It holds an unfinished run of cluster " + recorded + ", not of " + clusterId
+                            + ". Use one journal for each cluster."));
+        }
+        return run;
+    }
+}

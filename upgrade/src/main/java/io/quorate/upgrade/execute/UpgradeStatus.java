@@ -1,0 +1,89 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.upgrade.execute;
+
+import io.quorate.upgrade.internal.run.RunContext;
+import io.quorate.upgrade.internal.run.RunJournal;
+import io.quorate.upgrade.internal.run.RunJournal.Mode;
+import io.quorate.upgrade.internal.secret.PlanKeys;
+import io.quorate.upgrade.lifecycle.BrokerLifecycle;
+import io.quorate.upgrade.progress.UpgradeResult.Outcome;
+import io.quorate.upgrade.state.RunPhase;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** The latest upgrade, restart or migration of a cluster, as its journal records it. Immutable. */
+public final class UpgradeStatus {
+    private final String runId;
+    private final String plan;
+    private final RunPhase phase;
+    private final Optional<Outcome> outcome;
+    private final boolean finished;
+    private final List<Integer> interrupted;
+    private final String text;
+
+    UpgradeStatus(RunJournal journal, BrokerLifecycle lifecycle) {
+        this.runId = journal.runId();
+        this.plan = journal.begun(PlanKeys.PLAN);
+        this.phase = switch (journal.mode().orElse(Mode.ROLL)) {
+            case ROLL -> RunPhase.ROLLING;
+            case FINALIZE -> RunPhase.FINALIZING;
+            case ROLL_BACK -> RunPhase.ROLLING_BACK;
+        };
+        this.outcome = journal.outcome();
+        this.finished = journal.isSettled();
+        this.interrupted = List.copyOf(journal.interrupted());
+        List<String> lines = new ArrayList<>(List.of("Run " + runId + ": " + plan));
+        lines.add(phase + ": "
+                + (journal.isAbandoned()
+                        ? "abandoned"
+                        : outcome.map(Outcome::name).orElse("in progress, or its process has ended"))
+                + (journal.reason().isEmpty() ? "" : ". " + journal.reason()));
+        interrupted.forEach(node -> lines.add(
+                "Restart not completed: " + RunContext.status(lifecycle, node).describe()));
+        if (!finished) {
+            lines.add((outcome.isEmpty() ? "If no process is running it: " : "Next: ") + RunOpening.remedy(journal));
+        }
+        this.text = String.join("\n", lines);
+    }
+
+    /** {@return the id of the run} */
+    public String runId() {
+        return runId;
+    }
+
+    /** {@return the cluster, target, nodes and config change of its plan, without secrets} */
+    public String plan() {
+        return plan;
+    }
+
+    /** {@return what the latest call was for: {@code ROLLING}, {@code FINALIZING} or {@code ROLLING_BACK}} */
+    public RunPhase phase() {
+        return phase;
+    }
+
+    /** {@return how the latest call ended, {@code ABORTED} for an abandoned run; empty while it runs, or if its process died} */
+    public Optional<Outcome> outcome() {
+        return outcome;
+    }
+
+    /** {@return whether the run was completed, rolled back or abandoned} */
+    public boolean isFinished() {
+        return finished;
+    }
+
+    /** {@return the nodes whose restart was begun and not completed; they may be down} */
+    public List<Integer> interruptedNodes() {
+        return interrupted;
+    }
+
+    /** {@return a human-readable text, with the state of those nodes and the calls that continue the run} */
+    public String describe() {
+        return text;
+    }
+
+    @Override
+    public String toString() {
+        return text;
+    }
+}

@@ -1,0 +1,106 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.upgrade.internal.phase;
+
+import io.quorate.cluster.Observed;
+import io.quorate.upgrade.internal.run.ClusterIdCheck;
+import io.quorate.upgrade.internal.run.RequiredReads;
+import io.quorate.upgrade.internal.run.RunContext;
+import io.quorate.upgrade.internal.run.RunStoppedException;
+import io.quorate.upgrade.lifecycle.NodeStatus;
+import io.quorate.upgrade.lifecycle.ProcessState;
+import io.quorate.upgrade.plan.PreflightCheck;
+import io.quorate.upgrade.plan.UpgradePlan;
+import io.quorate.upgrade.plan.UpgradePlanner;
+import io.quorate.upgrade.plan.UpgradeSurvey;
+import io.quorate.upgrade.progress.UpgradeResult.Outcome;
+import io.quorate.upgrade.version.DetectedVersion;
+import io.quorate.upgrade.version.KafkaVersion;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/** Checks before the first stop that what a plan assumed still holds. It may have been saved days ago. */
+record Preconditions(RunContext context) {
+    /**
+     * The pre-stop check waits for the first six to pass. The others depend on how the plan's observer was configured, or are
+     * compared with the plan here.
+     */
+    private static final Set<PreflightCheck> NOT_REPEATED = Set.of(
+            PreflightCheck.NODES,
+            PreflightCheck.AVAILABILITY,
+            PreflightCheck.REDUNDANCY,
+            PreflightCheck.REPLICATION,
+            PreflightCheck.REASSIGNMENTS,
+            PreflightCheck.QUORUM,
+            PreflightCheck.VERSIONS,
+            PreflightCheck.PATH,
+            PreflightCheck.KNOWN_ISSUES,
+            PreflightCheck.TRAFFIC);
+
+    void require() {
+        // One call that times out can fail a check, so a failure must be seen twice.
+        List<String> violations = context.poller()
+                .maxPolls(2)
+                .until("the preconditions of the plan", this::violations, List::isEmpty)
+                .last();
+        if (!violations.isEmpty()) {
+            List<String> reasons =
+                    new ArrayList<>(List.of("The plan's preconditions no longer hold, so no node was stopped."));
+            reasons.addAll(violations);
+            reasons.add("Fix that and repeat the call, or plan again.");
+            throw new RunStoppedException(Outcome.BLOCKED, reasons);
+        }
+    }
+
+    private List<String> violations() {
+        UpgradePlan plan = context.plan();
+        UpgradeSurvey survey = new RequiredReads(context)
+                .read("the cluster", () -> Observed.present(context.gateway().observeSurvey(plan.request())));
+        ClusterIdCheck.haltIfOther(plan, survey.state());
+        List<String> violations = new ArrayList<>();
+        if (survey.era() != plan.era()) {
+            violations.add("Expected metadata in " + plan.era() + ", found " + survey.era() + ".");
+        }
+        Set<Integer> added = new TreeSet<>(survey.state().onlineBrokers());
+        survey.state().quorum().value().ifPresent(quorum -> quorum.voters()
+                .forEach(voter -> added.add(voter.nodeId())));
+        added.removeAll(plan.nodeIds());
+        if (!added.isEmpty()) {
+            violations.add("Nodes " + added + " are not in the plan.");
+        }
+        for (int node : plan.nodeIds()) {
+            NodeStatus status = context.status(node);
+            if (status.state() == ProcessState.UNKNOWN) {
+                violations.add("The lifecycle cannot read the status of " + status.describe() + ".");
+            }
+            otherRelease(plan.versions().get(node), survey.versions().get(node)).ifPresent(violations::add);
+        }
+        UpgradePlanner.targeting(plan.request()).plan(survey).preflight().blocking().stream()
+                .filter(finding -> !NOT_REPEATED.contains(finding.check()))
+                .forEach(finding -> violations.add(finding.describe()));
+        return violations;
+    }
+
+    /** The plan's path and rollback are those of the release that it found. */
+    private Optional<String> otherRelease(@Nullable DetectedVersion planned, @Nullable DetectedVersion found) {
+        KafkaVersion target = context.plan().request().target().orElse(null);
+        if (target == null || planned == null || found == null) {
+            return Optional.empty();
+        }
+        return differ(planned, found) && differ(DetectedVersion.ofExact(found.nodeId(), target, "the target"), found)
+                ? Optional.of("Expected node " + found.nodeId() + " to run " + planned.describe() + ", found "
+                        + found.describe() + ".")
+                : Optional.empty();
+    }
+
+    private static boolean differ(DetectedVersion one, DetectedVersion other) {
+        return one.exact().isPresent() && other.exact().isPresent()
+                ? !one.exact().equals(other.exact())
+                : one.line().isPresent()
+                        && other.line().isPresent()
+                        && !one.line().equals(other.line());
+    }
+}

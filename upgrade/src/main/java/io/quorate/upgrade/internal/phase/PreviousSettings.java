@@ -1,0 +1,137 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.upgrade.internal.phase;
+
+import io.quorate.upgrade.internal.run.RunContext;
+import io.quorate.upgrade.internal.run.RunJournal;
+import io.quorate.upgrade.internal.run.RunJournal.Action;
+import io.quorate.upgrade.internal.secret.Secrets;
+import io.quorate.upgrade.lifecycle.ConfigChange;
+import io.quorate.upgrade.lifecycle.Fence;
+import io.quorate.upgrade.lifecycle.FencedException;
+import io.quorate.upgrade.lifecycle.LifecycleException;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.apache.kafka.common.KafkaException;
+
+/**
+ * The settings of a node before the run changed them, from two sources. A copy of the file on the host is exact and holds secrets, but
+ * not every lifecycle can keep one. The journal holds the previous values of the changed keys, as far as a running broker reports them.
+ */
+public record PreviousSettings(RunContext context, int nodeId) {
+    private static final String COPY = "copy";
+    private static final String SET = "set ";
+    private static final String UNSET = "unset ";
+    private static final String UNKNOWN = "unknown ";
+
+    /** Keeps what was recorded earlier: by now the node may have the new values. */
+    void record(ConfigChange change) {
+        Map<String, String> values = new TreeMap<>(recorded());
+        Set<String> keys = new TreeSet<>(change.set().keySet());
+        keys.addAll(change.unset());
+        keys.removeIf(key -> Stream.of(SET, UNSET, UNKNOWN).anyMatch(kind -> values.containsKey(kind + key)));
+        // An earlier release of Quorate updated nodes without this record.
+        boolean isTooLate = values.isEmpty() && context.journal().isUpdated(nodeId);
+        if (keys.isEmpty() || isTooLate) {
+            return;
+        }
+        if (values.isEmpty()) {
+            keepCopy().ifPresent(name -> values.put(COPY, name));
+        }
+        Map<String, Optional<String>> reported = read(keys);
+        for (String key : keys) {
+            Optional<String> value = reported.getOrDefault(key, Optional.of(Secrets.HIDDEN));
+            if (value.isEmpty()) {
+                values.put(UNSET + key, "");
+            } else if (Secrets.isSecret(key, value.get())) {
+                values.put(UNKNOWN + key, "");
+            } else {
+                values.put(SET + key, value.get());
+            }
+        }
+        context.journal().intend(Action.SETTINGS, String.valueOf(nodeId), values);
+        obstacle().ifPresent(context.tracker()::warn);
+    }
+
+    private Optional<String> keepCopy() {
+        String name = "before-" + context.journal().runId();
+        try {
+            context.lifecycle().keepSettings(context.journal().fence(), nodeId, name);
+            return Optional.of(name);
+        } catch (FencedException e) {
+            throw e;
+        } catch (LifecycleException e) {
+            return Optional.empty();
+        }
+    }
+
+    private Map<String, Optional<String>> read(Set<String> keys) {
+        if (!context.plan().brokerIds().contains(nodeId)
+                || !context.status(nodeId).isRunning()) {
+            return Map.of();
+        }
+        try {
+            return context.gateway().staticSettings(nodeId, keys);
+        } catch (KafkaException e) {
+            return Map.of();
+        }
+    }
+
+    /** Why the settings cannot be restored; empty if they can, or if the plan changes none. */
+    public Optional<String> obstacle() {
+        Map<String, String> values = recorded();
+        Set<String> unknown = withPrefix(UNKNOWN).keySet();
+        boolean unrecorded =
+                values.isEmpty() && !context.plan().request().change().isEmpty();
+        return unrecorded || (!unknown.isEmpty() && !values.containsKey(COPY))
+                ? Optional.of("The previous settings of node " + nodeId + " cannot be restored: "
+                        + (unrecorded
+                                ? "the journal has no record of them."
+                                : "the node does not report " + unknown
+                                        + ", and the lifecycle kept no copy (keepSettings)."))
+                : Optional.empty();
+    }
+
+    /** Right after a failure the copy is best. A rollback may come days later, and prefers not to undo other edits of the file. */
+    void restore() {
+        Fence fence = context.journal().fence();
+        String copy = recorded().get(COPY);
+        boolean isComplete = withPrefix(UNKNOWN).isEmpty();
+        boolean byKey = isComplete && context.journal().mode().equals(Optional.of(RunJournal.Mode.ROLL_BACK));
+        if (copy != null && !byKey) {
+            if (context.lifecycle().restoreSettings(fence, nodeId, copy)) {
+                return;
+            }
+            if (!isComplete) {
+                throw new LifecycleException(
+                        nodeId,
+                        "The copy " + copy + " of the settings of node " + nodeId
+                                + " is gone. Abandon the run, and start a plan that sets "
+                                + withPrefix(UNKNOWN).keySet() + ".",
+                        null);
+            }
+        }
+        ConfigChange change = ConfigChange.of(withPrefix(SET), withPrefix(UNSET).keySet());
+        if (!change.isEmpty()) {
+            context.lifecycle().applyConfig(fence, nodeId, change);
+        }
+        obstacle().ifPresent(context.tracker()::warn);
+    }
+
+    private Map<String, String> withPrefix(String prefix) {
+        Map<String, String> found = new TreeMap<>();
+        recorded().forEach((name, value) -> {
+            if (name.startsWith(prefix)) {
+                found.put(name.substring(prefix.length()), value);
+            }
+        });
+        return found;
+    }
+
+    private Map<String, String> recorded() {
+        return context.journal().intent(Action.SETTINGS, String.valueOf(nodeId)).orElse(Map.of());
+    }
+}

@@ -1,0 +1,81 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.upgrade.internal.roll;
+
+import io.quorate.upgrade.internal.run.RunContext;
+import io.quorate.upgrade.internal.run.RunJournal;
+import io.quorate.upgrade.internal.run.RunJournal.Action;
+import io.quorate.upgrade.lifecycle.NodeStatus;
+import io.quorate.upgrade.plan.NodeStep;
+import io.quorate.upgrade.plan.Roll;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** How far earlier coordinators got with a roll. What the lifecycle reports wins over the journal. */
+record RestartHistory(RunContext context, Roll roll) {
+    /** Nodes that are down, and nodes that run their new process but were not seen in sync. */
+    record Interrupted(List<NodeStep> stopped, List<NodeStep> started) {}
+
+    /** Nodes whose restart was interrupted go first: while one of them is not back, no other node can be stopped. */
+    Roll interruptedFirst() {
+        Set<Integer> interrupted = context.journal().interrupted();
+        boolean hasOwnOrder = !Set.of(Roll.Purpose.BINARIES, Roll.Purpose.RESTART, Roll.Purpose.BACK)
+                .contains(roll.purpose());
+        return hasOwnOrder
+                ? roll
+                : new Roll(
+                        roll.purpose(),
+                        roll.version(),
+                        roll.change(),
+                        roll.waves().stream()
+                                .sorted(Comparator.comparing(wave -> Collections.disjoint(wave.nodeIds(), interrupted)))
+                                .toList());
+    }
+
+    boolean isDone(NodeStep step) {
+        return context.journal().isDone(Action.TURN, key(step))
+                && runsWantedRelease(context.lifecycle().status(step.nodeId()));
+    }
+
+    /** A node that was never stopped, or was started unchanged, is not among them: its restart begins again with the pre-stop check. */
+    Interrupted interrupted(Set<Integer> done) {
+        List<NodeStep> stopped = new ArrayList<>();
+        List<NodeStep> started = new ArrayList<>();
+        for (NodeStep step : roll.steps()) {
+            boolean isBegun = context.journal().isIntended(Action.STOP, key(step))
+                    || (roll.purpose() == Roll.Purpose.BACK
+                            && context.journal().interrupted().contains(step.nodeId()));
+            if (done.contains(step.nodeId()) || !isBegun) {
+                continue;
+            }
+            NodeStatus status = NodeRestart.knownStatus(context, step.nodeId());
+            if (status.isStopped()) {
+                stopped.add(step);
+            } else if (isStartedSince(step, status)) {
+                started.add(step);
+            }
+        }
+        return new Interrupted(stopped, started);
+    }
+
+    private boolean isStartedSince(NodeStep step, NodeStatus status) {
+        Optional<String> stopped =
+                context.journal().intent(Action.STOP, key(step)).map(values -> values.getOrDefault("startId", ""));
+        return !status.startId().equals(stopped)
+                && context.journal().isDone(Action.SWAP, key(step))
+                && runsWantedRelease(status);
+    }
+
+    private boolean runsWantedRelease(NodeStatus status) {
+        return roll.version().isEmpty()
+                || status.version().isEmpty()
+                || status.version().equals(roll.version());
+    }
+
+    private String key(NodeStep step) {
+        return RunJournal.restartKey(roll.purpose().name(), step.nodeId());
+    }
+}

@@ -1,0 +1,108 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.upgrade.internal.secret;
+
+import io.quorate.internal.SecretKeys;
+import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import javax.crypto.SecretKeyFactory;
+import javax.crypto.spec.PBEKeySpec;
+import org.apache.kafka.common.config.types.Password;
+
+/** The secret values among broker settings. */
+public final class Secrets {
+    /** Stands for a secret in texts and saved plans. */
+    public static final String HIDDEN = Password.HIDDEN;
+
+    /** Such as {@code delegation.token.max.lifetime.ms} and {@code password.encoder.iterations}. */
+    private static final Pattern ABOUT_A_SECRET =
+            Pattern.compile(".*\\.(ms|seconds|enable|class|algorithm|iterations|keylength|location|file|path)");
+
+    private static final Pattern CONFIG_PROVIDER = Pattern.compile("\\$\\{[^{}]+}");
+    private static final Pattern OPTION =
+            Pattern.compile("(?i)(?:passw\\w*|secret|user_[\\w.-]+)\\s*=\\s*(?:\"([^\"]*)\"|'([^']*)'|([^\\s;]+))");
+    /** Replacing anything shorter would make messages unreadable. */
+    private static final int MIN_LENGTH = 4;
+
+    private static final int ITERATIONS = 210_000;
+
+    private final SortedMap<String, String> values = new TreeMap<>();
+
+    public Secrets(Map<String, String> settings) {
+        settings.forEach((key, value) -> {
+            if (isSecret(key, value)) {
+                values.put(key, value);
+            }
+        });
+    }
+
+    /** A reference to a config provider is no secret. */
+    public static boolean isSecret(String key, String value) {
+        boolean byName = (SecretKeys.isSecret(key) || key.endsWith(".key"))
+                && !ABOUT_A_SECRET.matcher(key).matches();
+        return !value.isEmpty()
+                && !CONFIG_PROVIDER.matcher(value).matches()
+                && (byName || value.equals(HIDDEN) || OPTION.matcher(value).find());
+    }
+
+    /** The settings, with {@link #HIDDEN} in place of each secret. */
+    public static SortedMap<String, String> hide(Map<String, String> settings) {
+        SortedMap<String, String> shown = new TreeMap<>(settings);
+        shown.replaceAll((key, value) -> isSecret(key, value) ? HIDDEN : value);
+        return shown;
+    }
+
+    public boolean isEmpty() {
+        return values.isEmpty();
+    }
+
+    /** The keys whose values a saved plan left out. */
+    public List<String> missing() {
+        return values.keySet().stream()
+                .filter(key -> HIDDEN.equals(values.get(key)))
+                .toList();
+    }
+
+    /** For text from elsewhere, such as a broker's log or a command's error, which may quote a value or a part of a JAAS config. */
+    public String redact(String text) {
+        String clean = text;
+        for (String value : values.values()) {
+            clean = without(clean, value);
+            Matcher option = OPTION.matcher(value);
+            while (option.find()) {
+                for (int group = 1; group <= option.groupCount(); group++) {
+                    clean = without(clean, Objects.requireNonNullElse(option.group(group), ""));
+                }
+            }
+        }
+        return clean;
+    }
+
+    private static String without(String text, String secret) {
+        return secret.length() < MIN_LENGTH ? text : text.replace(secret, HIDDEN);
+    }
+
+    /** Tells a corrected password from the first one without storing either. Slow on purpose; empty without secrets. */
+    public String digest(String salt) {
+        if (values.isEmpty()) {
+            return "";
+        }
+        PBEKeySpec spec = new PBEKeySpec(
+                values.toString().toCharArray(), ("run " + salt).getBytes(StandardCharsets.UTF_8), ITERATIONS, 256);
+        try {
+            return HexFormat.of()
+                    .formatHex(SecretKeyFactory.getInstance("PBKDF2WithHmacSHA512")
+                            .generateSecret(spec)
+                            .getEncoded());
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("This JVM does not provide PBKDF2WithHmacSHA512", e);
+        }
+    }
+}

@@ -1,0 +1,102 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.upgrade.execute;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.upgrade.lifecycle.ConfigChange;
+import io.quorate.upgrade.plan.UpgradePlan;
+import io.quorate.upgrade.progress.UpgradeResult;
+import io.quorate.upgrade.progress.UpgradeResult.Outcome;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class BadSettingsTest {
+    private static final String KEY = "replica.selector.class";
+    private static final String PASSWORD = "ssl.keystore.password";
+
+    private final Simulation simulation = Simulation.small();
+    private final SimulatedCluster cluster = simulation.cluster();
+
+    @ParameterizedTest
+    @CsvSource({"fatal-typo, true", "fatal-typo, false", "wrong-listener, true", "wrong-listener, false"})
+    void revertsTheNodeAndAcceptsAnyOtherPlan(String value, boolean keepsSettings) {
+        simulation.lifecycle().keepsSettings = keepsSettings;
+        simulation.start(simulation.restart(KEY, "old")).throwIfFailed();
+
+        UpgradeResult result = simulation.start(simulation.restart(KEY, value));
+
+        assertThat(result.describe()).contains("BLOCKED", "with its previous settings again");
+        assertAllRunWith(KEY, "old");
+        simulation.start(simulation.restart("num.io.threads", "5")).throwIfFailed();
+        assertAllRunWith("num.io.threads", "5");
+    }
+
+    @Test
+    void doesNotCountARevertedNodeAsDone() {
+        UpgradePlan bad = simulation.restart(KEY, SimulatedLifecycle.FATAL);
+        simulation.start(bad);
+        cluster.rounds.clear();
+
+        assertThat(simulation.start(bad).timings()).isEmpty();
+        assertThat(simulation.rollBack(bad).outcome()).isEqualTo(Outcome.ROLLED_BACK);
+        assertThat(cluster.nodes.values()).allMatch(node -> node.running && node.loaded.isEmpty());
+    }
+
+    @Test
+    void rollbackRestoresTheChangedKeysAndKeepsLaterEdits() {
+        simulation.start(simulation.restart(KEY, "old")).throwIfFailed();
+        UpgradePlan plan =
+                simulation.plan(request -> request.change(ConfigChange.of(Map.of(KEY, "new", "added", "1"), Set.of())));
+        simulation.start(plan).throwIfFailed();
+        cluster.nodes.values().forEach(node -> node.files.put("colleague", "1"));
+
+        simulation.rollBack(plan).throwIfFailed();
+
+        assertThat(cluster.nodes.values())
+                .allMatch(node ->
+                        node.runs.equals(Simulation.OLD) && node.loaded.equals(Map.of(KEY, "old", "colleague", "1")));
+    }
+
+    @Test
+    void aCorrectedPasswordBringsUpANodeThatCouldNotBeReverted() {
+        simulation.lifecycle().keepsSettings = false;
+        simulation.start(simulation.restart(PASSWORD, "old-secret")).throwIfFailed();
+        UpgradePlan bad = simulation.restart(PASSWORD, SimulatedLifecycle.FATAL);
+
+        UpgradeResult result = simulation.start(bad);
+
+        assertThat(String.join(" ", result.reasons()))
+                .contains("cannot be restored", "is down", "Invalid value [hidden]")
+                .doesNotContain(SimulatedLifecycle.FATAL);
+        assertThatThrownBy(() -> simulation.rollBack(bad))
+                .hasMessageContaining("Start a plan that sets the previous values");
+        assertThatThrownBy(() -> simulation.start(simulation.restart(KEY, "other")))
+                .hasMessageContaining("must also set or remove [" + PASSWORD);
+        simulation.start(simulation.restart(PASSWORD, "right-secret")).throwIfFailed();
+        assertAllRunWith(PASSWORD, "right-secret");
+    }
+
+    @Test
+    void anotherPasswordIsAnotherPlan() {
+        UpgradePlan first = simulation.restart(PASSWORD, "first-secret");
+        simulation
+                .with(new FullDisk(simulation.journal(), () -> cluster.rounds.size() == 2))
+                .start(first);
+
+        assertThatThrownBy(() -> simulation.start(simulation.restart(PASSWORD, "second-secret")))
+                .hasMessageContaining("with other secret values")
+                .hasMessageNotContaining("-secret");
+        simulation.start(first).throwIfFailed();
+        assertAllRunWith(PASSWORD, "first-secret");
+    }
+
+    private void assertAllRunWith(String key, String value) {
+        assertThat(cluster.nodes.values())
+                .allMatch(node -> node.isCaughtUp(cluster.nanos()) && value.equals(node.loaded.get(key)));
+        assertThat(cluster.violations).isEmpty();
+    }
+}

@@ -1,0 +1,87 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.upgrade.execute;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.upgrade.plan.UpgradePlan;
+import io.quorate.upgrade.progress.UpgradeResult;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+
+class NodeLeftDownTest {
+    private final Simulation simulation = Simulation.small();
+    private final SimulatedCluster cluster = simulation.cluster();
+    private final UpgradePlan plan = simulation.plan();
+
+    @Test
+    void waitsForASlowShutdown() {
+        simulation.lifecycle().shutdown = Duration.ofMinutes(8);
+
+        assertThat(simulation.start(plan).throwIfFailed().warnings())
+                .hasSize(3)
+                .allMatch(warning -> warning.contains("not confirmed in time"));
+        assertThat(cluster.violations).isEmpty();
+    }
+
+    @Test
+    void saysThatANodeWhichHasNotStoppedYetWillBeDown() {
+        simulation.lifecycle().shutdown = Duration.ofMinutes(20);
+
+        assertThat(simulation.start(plan).describe()).contains("BLOCKED", "Node 2 did not stop", "will be down");
+
+        cluster.sleep(Duration.ofMinutes(10));
+        simulation.lifecycle().shutdown = Duration.ZERO;
+        assertThat(simulation.coordinator().build().status().orElseThrow().describe())
+                .contains("node 2: STOPPED");
+        simulation.start(plan).throwIfFailed();
+    }
+
+    @Test
+    void everyNodeRunsWhereverTheJournalsDiskFills() {
+        int failures = 0;
+        for (int records = 2; records < 40; records++) {
+            Simulation fresh = Simulation.small();
+            UpgradePlan upgrade = fresh.plan();
+            AtomicInteger left =
+                    new AtomicInteger(records + upgrade.request().overrides().size());
+
+            UpgradeResult result = fresh.with(new FullDisk(fresh.journal(), () -> left.getAndDecrement() == 0))
+                    .start(upgrade);
+
+            failures += result.isSuccess() ? 0 : 1;
+            assertThat(fresh.cluster().nodes.values()).as(result.describe()).allMatch(node -> node.running);
+            fresh.start(upgrade).throwIfFailed();
+            assertThat(fresh.cluster().nodes.values()).allMatch(node -> node.runs.equals(Simulation.NEW));
+            assertThat(fresh.cluster().violations).isEmpty();
+        }
+        assertThat(failures).isGreaterThan(20);
+    }
+
+    @Test
+    void aSupervisorThatRestartsTheNodeIsNotMistakenForAnUpdate() {
+        simulation.lifecycle().misfortune = node -> cluster.node(node).start(cluster.nanos());
+
+        assertThat(simulation.start(simulation.restart("num.io.threads", "5")).describe())
+                .contains("BLOCKED", "automatic restarts");
+    }
+
+    @Test
+    void catchUpThatMakesProgressDoesNotTimeOut() {
+        long end = Duration.ofMinutes(40).toNanos();
+        simulation.lifecycle().misfortune =
+                node -> cluster.partitions.get(0).lagging.put(node, end);
+        cluster.bytesBehind = () -> end - cluster.nanos();
+
+        assertThat(simulation.start(plan).throwIfFailed().duration()).isGreaterThan(Duration.ofMinutes(40));
+    }
+
+    @Test
+    void aReplicaThatDoesNotGainOnItsLeaderTimesOut() {
+        simulation.lifecycle().misfortune =
+                node -> cluster.partitions.get(0).lagging.put(node, Long.MAX_VALUE);
+        cluster.bytesBehind = () -> cluster.logEnd % 7;
+
+        assertThat(simulation.start(plan).describe()).contains("BLOCKED", "Not back within");
+    }
+}

@@ -1,0 +1,148 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.upgrade.execute;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.upgrade.journal.FileUpgradeJournal;
+import io.quorate.upgrade.journal.JournalSession;
+import io.quorate.upgrade.journal.UpgradeJournal;
+import io.quorate.upgrade.journal.UpgradeRecord;
+import io.quorate.upgrade.json.UpgradePlanJson;
+import io.quorate.upgrade.lifecycle.ConfigChange;
+import io.quorate.upgrade.plan.UpgradePlan;
+import io.quorate.upgrade.progress.UpgradeResult;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class SecretsTest {
+    private static final String KEY = "listener.name.internal.plain.sasl.jaas.config";
+    private static final String SECRET = "made-up-secret";
+    private static final String VALUE = "PlainLoginModule required username=\"a\" password=\"" + SECRET + "\";";
+
+    private final Simulation simulation = Simulation.small();
+    private final UpgradePlan plan = simulation.restart(KEY, VALUE);
+
+    @TempDir
+    private Path directory;
+
+    @Test
+    void areInNoTextAndNoFile() throws IOException {
+        Simulation onDisk = simulation.with(FileUpgradeJournal.in(directory));
+        List<String> texts = new ArrayList<>(
+                List.of(plan.describe(), plan.toString(), plan.rolls().toString(), json(plan)));
+
+        UpgradeResult result = onDisk.coordinator()
+                .listener(event -> texts.add(event + event.describe()))
+                .build()
+                .start(plan)
+                .await(Duration.ofMinutes(1));
+
+        texts.add(result.throwIfFailed().toString());
+        texts.add(onDisk.coordinator().build().status().orElseThrow().describe());
+        texts.add(Files.readString(file()));
+        assertThat(texts).noneMatch(text -> text.contains(SECRET));
+        assertThat(Files.getPosixFilePermissions(file())).doesNotContain(PosixFilePermission.OTHERS_READ);
+        assertThat(simulation.cluster().node(1).loaded).containsEntry(KEY, VALUE);
+    }
+
+    @Test
+    void aSavedPlanNeedsThemAgain() throws IOException {
+        byte[] saved = json(plan).getBytes(StandardCharsets.UTF_8);
+
+        assertThat(json(plan))
+                .as("an earlier release must not configure the placeholder")
+                .contains("\"format\" : 2");
+        assertThatThrownBy(() -> simulation.start(UpgradePlanJson.read(new ByteArrayInputStream(saved))))
+                .isInstanceOf(UpgradeRefusedException.class)
+                .hasMessageContaining(KEY);
+        assertThatThrownBy(() -> UpgradePlanJson.read(new ByteArrayInputStream(saved), Map.of("other", VALUE)))
+                .hasMessageContaining(KEY);
+        simulation
+                .start(UpgradePlanJson.read(new ByteArrayInputStream(saved), Map.of(KEY, VALUE)))
+                .throwIfFailed();
+        assertThat(simulation.cluster().node(1).loaded).containsEntry(KEY, VALUE);
+        simulation
+                .rollBack(UpgradePlanJson.read(new ByteArrayInputStream(saved)))
+                .throwIfFailed();
+        assertThat(simulation.cluster().node(1).loaded).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "ssl.key.password, abc, true",
+        "ssl.keystore.pasword, abc, true",
+        "ssl.keystore.key, abc, true",
+        "delegation.token.master.key, abc, true",
+        "rsm.config.azure.account.key, abc, true",
+        "audit.login, Module required password=abc;, true",
+        "ssl.key.password, ${file:/etc/kafka/secrets:key}, false",
+        "delegation.token.max.lifetime.ms, 1000, false",
+        "ssl.keystore.location, /etc/kafka/a.p12, false"
+    })
+    void areRecognized(String key, String value, boolean hidden) {
+        assertThat(ConfigChange.setting(key, value).describe())
+                .isEqualTo("set " + key + "=" + (hidden ? "[hidden]" : value));
+    }
+
+    /** The first record is the one that both releases write for this plan. */
+    @Test
+    void leaveAReleasedJournalWhoseRunStillResumes() throws IOException {
+        simulation
+                .with(new FullDisk(
+                        simulation.journal(), () -> simulation.cluster().rounds.size() == 2))
+                .start(plan);
+        List<UpgradeRecord> records = simulation.journal().read(SimulatedCluster.ID);
+        String runId = records.get(0).value("runId");
+        UpgradeJournal files = FileUpgradeJournal.in(directory);
+        try (JournalSession released = files.open(SimulatedCluster.ID)) {
+            String key = "simulated KRAFT to restart, nodes [1, 2, 3], set " + KEY + "=" + VALUE;
+            released.append(new UpgradeRecord(
+                    Instant.EPOCH,
+                    UpgradeRecord.Kind.RUN_BEGUN,
+                    Map.of("runId", runId, "clusterId", "simulated", "plan", key)));
+            records.stream()
+                    .skip(1)
+                    .filter(record -> !record.value("action").equals("SETTINGS"))
+                    .forEach(released::append);
+            released.append(new UpgradeRecord(
+                    Instant.EPOCH, UpgradeRecord.Kind.ENDED, Map.of("outcome", "BLOCKED", "why", "Invalid " + SECRET)));
+        }
+        long lines = Files.readString(file()).lines().count();
+        assertThat(Files.readString(file())).contains(SECRET);
+
+        try (JournalSession migrated = files.open(SimulatedCluster.ID)) {
+            assertThat(migrated.read()).hasSize((int) lines);
+        }
+        UpgradeResult resumed = simulation.with(files).start(plan);
+
+        assertThat(resumed.runId()).isEqualTo(runId);
+        assertThat(resumed.timings()).hasSize(2);
+        assertThat(simulation.cluster().nodes.values()).allMatch(node -> VALUE.equals(node.loaded.get(KEY)));
+        assertThat(Files.readString(file())).doesNotContain(SECRET);
+    }
+
+    private Path file() {
+        return directory.resolve(SimulatedCluster.ID).resolve("upgrade.journal");
+    }
+
+    private static String json(UpgradePlan plan) throws IOException {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        UpgradePlanJson.write(plan, out);
+        return out.toString(StandardCharsets.UTF_8);
+    }
+}

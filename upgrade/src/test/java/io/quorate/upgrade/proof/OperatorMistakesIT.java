@@ -1,0 +1,111 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.upgrade.proof;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.Quorate;
+import io.quorate.testkit.cluster.TestCluster;
+import io.quorate.upgrade.Upgrades;
+import io.quorate.upgrade.journal.FileUpgradeJournal;
+import io.quorate.upgrade.lifecycle.BrokerLifecycle;
+import io.quorate.upgrade.lifecycle.ConfigChange;
+import io.quorate.upgrade.plan.RestartPolicy;
+import io.quorate.upgrade.plan.UpgradePlan;
+import io.quorate.upgrade.plan.UpgradeRequest;
+import io.quorate.upgrade.progress.UpgradeResult;
+import io.quorate.upgrade.testcluster.TestClusterLifecycle;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.config.ConfigResource;
+import org.junit.jupiter.api.Test;
+
+/** Mistakes on a real node, judged by its process, its file and a plain {@code Admin}. */
+class OperatorMistakesIT {
+    private static final Duration LIMIT = Duration.ofMinutes(4);
+    private static final String SELECTOR = "replica.selector.class";
+    private static final String CLASS = "org.apache.kafka.common.replica.RackAwareReplicaSelector";
+    private static final String SECRET = "made-up-for-this-test";
+
+    @Test
+    void aTypoASlowStopAndAPasswordDoNoHarm() throws Exception {
+        try (TestCluster cluster = TestCluster.builder()
+                .nodes(1)
+                .property("num.io.threads", "3")
+                .startTimeout(Duration.ofMinutes(2))
+                .start()) {
+            Path journal = cluster.directory().resolve("journal");
+            List<String> events = new CopyOnWriteArrayList<>();
+            Upgrades upgrades = Upgrades.of(
+                            Quorate.using(cluster.admin()),
+                            withoutCopies(new TestClusterLifecycle(cluster)),
+                            FileUpgradeJournal.in(journal))
+                    .listener(event -> events.add(event.describe()));
+            Map<String, String> before = cluster.properties(1);
+
+            UpgradeResult typo = upgrades.start(plan(upgrades, Map.of(SELECTOR, CLASS + "x", "num.io.threads", "5")))
+                    .await(LIMIT);
+
+            assertThat(typo.describe()).contains("BLOCKED", CLASS + "x", "with its previous settings again");
+            assertThat(cluster.properties(1)).isEqualTo(before);
+            assertThat(upgrades.status().orElseThrow().isFinished()).isFalse();
+
+            UpgradePlan corrected = plan(upgrades, Map.of(SELECTOR, CLASS, "ssl.keystore.password", SECRET));
+            UpgradeResult slow = upgrades.coordinatorBuilder()
+                    .stopTimeout(Duration.ofMillis(1))
+                    .build()
+                    .start(corrected)
+                    .await(LIMIT);
+
+            assertThat(slow.throwIfFailed().warnings()).anyMatch(warning -> warning.contains("not confirmed in time"));
+            ConfigResource broker = new ConfigResource(ConfigResource.Type.BROKER, "1");
+            assertThat(cluster.admin()
+                            .describeConfigs(List.of(broker))
+                            .all()
+                            .get(1, TimeUnit.MINUTES)
+                            .get(broker)
+                            .get(SELECTOR)
+                            .value())
+                    .isEqualTo(CLASS);
+            assertThat(cluster.properties(1)).containsEntry("ssl.keystore.password", SECRET);
+            assertThat(events
+                            + corrected.describe()
+                            + Files.readString(
+                                    journal.resolve(cluster.clusterId()).resolve("upgrade.journal")))
+                    .doesNotContain(SECRET);
+            assertThat(upgrades.abandon("nothing is unfinished")).isEmpty();
+        }
+    }
+
+    private static UpgradePlan plan(Upgrades upgrades, Map<String, String> settings) {
+        return upgrades.plan(UpgradeRequest.restart()
+                .policy(new RestartPolicy(
+                        RestartPolicy.DEFAULT.level(), 0, RestartPolicy.QuorumRule.MAY_BE_LOST, Set.of()))
+                .change(ConfigChange.of(settings, Set.of()))
+                .build());
+    }
+
+    /** Like a lifecycle that was written before settings were reverted. */
+    private static BrokerLifecycle withoutCopies(BrokerLifecycle real) {
+        return (BrokerLifecycle) Proxy.newProxyInstance(
+                BrokerLifecycle.class.getClassLoader(),
+                new Class<?>[] {BrokerLifecycle.class},
+                (proxy, method, arguments) -> {
+                    try {
+                        return method.getName().endsWith("Settings")
+                                ? InvocationHandler.invokeDefault(proxy, method, arguments)
+                                : method.invoke(real, arguments);
+                    } catch (InvocationTargetException e) {
+                        throw e.getCause();
+                    }
+                });
+    }
+}
