@@ -170,7 +170,7 @@ final class SimulatedCluster implements ClusterGateway, Time {
     // What the judge sees
 
     void stopped(int nodeId) {
-        judgePartitions(nodeId);
+        partitions.forEach(partition -> partition.objectionToStop(nodeId, minIsr).ifPresent(violations::add));
         if (node(nodeId).role.isController()) {
             long left = voters().stream()
                     .filter(voter -> voter.nodeId != nodeId && voter.isCaughtUp(now))
@@ -189,20 +189,6 @@ final class SimulatedCluster implements ClusterGateway, Time {
     /** Whether a partition waits for this very node. */
     boolean isHeldOffline(int nodeId) {
         return partitions.stream().anyMatch(partition -> partition.leader < 0 && partition.isr.equals(Set.of(nodeId)));
-    }
-
-    private void judgePartitions(int nodeId) {
-        for (SimulatedPartition partition : partitions) {
-            int before = partition.isr.size();
-            int after = before - (partition.isr.contains(nodeId) ? 1 : 0);
-            int needed = Math.min(minIsr, partition.replicas.size());
-            boolean wasHealthy = before >= needed;
-            if ((wasHealthy && after < needed) || (before > 0 && after == 0)) {
-                violations.add("node " + nodeId + " was stopped with " + partition + " at ISR " + partition.isr);
-            } else if (!wasHealthy && partition.isr.contains(nodeId)) {
-                violations.add("node " + nodeId + " was stopped though " + partition + " was at ISR " + partition.isr);
-            }
-        }
     }
 
     private List<SimulatedNode> voters() {

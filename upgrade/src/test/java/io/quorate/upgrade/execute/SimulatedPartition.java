@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.execute;
 
+import java.util.Optional;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -54,6 +55,17 @@ final class SimulatedPartition {
                     .findFirst()
                     .orElse(-1);
         }
+    }
+
+    /** The rule by which the simulation judges each stop. */
+    Optional<String> objectionToStop(int nodeId, int minIsr) {
+        int before = isr.size();
+        int after = before - (isr.contains(nodeId) ? 1 : 0);
+        int needed = Math.min(minIsr, replicas.size());
+        boolean isHarmful = before >= needed ? after < needed : isr.contains(nodeId);
+        return isHarmful || (before > 0 && after == 0)
+                ? Optional.of("node " + nodeId + " was stopped with " + this + " at ISR " + isr)
+                : Optional.empty();
     }
 
     void elect() {

@@ -137,38 +137,9 @@ public final class AdminGateway implements ClusterGateway {
         return found;
     }
 
-    /** A follower's own lag is useless here: Kafka computes it from the follower's high watermark. */
     @Override
     public OptionalLong bytesBehind(int brokerId, ClusterState state) {
-        Map<TopicPartition, Integer> leaders = new HashMap<>();
-        for (Topic topic : state.topics().orElse(Map.of()).values()) {
-            for (int index = 0; index < topic.partitionCount(); index++) {
-                if (topic.leader(index) >= 0
-                        && !topic.isInSync(index, brokerId)
-                        && topic.partition(index).replicas().contains(brokerId)) {
-                    leaders.put(topic.topicPartition(index), topic.leader(index));
-                }
-            }
-        }
-        Set<Integer> asked = new HashSet<>(leaders.values());
-        asked.add(brokerId);
-        Observed<Map<Integer, Map<TopicPartition, Long>>> read =
-                calls.replicas().logDirs(asked, AdminGateway::sizes).observed(id -> "log dirs of broker " + id);
-        if (!read.isComplete()) {
-            return OptionalLong.empty();
-        }
-        Map<Integer, Map<TopicPartition, Long>> sizes = read.orElse(Map.of());
-        return OptionalLong.of(leaders.entrySet().stream()
-                .mapToLong(led -> sizes.getOrDefault(led.getValue(), Map.of()).getOrDefault(led.getKey(), 0L)
-                        - sizes.getOrDefault(brokerId, Map.of()).getOrDefault(led.getKey(), 0L))
-                .sum());
-    }
-
-    private static Map<TopicPartition, Long> sizes(Map<String, LogDirDescription> dirs) {
-        Map<TopicPartition, Long> sizes = new HashMap<>();
-        dirs.values().forEach(dir -> dir.replicaInfos()
-                .forEach((partition, replica) -> sizes.merge(partition, replica.size(), Math::max)));
-        return sizes;
+        return new ReplicaLag(calls).bytesBehind(brokerId, state);
     }
 
     private ClusterObserver.Builder observer() {
