@@ -7,13 +7,35 @@ import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.quorate.upgrade.lifecycle.NodeStatus;
 import io.quorate.upgrade.lifecycle.ProcessState;
+import io.quorate.upgrade.lifecycle.StopMode;
+import io.quorate.upgrade.lifecycle.StopRequest;
 import io.quorate.upgrade.version.KafkaVersion;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.stream.Stream;
 
 /** What the status of a pod says about the Kafka process in it. */
 record KafkaPod(Pod pod, String container) {
+    /** What Kubernetes uses if the pod names none. */
+    private static final long DEFAULT_GRACE_SECONDS = 30;
+
+    /** At least a second: zero would remove the pod by force, without waiting for the end of its process. */
+    Duration grace() {
+        long own = Objects.requireNonNullElse(pod.getSpec().getTerminationGracePeriodSeconds(), DEFAULT_GRACE_SECONDS);
+        long granted = Objects.requireNonNullElse(pod.getMetadata().getDeletionGracePeriodSeconds(), 0L);
+        return Duration.ofSeconds(Math.max(1, Math.max(own, granted)));
+    }
+
+    Duration graceFor(StopRequest request) {
+        return request.mode() == StopMode.KILL
+                ? Duration.ofSeconds(1)
+                : Collections.max(List.of(grace(), request.timeout()));
+    }
+
     String uid() {
         return pod.getMetadata().getUid();
     }

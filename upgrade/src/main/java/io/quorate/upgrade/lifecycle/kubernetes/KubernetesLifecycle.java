@@ -16,18 +16,19 @@ import io.quorate.upgrade.lifecycle.ConfigProblem;
 import io.quorate.upgrade.lifecycle.Fence;
 import io.quorate.upgrade.lifecycle.LifecycleException;
 import io.quorate.upgrade.lifecycle.NodeStatus;
-import io.quorate.upgrade.lifecycle.StopMode;
 import io.quorate.upgrade.lifecycle.StopRequest;
 import io.quorate.upgrade.lifecycle.SwapOrder;
 import io.quorate.upgrade.version.KafkaVersion;
 import io.quorate.upgrade.version.internal.SettingTable;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
@@ -39,7 +40,8 @@ import org.jspecify.annotations.Nullable;
  * {@code KubernetesManifests}. It refuses changes that would have no effect, and clusters that an operator owns.
  *
  * <p>All pods of a set share the template, so a pod that Kubernetes evicts during an upgrade also comes back with the new release. Pods are
- * never deleted by force. The time-out of a stop is the grace period, after which the kubelet kills the process. The annotation {@value #OWNER}
+ * never deleted by force. A controlled stop gives the pod its own termination grace period, or the timeout of the stop if that is longer;
+ * then the kubelet kills the process. The annotation {@value #OWNER}
  * of the set names the run that may change it.
  *
  * <p>The caller owns the client and closes it. Its account must be allowed to get and update StatefulSets and ConfigMaps, to get and delete
@@ -134,15 +136,13 @@ public final class KubernetesLifecycle implements BrokerLifecycle {
     public void stop(Fence fence, int nodeId, StopRequest request) {
         asking(nodeId, "stop", set -> {
             sets.own(set, nodeId, fence);
-            if (isGone(set, nodeId, request.startId())) {
+            Optional<KafkaPod> meant = pod(set, nodeId).filter(pod -> pod.uid().equals(request.startId()));
+            if (meant.isEmpty()) {
                 return;
             }
-            // The least that the kubelet takes as an order to kill and yet reports the end of.
-            long grace = request.mode() == StopMode.KILL
-                    ? 1
-                    : Math.max(1, request.timeout().toSeconds());
+            Duration grace = meant.get().graceFor(request);
             delete(set, nodeId, request.startId(), grace);
-            Duration atMost = request.timeout().plus(settings.startTimeout);
+            Duration atMost = Collections.max(List.of(grace, request.timeout())).plus(settings.startTimeout);
             if (!await(nodeId, atMost, () -> isGone(set, nodeId, request.startId()))) {
                 throw new LifecycleException(
                         nodeId,
@@ -155,7 +155,7 @@ public final class KubernetesLifecycle implements BrokerLifecycle {
     }
 
     /** Only the pod that is meant, whatever happened since it was looked at. */
-    private void delete(NodeSet set, int nodeId, String uid, long graceSeconds) {
+    private void delete(NodeSet set, int nodeId, String uid, Duration grace) {
         configs.requireNode(set, nodeId);
         if (!await(nodeId, settings.startTimeout, () -> sets.isObserved(set, nodeId))) {
             throw StatefulSets.refusal(
@@ -168,7 +168,7 @@ public final class KubernetesLifecycle implements BrokerLifecycle {
                     path(set, nodeId),
                     "DELETE",
                     new DeleteOptionsBuilder()
-                            .withGracePeriodSeconds(graceSeconds)
+                            .withGracePeriodSeconds(grace.toSeconds())
                             .withNewPreconditions()
                             .withUid(uid)
                             .endPreconditions()
@@ -218,6 +218,36 @@ public final class KubernetesLifecycle implements BrokerLifecycle {
         asking(nodeId, "configure", set -> configs.apply(set, nodeId, fence, change));
     }
 
+    /** Variables are shared by all pods of a StatefulSet, so they are kept, and restored, for the whole set. */
+    @Override
+    public void keepSettings(Fence fence, int nodeId, String name) {
+        asking(nodeId, "keep the settings of", set -> configs.keep(set, nodeId, fence, name));
+    }
+
+    @Override
+    public boolean restoreSettings(Fence fence, int nodeId, String name) {
+        AtomicBoolean found = new AtomicBoolean();
+        asking(nodeId, "restore the settings of", set -> found.set(configs.restore(set, nodeId, fence, name)));
+        return found.get();
+    }
+
+    /** Volumes cannot be read from here, so this is the id that a running pod formats its storage with. */
+    @Override
+    public Observed<String> clusterId(int nodeId) {
+        String subject = "cluster id of node " + nodeId;
+        try {
+            return pod(set(nodeId), nodeId)
+                    .filter(KafkaPod::isRunning)
+                    .flatMap(KafkaPod::template)
+                    .flatMap(Template::clusterId)
+                    .map(Observed::present)
+                    .orElseGet(() -> Observed.unavailable(
+                            new Gap(subject, Gap.Kind.UNSUPPORTED, "no running pod names it in its specification")));
+        } catch (KubernetesClientException e) {
+            return Observed.unavailable(new Gap(subject, Gap.Kind.FAILED, String.valueOf(e.getMessage())));
+        }
+    }
+
     /**
      * Waits until Kubernetes has started the pod, even if it exits again at once. First deletes a pod that has crashed, or that is stuck with an older
      * template: a new pod has no back-off and reads the present settings.
@@ -227,18 +257,20 @@ public final class KubernetesLifecycle implements BrokerLifecycle {
         asking(nodeId, "start", set -> {
             sets.own(set, nodeId, fence);
             Template wanted = sets.template(set, nodeId);
-            pod(set, nodeId)
+            Optional<KafkaPod> stuck = pod(set, nodeId)
                     .filter(pod -> !pod.isRunning())
                     .filter(pod -> pod.hasCrashed()
-                            || pod.template().filter(wanted::isLike).isEmpty())
-                    .ifPresent(stuck -> delete(set, nodeId, stuck.uid(), 1));
-            boolean started = await(nodeId, settings.startTimeout, () -> pod(set, nodeId)
+                            || pod.template().filter(wanted::isLike).isEmpty());
+            // With its own grace period: the kubelet may have restarted the container since it was read.
+            stuck.ifPresent(pod -> delete(set, nodeId, pod.uid(), pod.grace()));
+            Duration atMost = stuck.map(KafkaPod::grace).orElse(Duration.ZERO).plus(settings.startTimeout);
+            boolean started = await(nodeId, atMost, () -> pod(set, nodeId)
                     .filter(pod -> !pod.isDeleted() && (pod.isRunning() || pod.hasCrashed()))
                     .isPresent());
             if (!started) {
                 throw new LifecycleException(
                         nodeId,
-                        "Node " + nodeId + " did not start within " + settings.startTimeout + ": "
+                        "Node " + nodeId + " did not start within " + atMost + ": "
                                 + status(nodeId).describe() + ". See the events of pod " + set.pod(nodeId) + ".",
                         null);
             }

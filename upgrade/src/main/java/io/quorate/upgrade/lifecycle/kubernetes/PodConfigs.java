@@ -4,20 +4,28 @@ package io.quorate.upgrade.lifecycle.kubernetes;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
 import io.fabric8.kubernetes.api.model.EnvFromSource;
+import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
 import io.quorate.internal.DataFile;
 import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.lifecycle.Fence;
 import io.quorate.upgrade.lifecycle.LifecycleException;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** Reads and changes the settings of a node where its container takes them from: variables, or its file in a ConfigMap. */
 final class PodConfigs {
+    /** The annotation of a StatefulSet that holds the kept variables. */
+    private static final String KEPT = "quorate.io/kept-settings";
+
     private final KubernetesClient client;
     private final StatefulSets sets;
 
@@ -67,6 +75,59 @@ final class PodConfigs {
                 .anyMatch(key -> template.command().contains(key + "="))) {
             throw noEffect(nodeId, "the command of its container overrides the setting");
         }
+        String file = file(set, nodeId);
+        editFiles(
+                set,
+                nodeId,
+                fence,
+                files -> files.put(file, PropertiesLines.apply(change, files.getOrDefault(file, ""))));
+    }
+
+    /** The copy stays in the object that holds the original, so no other account can read it. */
+    void keep(NodeSet set, int nodeId, Fence fence, String name) {
+        KubernetesSerialization json = client.getKubernetesSerialization();
+        if (sets.template(set, nodeId).isStartedByItsImage()) {
+            sets.edit(
+                    set,
+                    nodeId,
+                    fence,
+                    (template, annotations) -> annotations.put(
+                            KEPT,
+                            new KeptSettings(json, annotations.get(KEPT))
+                                    .with(name, json.asJson(template.environment()))));
+            return;
+        }
+        editFiles(
+                set,
+                nodeId,
+                fence,
+                files -> files.put(
+                        keptFile(set, nodeId),
+                        new KeptSettings(json, files.get(keptFile(set, nodeId)))
+                                .with(name, files.getOrDefault(file(set, nodeId), ""))));
+    }
+
+    boolean restore(NodeSet set, int nodeId, Fence fence, String name) {
+        KubernetesSerialization json = client.getKubernetesSerialization();
+        AtomicBoolean found = new AtomicBoolean();
+        if (sets.template(set, nodeId).isStartedByItsImage()) {
+            sets.edit(set, nodeId, fence, (template, annotations) -> {
+                Optional<String> kept = new KeptSettings(json, annotations.get(KEPT)).get(name);
+                kept.ifPresent(text -> template.environment(List.of(json.unmarshal(text, EnvVar[].class))));
+                found.set(kept.isPresent());
+            });
+        } else {
+            editFiles(set, nodeId, fence, files -> {
+                Optional<String> kept = new KeptSettings(json, files.get(keptFile(set, nodeId))).get(name);
+                kept.ifPresent(text -> files.put(file(set, nodeId), text));
+                found.set(kept.isPresent());
+            });
+        }
+        return found.get();
+    }
+
+    private void editFiles(NodeSet set, int nodeId, Fence fence, Consumer<Map<String, String>> edit) {
+        sets.own(set, nodeId, fence);
         requireNode(set, nodeId);
         StatefulSets.retryingConflicts(() -> {
             ConfigMap found = configMap(set, nodeId)
@@ -74,13 +135,16 @@ final class PodConfigs {
                             nodeId,
                             "its container has its own command, so variables may have no effect, and it mounts no "
                                     + file(set, nodeId) + " from a ConfigMap " + set.name()));
-            String changed = PropertiesLines.apply(change, text(found, set, nodeId));
-            client.resource(new ConfigMapBuilder(found)
-                            .addToData(file(set, nodeId), changed)
-                            .build())
-                    .lockResourceVersion()
-                    .update();
+            ConfigMap changed = new ConfigMapBuilder(found).build();
+            edit.accept(changed.getData());
+            if (!changed.equals(found)) {
+                client.resource(changed).lockResourceVersion().update();
+            }
         });
+    }
+
+    private static String keptFile(NodeSet set, int nodeId) {
+        return set.pod(nodeId) + ".kept.json";
     }
 
     /** A variable of the container wins over every other source, but removing it only uncovers them. */

@@ -7,10 +7,12 @@ import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.EnvVarBuilder;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.quorate.upgrade.lifecycle.ConfigChange;
+import io.quorate.upgrade.version.KafkaVersion;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -18,6 +20,10 @@ import java.util.stream.Stream;
 final class Template {
     /** Kafka's own image merges a {@code server.properties} in this directory with the variables. */
     private static final String MOUNTED_CONFIG = "/mnt/shared/config";
+
+    private static final String ID = "[\\w-]{22}";
+    private static final Pattern FORMAT = Pattern.compile("--cluster-id[= ]+['\"]?(" + ID + ")(?![\\w-])");
+    private static final KafkaVersion VERIFIES_CLUSTER_ID = KafkaVersion.of("3.7.0");
 
     private final PodSpec pod;
     private final Container container;
@@ -58,6 +64,10 @@ final class Template {
 
     /** Empty if the image decides. Kafka's image has a CMD and no ENTRYPOINT, so {@code args} replace its start script, too. */
     String command() {
+        return command(container);
+    }
+
+    private static String command(Container container) {
         return Stream.concat(container.getCommand().stream(), container.getArgs().stream())
                 .collect(Collectors.joining(" "));
     }
@@ -95,7 +105,41 @@ final class Template {
         return image().equals(other.image()) && environment().equals(other.environment());
     }
 
-    private List<EnvVar> environment() {
+    /**
+     * The id that the storage is formatted with before every start. From Kafka 3.7 on, formatting fails if the storage has another
+     * id, so this is the id of a pod that runs. An older release ignores it, and so does a broker with ZooKeeper.
+     */
+    Optional<String> clusterId() {
+        boolean verified = new KafkaImage(image())
+                .release()
+                .filter(release -> release.isAtLeast(VERIFIES_CLUSTER_ID))
+                .isPresent();
+        if (!verified
+                || isBitnami()
+                || lastVariable(variable("zookeeper.connect")).isPresent()) {
+            return Optional.empty();
+        }
+        if (isStartedByItsImage()) {
+            return lastVariable("CLUSTER_ID").map(EnvVar::getValue).filter(id -> id.matches(ID));
+        }
+        // Not from a script that may skip the command, or ignore its failure.
+        return pod.getInitContainers().stream()
+                .map(Template::command)
+                .filter(command -> !command.contains("||") && !command.matches("(?s).*\\bif\\b.*"))
+                .flatMap(command -> FORMAT.matcher(command).results())
+                .map(found -> found.group(1))
+                .findFirst();
+    }
+
+    private Optional<EnvVar> lastVariable(String name) {
+        return environment().stream().filter(one -> name.equals(one.getName())).reduce((first, second) -> second);
+    }
+
+    void environment(List<EnvVar> variables) {
+        container.setEnv(new ArrayList<>(variables));
+    }
+
+    List<EnvVar> environment() {
         return container.getEnv() == null ? List.of() : container.getEnv();
     }
 

@@ -224,6 +224,70 @@ class ImagesAndSettingsIT {
     }
 
     @Test
+    void restoresTheVariablesThatTheSetHadBeforeItsFirstNode() {
+        KubernetesLifecycle lifecycle =
+                set("image: a, env: [{name: KAFKA_A, value: '1'}, {name: KAFKA_B, valueFrom: {secretKeyRef: {name: s, key: k}}}]")
+                        .build();
+        List<EnvVar> before = kafka().getEnv();
+        assertThat(lifecycle.restoreSettings(FENCE, 0, "roll")).isFalse();
+
+        for (int node : List.of(0, 1)) {
+            lifecycle.keepSettings(FENCE, node, "roll");
+            lifecycle.applyConfig(FENCE, node, ConfigChange.of(Map.of("a", "2", "c", "3"), Set.of("b")));
+        }
+
+        assertThat(lifecycle.restoreSettings(FENCE, 1, "roll")).isTrue();
+        assertThat(kafka().getEnv()).isEqualTo(before);
+        List.of("a", "b", "c", "d", "e").forEach(name -> lifecycle.keepSettings(FENCE, 0, name));
+        assertThat(lifecycle.restoreSettings(FENCE, 0, "roll"))
+                .as("the oldest of six")
+                .isFalse();
+        assertThatExceptionOfType(FencedException.class)
+                .isThrownBy(() -> lifecycle.restoreSettings(new Fence("older", 1), 0, "a"));
+    }
+
+    @Test
+    void restoresTheFileOfOneNode() {
+        KubernetesLifecycleBuilder builder = builder();
+        render().statefulSets().forEach(builder::statefulSet);
+        KubernetesLifecycle lifecycle = builder.build();
+        String before = file("shop-broker-b-1.properties");
+
+        for (int node : List.of(12, 14, 14)) {
+            lifecycle.keepSettings(FENCE, node, "roll");
+            lifecycle.applyConfig(FENCE, node, ConfigChange.setting("num.io.threads", "many"));
+        }
+
+        assertThat(lifecycle.restoreSettings(FENCE, 14, "roll")).isTrue();
+        assertThat(file("shop-broker-b-1.properties")).isEqualTo(before);
+        assertThat(file("shop-broker-b-0.properties")).contains("num.io.threads=many");
+        assertThat(Template.of(template("shop-broker-b"), "kafka").flatMap(Template::clusterId))
+                .contains("q1Sh-9_ISia_zwGINzRvyQ");
+    }
+
+    private String file(String name) {
+        return CLIENT.configMaps()
+                .inNamespace(namespace)
+                .withName("shop-broker-b")
+                .get()
+                .getData()
+                .getOrDefault(name, "");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"apache/kafka:4.0.2, CLUSTER_ID, true", "apache/kafka:4.0.2, OTHER, false", "a:3.6.2, CLUSTER_ID, false"
+    })
+    void knowsTheClusterIdOnlyWhereKafkaVerifiesIt(String image, String variable, boolean known) {
+        String container = "image: '" + image + "', env: [{name: " + variable + ", value: q1Sh-9_ISia_zwGINzRvyQ}]";
+        KubernetesLifecycle lifecycle = set(container).build();
+        create("{apiVersion: v1, kind: Pod, metadata: {name: set-0}, spec: {containers: [{name: kafka, " + container
+                + "}]}, status: {containerStatuses: [{name: kafka, state: {running: {}}}]}}");
+
+        assertThat(lifecycle.clusterId(0).orElse("")).isEqualTo(known ? "q1Sh-9_ISia_zwGINzRvyQ" : "");
+        assertThat(lifecycle.clusterId(1).value()).as("no pod").isEmpty();
+    }
+
+    @Test
     void neverTakesThePodOfOneNodeForAnother() {
         render();
         KubernetesLifecycle overlapping = builder()

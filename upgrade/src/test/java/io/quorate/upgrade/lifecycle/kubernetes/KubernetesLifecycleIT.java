@@ -18,6 +18,7 @@ import io.fabric8.kubernetes.client.server.mock.KubernetesCrudDispatcher;
 import io.fabric8.kubernetes.client.server.mock.KubernetesMockServer;
 import io.fabric8.mockwebserver.Context;
 import io.fabric8.mockwebserver.MockWebServer;
+import io.fabric8.mockwebserver.http.RecordedRequest;
 import io.quorate.time.Time;
 import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.lifecycle.Fence;
@@ -31,7 +32,9 @@ import io.quorate.upgrade.lifecycle.SwapOrder;
 import io.quorate.upgrade.version.KafkaVersion;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 import org.junit.jupiter.api.AfterEach;
@@ -144,6 +147,30 @@ class KubernetesLifecycleIT {
         assertThatExceptionOfType(LifecycleException.class)
                 .isThrownBy(() -> lifecycle.stop(FENCE, 100, stop(lifecycle.status(100))))
                 .withMessageContaining("still there");
+    }
+
+    @Test
+    void neitherShortensTheGracePeriodOfAPodNorGivesUpBeforeIt() throws InterruptedException {
+        client.pods().inNamespace(NAMESPACE).withName("broker-0").edit(pod -> pod.edit()
+                .editMetadata()
+                .withFinalizers("quorate.io/slow-shutdown")
+                .endMetadata()
+                .editSpec()
+                .withTerminationGracePeriodSeconds(70L)
+                .endSpec()
+                .build());
+
+        assertThatThrownBy(() -> lifecycle.stop(FENCE, 100, stop(lifecycle.status(100))))
+                .hasMessageContaining("still there PT1M40S");
+
+        List<String> deletions = new ArrayList<>();
+        for (int left = server.getRequestCount(); left > 0; left--) {
+            RecordedRequest request = server.takeRequest();
+            if (request.getMethod().equals("DELETE")) {
+                deletions.add(request.getUtf8Body());
+            }
+        }
+        assertThat(deletions).singleElement().asString().contains("\"gracePeriodSeconds\":70");
     }
 
     @Test
