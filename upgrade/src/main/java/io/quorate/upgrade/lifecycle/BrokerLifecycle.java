@@ -99,6 +99,18 @@ public interface BrokerLifecycle {
     }
 
     /**
+     * Checks whether {@link #install} would find a release for the node. Changes nothing.
+     *
+     * @param nodeId which node
+     * @param version which release
+     * @return why it cannot be installed, or nothing if it can. Without: the plan warns, and a missing release is noticed only when
+     *     the node is upgraded
+     */
+    default Observed<Optional<String>> installObstacle(int nodeId, KafkaVersion version) {
+        return notAvailable("release " + version + " on node " + nodeId);
+    }
+
+    /**
      * Asks whether a release will start with the node's static configuration. Changes nothing.
      *
      * @param nodeId which node

@@ -6,7 +6,6 @@ import io.quorate.cluster.Broker;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.ControllerEndpoint;
 import io.quorate.cluster.Endpoint;
-import io.quorate.cluster.Gap;
 import io.quorate.cluster.InterBrokerProtocol;
 import io.quorate.cluster.MetadataQuorum;
 import io.quorate.cluster.NodeSoftware;
@@ -19,7 +18,7 @@ import io.quorate.internal.admin.AdminCalls;
 import io.quorate.observe.ClusterObserver;
 import io.quorate.observe.KafkaVersionProbe;
 import io.quorate.upgrade.lifecycle.BrokerLifecycle;
-import io.quorate.upgrade.plan.HostFacts;
+import io.quorate.upgrade.lifecycle.NodeStatus;
 import io.quorate.upgrade.plan.UpgradeSurvey;
 import io.quorate.upgrade.version.DetectedVersion;
 import io.quorate.upgrade.version.Era;
@@ -47,8 +46,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread-safe. The caller owns {@code Admin} and closes it.
  */
 public final class UpgradeObserver {
-    private static final String DEPRECATED = "kafka.network:type=RequestMetrics,name=DeprecatedRequestsPerSec,*";
-
     private final Admin admin;
     private final @Nullable BrokerLifecycle lifecycle;
     private final Optional<KafkaVersion> target;
@@ -106,21 +103,20 @@ public final class UpgradeObserver {
         Nodes nodes = nodes(state);
         Map<Integer, NodeSoftware> software = nodes.software();
         Era era = era(state, software);
-        Map<Integer, DetectedVersion> versions = versions(state, software);
+        HostReader hosts = new HostReader(lifecycle, target);
+        Map<Integer, DetectedVersion> versions = versions(state, software, hosts);
         Map<Integer, InterBrokerProtocol> protocols = new TreeMap<>();
         software.forEach((node, seen) -> seen.protocol().value().ifPresent(found -> protocols.put(node, found)));
-        Map<Integer, Observed<List<String>>> clients = oldClients(versions.keySet());
         TrafficReader traffic =
                 new TrafficReader(calls.leaders(state.topics().orElse(Map.of()).values()));
         UpgradeSurvey.Builder survey = UpgradeSurvey.builder(state, era)
                 .versions(versions)
                 .protocols(protocols)
-                .hosts(hosts(versions.keySet(), clients))
-                .oldClients(clients)
                 .migratingControllers(
                         new MigrationReader(nodes.probe(), lifecycle).read(nodes.brokers(), nodes.voters()))
                 .hangingTransactions(new TransactionReader(calls).read())
                 .traffic(traffic.read(partitions(state), state.observedAt()));
+        hosts.addTo(survey);
         var groups =
                 ConsumerGroups.builder(admin).callTimeout(callTimeout).build().observe();
         survey.groups(groups.value()
@@ -206,7 +202,8 @@ public final class UpgradeObserver {
         return zookeeper && !kraft ? Era.ZOOKEEPER : Era.KRAFT;
     }
 
-    private Map<Integer, DetectedVersion> versions(ClusterState state, Map<Integer, NodeSoftware> software) {
+    private Map<Integer, DetectedVersion> versions(
+            ClusterState state, Map<Integer, NodeSoftware> software, HostReader hosts) {
         VersionDetection detection = VersionDetection.using(table);
         Map<Integer, DetectedVersion> versions = new TreeMap<>();
         for (Broker broker : state.brokers().orElse(List.of())) {
@@ -215,15 +212,12 @@ public final class UpgradeObserver {
                     DetectedVersion.unknown(broker.nodeId(), "it is down, and no lifecycle reports it"));
         }
         software.forEach((node, seen) -> versions.put(node, detection.detect(seen)));
-        versions.replaceAll((node, seen) -> installed(node)
+        // The lifecycle knows the patch number, which no protocol tells.
+        versions.replaceAll((node, seen) -> hosts.readStatus(node)
+                .flatMap(NodeStatus::version)
                 .map(told -> both(seen, told, software.containsKey(node)))
                 .orElse(seen));
         return versions;
-    }
-
-    /** The lifecycle knows the patch number, which no protocol tells. */
-    private Optional<KafkaVersion> installed(int node) {
-        return lifecycle == null ? Optional.empty() : lifecycle.status(node).version();
     }
 
     /** What a node says of itself and what is installed must agree, or nobody knows what it runs. */
@@ -235,38 +229,6 @@ public final class UpgradeObserver {
                 : DetectedVersion.unknown(
                         seen.nodeId(),
                         "it says " + seen.describe() + " (" + seen.evidence() + "), and its lifecycle " + told);
-    }
-
-    private Map<Integer, HostFacts> hosts(Set<Integer> nodes, Map<Integer, Observed<List<String>>> clients) {
-        Map<Integer, HostFacts> hosts = new TreeMap<>();
-        if (lifecycle != null && target.isPresent()) {
-            for (int node : nodes) {
-                hosts.put(
-                        node,
-                        new HostFacts(
-                                lifecycle.javaVersion(node),
-                                lifecycle.validateConfig(node, target.get()),
-                                deprecated(node, clients)));
-            }
-        }
-        return hosts;
-    }
-
-    /** Lifecycles of before know no more than a sum. */
-    private Observed<Double> deprecated(int node, Map<Integer, Observed<List<String>>> clients) {
-        Observed<List<String>> named = clients.get(node);
-        return lifecycle == null || (named != null && named.value().isPresent())
-                ? Observed.unavailable(new Gap(DEPRECATED, Gap.Kind.NOT_ASKED, "the clients are known by name"))
-                : lifecycle.metric(node, DEPRECATED, "Count");
-    }
-
-    private Map<Integer, Observed<List<String>>> oldClients(Set<Integer> nodes) {
-        Map<Integer, Observed<List<String>>> clients = new TreeMap<>();
-        if (lifecycle != null && target.isPresent()) {
-            OldClientReader reader = new OldClientReader(lifecycle);
-            nodes.forEach(node -> clients.put(node, reader.read(node)));
-        }
-        return clients;
     }
 
     /** It is only kept for the end: where it is not told, it goes when its turn comes. */

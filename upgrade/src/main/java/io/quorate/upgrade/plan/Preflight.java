@@ -31,6 +31,7 @@ public final class Preflight {
             ReleaseTable table) {
         Findings findings = new Findings(request.overrides());
         new NodeChecks(survey, request).check(findings, path, table);
+        new HostChecks(survey, request).check(findings);
         new MigrationCheck(survey, request.target()).check(findings);
         new PartitionChecks(survey.state(), request.policy()).check(findings);
         new ConfigChecks(survey, request).check(findings, finalization);

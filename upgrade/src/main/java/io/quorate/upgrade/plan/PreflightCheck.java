@@ -48,7 +48,9 @@ public enum PreflightCheck {
     /** Now is not busier than the recent past. */
     TRAFFIC,
     /** What the upgrade takes for granted and no protocol shows. */
-    ASSUMPTIONS;
+    ASSUMPTIONS,
+    /** The lifecycle can read the status of every node, and every host has the target release. */
+    HOSTS;
 
     /**
      * Returns the id to name the check by, in overrides and reports.

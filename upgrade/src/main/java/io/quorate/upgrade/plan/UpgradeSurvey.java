@@ -5,6 +5,7 @@ import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.InterBrokerProtocol;
 import io.quorate.cluster.Observed;
+import io.quorate.upgrade.lifecycle.NodeStatus;
 import io.quorate.upgrade.version.DetectedVersion;
 import io.quorate.upgrade.version.Era;
 import io.quorate.upgrade.version.ReleaseLine;
@@ -23,6 +24,8 @@ public final class UpgradeSurvey {
     private final Map<Integer, DetectedVersion> versions;
     private final Map<Integer, InterBrokerProtocol> protocols;
     private final Map<Integer, HostFacts> hosts;
+    private final Map<Integer, NodeStatus> statuses;
+    private final Map<Integer, Observed<Optional<String>>> installObstacles;
     private final Map<Integer, Observed<List<String>>> oldClients;
     private final Observed<Set<String>> groups;
     private final Observed<List<String>> hangingTransactions;
@@ -37,6 +40,8 @@ public final class UpgradeSurvey {
         this.versions = Map.copyOf(builder.versions);
         this.protocols = Map.copyOf(builder.protocols);
         this.hosts = Map.copyOf(builder.hosts);
+        this.statuses = Map.copyOf(builder.statuses);
+        this.installObstacles = Map.copyOf(builder.installObstacles);
         this.oldClients = Map.copyOf(builder.oldClients);
         this.groups = builder.groups;
         this.hangingTransactions = builder.hangingTransactions;
@@ -105,6 +110,16 @@ public final class UpgradeSurvey {
         return hosts;
     }
 
+    /** {@return the status of each node by its id, as the lifecycle reports it; empty without a lifecycle} */
+    public Map<Integer, NodeStatus> statuses() {
+        return statuses;
+    }
+
+    /** {@return by node id, why the target cannot be installed, or nothing if it can; empty without a lifecycle or a target} */
+    public Map<Integer, Observed<Optional<String>>> installObstacles() {
+        return installObstacles;
+    }
+
     /**
      * Returns the clients that Kafka 4.0 does not answer any more.
      *
@@ -159,6 +174,8 @@ public final class UpgradeSurvey {
                 .versions(versions)
                 .protocols(protocols)
                 .hosts(hosts)
+                .statuses(statuses)
+                .installObstacles(installObstacles)
                 .oldClients(oldClients)
                 .groups(groups)
                 .hangingTransactions(hangingTransactions)
@@ -176,6 +193,8 @@ public final class UpgradeSurvey {
         private Map<Integer, DetectedVersion> versions = Map.of();
         private Map<Integer, InterBrokerProtocol> protocols = Map.of();
         private Map<Integer, HostFacts> hosts = Map.of();
+        private Map<Integer, NodeStatus> statuses = Map.of();
+        private Map<Integer, Observed<Optional<String>>> installObstacles = Map.of();
         private Map<Integer, Observed<List<String>>> oldClients = Map.of();
         private Observed<Set<String>> groups = notAsked("consumer groups");
         private Observed<List<String>> hangingTransactions = notAsked("transactions");
@@ -223,6 +242,28 @@ public final class UpgradeSurvey {
          */
         public Builder hosts(Map<Integer, HostFacts> byNode) {
             this.hosts = byNode;
+            return this;
+        }
+
+        /**
+         * Sets the status of each node. If not set, the plan warns that hosts were not checked.
+         *
+         * @param byNode statuses by node id
+         * @return this builder
+         */
+        public Builder statuses(Map<Integer, NodeStatus> byNode) {
+            this.statuses = byNode;
+            return this;
+        }
+
+        /**
+         * Sets why the target cannot be installed. If not set, the plan warns that this was not checked.
+         *
+         * @param byNode the reason by node id, or nothing where it can be installed
+         * @return this builder
+         */
+        public Builder installObstacles(Map<Integer, Observed<Optional<String>>> byNode) {
+            this.installObstacles = byNode;
             return this;
         }
 

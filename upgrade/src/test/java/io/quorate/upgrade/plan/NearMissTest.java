@@ -8,6 +8,7 @@ import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.LogDir;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.OngoingReassignment;
+import io.quorate.upgrade.lifecycle.NodeStatus;
 import io.quorate.upgrade.version.DetectedVersion;
 import io.quorate.upgrade.version.Era;
 import io.quorate.upgrade.version.KafkaVersion;
@@ -115,6 +116,7 @@ class NearMissTest {
                 sketch -> sketch.brokerConfig(1, "replica.fetch.backoff.ms", "500"),
                 sketch -> sketch.brokerConfig(1, "replica.fetch.backoff.ms", "499")));
         cases.add(surveys(PreflightCheck.TRAFFIC, traffic(151), traffic(150)));
+        cases.add(surveys(PreflightCheck.HOSTS, installing(Optional.of("missing")), installing(Optional.empty())));
         return cases.stream();
     }
 
@@ -183,6 +185,13 @@ class NearMissTest {
         HostFacts facts =
                 new HostFacts(Observed.present(java), Observed.present(List.of()), Observed.present(oldRequests));
         return survey(healthy()).hosts(Map.of(1, facts, 2, facts, 3, facts));
+    }
+
+    private static UpgradeSurvey.Builder installing(Optional<String> obstacle) {
+        Map<Integer, NodeStatus> statuses = new HashMap<>();
+        List.of(1, 2, 3).forEach(node -> statuses.put(node, NodeStatus.running(node, "1@1", Optional.empty())));
+        Observed<Optional<String>> told = Observed.present(obstacle);
+        return survey(healthy()).statuses(statuses).installObstacles(Map.of(1, told, 2, told, 3, told));
     }
 
     private static UpgradeSurvey.Builder free(long ofThousand) {

@@ -1,0 +1,90 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.upgrade.plan;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.cluster.Gap;
+import io.quorate.cluster.Observed;
+import io.quorate.upgrade.lifecycle.NodeStatus;
+import io.quorate.upgrade.plan.PreflightFinding.Severity;
+import io.quorate.upgrade.version.Era;
+import io.quorate.upgrade.version.KafkaVersion;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class HostChecksTest {
+    private static final UpgradeRequest UPGRADE =
+            UpgradeRequest.to(KafkaVersion.of("4.3.1")).build();
+
+    private final Sketch cluster = Sketch.ofBrokers(3).voters(1, 2, 3).level("metadata.version", 21);
+    private final Map<Integer, NodeStatus> statuses = new HashMap<>();
+    private final Map<Integer, Observed<Optional<String>>> obstacles = new HashMap<>();
+
+    @BeforeEach
+    void allHostsAreReady() {
+        for (int node = 1; node <= 3; node++) {
+            statuses.put(node, NodeStatus.running(node, "1@1", Optional.empty()));
+            obstacles.put(node, Observed.present(Optional.empty()));
+        }
+    }
+
+    @Test
+    void aMissingReleaseBlocks() {
+        obstacles.put(2, Observed.present(Optional.of("it is not unpacked")));
+        assertThat(finding(UPGRADE).describe())
+                .contains("FAILED: 4.3.1 cannot be installed on node 2: it is not unpacked", "plan again");
+
+        statuses.put(3, NodeStatus.unknown(3, "Connection refused"));
+        assertThat(finding(UPGRADE).saw()).as("all at once").hasSize(2);
+    }
+
+    @Test
+    void anUnknownStatusBlocksUpgradesAndRestarts() {
+        statuses.put(3, NodeStatus.unknown(3, "Connection refused"));
+
+        assertThat(finding(UPGRADE).describe()).contains("FAILED: the status of node 3 is unknown: Connection refused");
+        assertThat(finding(UpgradeRequest.restart().build()).blocks()).isTrue();
+    }
+
+    @Test
+    void aStoppedNodeBlocksOnlyIfItsBrokerIsOnline() {
+        statuses.put(3, NodeStatus.stopped(3, Optional.empty()));
+        assertThat(finding(UPGRADE).describe()).contains("FAILED: broker 3 is online");
+
+        cluster.fenced(3);
+        assertThat(finding(UPGRADE).severity()).isEqualTo(Severity.PASSED);
+    }
+
+    @Test
+    void whatALifecycleCannotTellIsAWarning() {
+        obstacles.put(1, Observed.unavailable(new Gap("release", Gap.Kind.UNSUPPORTED, "old script")));
+        obstacles.remove(2);
+        statuses.remove(3);
+        assertThat(finding(UPGRADE).severity()).isEqualTo(Severity.WARNING);
+        assertThat(finding(UPGRADE).saw()).hasSize(3);
+
+        statuses.clear();
+        assertThat(finding(UPGRADE).severity()).isEqualTo(Severity.WARNING);
+    }
+
+    @Test
+    void aRestartNeedsNoRelease() {
+        obstacles.clear();
+
+        assertThat(finding(UpgradeRequest.restart().build()).severity()).isEqualTo(Severity.PASSED);
+    }
+
+    private PreflightFinding finding(UpgradeRequest request) {
+        UpgradeSurvey survey = cluster.survey(Era.KRAFT, "3.9.2")
+                .statuses(statuses)
+                .installObstacles(obstacles)
+                .build();
+        return UpgradePlanner.targeting(request).plan(survey).preflight().findings().stream()
+                .filter(found -> found.check() == PreflightCheck.HOSTS)
+                .findFirst()
+                .orElseThrow();
+    }
+}
