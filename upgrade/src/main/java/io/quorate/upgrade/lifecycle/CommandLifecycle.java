@@ -9,57 +9,78 @@ import io.quorate.time.Time;
 import io.quorate.upgrade.lifecycle.CommandRunner.Finished;
 import io.quorate.upgrade.version.KafkaVersion;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.function.Function;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
- * Stops, updates and starts nodes by running commands that you name: a script on this host, or on others through {@code ssh}. Each command is an
- * argument list; no shell reads it on this side. In every argument these names are filled in: {@code {node}}, {@code {host}},
- * {@code {runId}}, {@code {token}}, and where it makes sense {@code {version}}, {@code {startId}}, {@code {clusterId}} and {@code {name}}. What is filled in is one
- * harmless word or the call fails.
+ * Stops, updates and starts nodes by running commands. {@link #overSsh} calls the script {@code quorate-node} on each host; see
+ * docs/upgrades/hosts.md. {@link #builder} takes commands of your own.
+ *
+ * <p>Each command is an argument list; no shell reads it on this side. These names are filled in: {@code {node}}, {@code {host}} and,
+ * where they apply, {@code {runId}}, {@code {token}}, {@code {version}}, {@code {startId}}, {@code {clusterId}} and {@code {name}}. A
+ * value that is not one shell-safe word fails the call.
  *
  * <p>What a command has to do (exit code 0: done; 75: refused because a higher token was seen, with the owner as
  * {@code runId/token} in the last line that it prints; any other: failed):
  * <ul>
  *   <li>status: print {@code state=RUNNING} or {@code state=STOPPED}, {@code startId=} with something that differs from start to
- *       start (process id and start time), {@code version=} with what runs or would run, if known {@code exitCode=} and
- *       {@code lastError=}. Anything else is an unknown state, and nothing is done to such a node.
- *   <li>stop: ask the process {@code {startId}} to end. It need not wait: the status is looked at until the process is gone.
+ *       start (process id and start time), {@code version=} with what runs or would run and, if known, {@code nodeId=}, {@code exitCode=}
+ *       and {@code lastError=}. Anything else, or another node's id, is an unknown state, and nothing is done to such a node.
+ *       For the checks before a run, it may also print {@code clusterId=} from {@code meta.properties}, {@code releases=} with the
+ *       comma-separated versions that can be installed, and {@code obstacle.VERSION=} with the reason why one cannot.
+ *   <li>stop: ask the process {@code {startId}} to end. It need not wait: the status is polled until the process is gone.
  *       With systemd set {@code TimeoutStopSec=infinity}, or a slow controlled shutdown is killed.
  *   <li>kill: end it at once. Without one, {@link StopMode#KILL} is refused.
  *   <li>install: make the next start run {@code {version}}, for example by swapping a symlink.
- *   <li>configure: read lines {@code set key=value} and {@code unset key} from standard input, and change
+ *   <li>configure: read lines {@code set key=value} and {@code unset key} (UTF-8, not escaped) from standard input, and change
  *       {@code server.properties} in one step.
  *   <li>start: start it, and not restart it.
  *   <li>metrics: read a name or pattern of MBeans and an attribute from standard input, each on a line, and print
  *       {@code name:attribute=value} for each that there is.
- *   <li>format, wipe, keep, restore: needed to leave ZooKeeper alone. Format the storage for {@code {clusterId}} unless it is; delete
- *       what a controller has written; keep a copy of {@code server.properties} as {@code {name}} unless there is one; bring it
- *       back, or end with exit code 3 if there is none.
+ *   <li>keep, restore: keep a copy of {@code server.properties} as {@code {name}} unless there is one; restore it, or end with exit
+ *       code 3 if there is none.
+ *   <li>format, wipe: format the storage for {@code {clusterId}} unless it is formatted; delete what a controller has written.
  * </ul>
  *
- * <p>docs/upgrades.md has a script for systemd that does all of this. Thread-safe.
+ * <p>Thread-safe.
  */
 public final class CommandLifecycle implements BrokerLifecycle {
-    private static final Duration LOOK = Duration.ofMillis(250);
-    private static final int FENCED = 75;
-    private static final int NOTHING_KEPT = 3;
-    private static final Pattern OWNER = Pattern.compile("(.+)/([0-9]{1,18})");
+    private static final Duration POLL = Duration.ofMillis(250);
 
-    private final CommandLifecycleBuilder settings;
+    private final NodeCommands commands;
     private final FenceGuard guard = new FenceGuard();
     private final Time time;
 
     CommandLifecycle(CommandLifecycleBuilder settings, Time time) {
-        this.settings = settings;
+        this.commands = new NodeCommands(settings);
         this.time = time;
+    }
+
+    /**
+     * Returns a lifecycle that calls {@code quorate-node} on each host through {@code ssh}, with the ssh configuration of the user
+     * who runs this process. Runs no command yet.
+     *
+     * @param hosts the host of each node id: a name, an address, an alias of the ssh configuration, or {@code user@host}
+     * @return the lifecycle
+     * @throws IllegalArgumentException if a host is invalid
+     */
+    public static CommandLifecycle overSsh(Map<Integer, String> hosts) {
+        return sshBuilder(hosts).build();
+    }
+
+    /**
+     * Returns a builder for {@link #overSsh} with another user, port, script path, ssh options or {@code sudo}.
+     *
+     * @param hosts the host of each node id
+     * @return the builder
+     * @throws IllegalArgumentException if a host is invalid
+     */
+    public static SshLifecycleBuilder sshBuilder(Map<Integer, String> hosts) {
+        return new SshLifecycleBuilder(hosts);
     }
 
     /**
@@ -75,10 +96,10 @@ public final class CommandLifecycle implements BrokerLifecycle {
     @Override
     public NodeStatus status(int nodeId) {
         try {
-            Finished status = run(nodeId, Step.STATUS, values(nodeId), "");
+            Finished status = commands.run(nodeId, Step.STATUS, Map.of(), "");
             return status.exitCode() == 0
                     ? new NodeAnswer(status.lines()).status(nodeId)
-                    : NodeStatus.unknown(nodeId, "the status command ended with " + describe(status));
+                    : NodeStatus.unknown(nodeId, "the status command ended with " + status.describe());
         } catch (LifecycleException e) {
             return NodeStatus.unknown(nodeId, String.valueOf(e.getMessage()));
         }
@@ -91,9 +112,7 @@ public final class CommandLifecycle implements BrokerLifecycle {
             return;
         }
         Step step = request.mode() == StopMode.KILL ? Step.KILL : Step.STOP;
-        Map<String, String> values = values(nodeId, fence);
-        values.put("startId", request.startId());
-        act(fence, nodeId, step, values, "");
+        commands.change(fence, nodeId, step, Map.of("startId", request.startId()));
         if (!awaitGone(nodeId, request)) {
             throw new LifecycleException(
                     nodeId,
@@ -111,7 +130,7 @@ public final class CommandLifecycle implements BrokerLifecycle {
 
     private boolean awaitGone(int nodeId, StopRequest request) {
         try {
-            return Poller.every(LOOK, time)
+            return Poller.every(POLL, time)
                     .timeout(request.timeout())
                     .until("node " + nodeId + " to stop", () -> isGone(nodeId, request), gone -> gone)
                     .isMet();
@@ -123,19 +142,22 @@ public final class CommandLifecycle implements BrokerLifecycle {
     @Override
     public void install(Fence fence, int nodeId, KafkaVersion version) {
         guard.check(fence, nodeId);
-        Map<String, String> values = values(nodeId, fence);
-        values.put("version", version.toString());
-        act(fence, nodeId, Step.INSTALL, values, "");
+        commands.change(fence, nodeId, Step.INSTALL, Map.of("version", version.toString()));
     }
 
     @Override
     public void applyConfig(Fence fence, int nodeId, ConfigChange change) {
         guard.check(fence, nodeId);
+        if (change.set().keySet().stream().anyMatch(key -> key.isEmpty() || key.contains("="))) {
+            // The key is not named: it is probably a whole "key=value", and the value may be a secret.
+            throw new LifecycleException(
+                    nodeId, "Did not configure node " + nodeId + ": a key is empty or contains '='.", null);
+        }
         StringBuilder input = new StringBuilder();
         change.set().forEach((key, value) -> input.append(line(nodeId, "set " + key + "=" + value)));
         change.unset().forEach(key -> input.append(line(nodeId, "unset " + key)));
         if (!change.isEmpty()) {
-            act(fence, nodeId, Step.CONFIGURE, values(nodeId, fence), input.toString());
+            commands.configure(fence, nodeId, input.toString(), change.set().values());
         }
     }
 
@@ -164,58 +186,73 @@ public final class CommandLifecycle implements BrokerLifecycle {
                             + ". A second one on the same log dirs would destroy them: see that status works.",
                     null);
         }
-        act(fence, nodeId, Step.START, values(nodeId, fence), "");
+        commands.change(fence, nodeId, Step.START, Map.of());
     }
 
     @Override
     public Optional<String> migrationObstacle() {
         List<String> missing = List.of(Step.FORMAT, Step.WIPE, Step.KEEP, Step.RESTORE).stream()
-                .filter(step -> settings.command(step).isEmpty())
+                .filter(step -> !commands.has(step))
                 .map(Step::describe)
                 .toList();
-        return missing.isEmpty()
+        if (!missing.isEmpty()) {
+            return Optional.of("CommandLifecycle has no command for " + missing + "; give them to its builder.");
+        }
+        List<Integer> outdated = commands.nodesWithFirstScript();
+        return outdated.isEmpty()
                 ? Optional.empty()
-                : Optional.of("CommandLifecycle has no command for " + missing + "; give them to its builder.");
+                : Optional.of("The script quorate-node of nodes " + outdated
+                        + " cannot format storage or keep settings; install the current one there.");
     }
 
     @Override
     public void formatStorage(Fence fence, int nodeId, String clusterId) {
         guard.check(fence, nodeId);
-        Map<String, String> values = values(nodeId, fence);
-        values.put("clusterId", clusterId);
-        act(fence, nodeId, Step.FORMAT, values, "");
+        commands.change(fence, nodeId, Step.FORMAT, Map.of("clusterId", clusterId));
     }
 
     @Override
     public void wipeStorage(Fence fence, int nodeId) {
         guard.check(fence, nodeId);
-        act(fence, nodeId, Step.WIPE, values(nodeId, fence), "");
+        commands.change(fence, nodeId, Step.WIPE, Map.of());
     }
 
     @Override
     public void keepSettings(Fence fence, int nodeId, String name) {
         guard.check(fence, nodeId);
-        Map<String, String> values = values(nodeId, fence);
-        values.put("name", name);
-        act(fence, nodeId, Step.KEEP, values, "");
+        commands.change(fence, nodeId, Step.KEEP, Map.of("name", name));
     }
 
     @Override
     public boolean restoreSettings(Fence fence, int nodeId, String name) {
         guard.check(fence, nodeId);
-        Map<String, String> values = values(nodeId, fence);
-        values.put("name", name);
-        Finished finished = run(nodeId, Step.RESTORE, values, "");
-        if (finished.exitCode() == NOTHING_KEPT) {
-            return false;
-        }
-        demandDone(finished, fence, nodeId, Step.RESTORE);
-        return true;
+        return commands.restore(fence, nodeId, name);
+    }
+
+    @Override
+    public Observed<Optional<String>> installObstacle(int nodeId, KafkaVersion version) {
+        return fromStatus(nodeId, "releases", answer -> answer.installObstacle(version));
+    }
+
+    @Override
+    public Observed<String> clusterId(int nodeId) {
+        return fromStatus(nodeId, "cluster id", answer -> answer.text("clusterId"));
+    }
+
+    /** These come with the status, so that a set-up of earlier releases gets them by updating only the script. */
+    private <T> Observed<T> fromStatus(int nodeId, String what, Function<NodeAnswer, Optional<T>> part) {
+        String subject = what + " of node " + nodeId;
+        Observed<NodeAnswer> answer = commands.read(nodeId, Step.STATUS, printed -> new NodeAnswer(printed.lines()));
+        Gap gap = answer.gaps().stream()
+                .map(failure -> new Gap(subject, failure.kind(), failure.cause()))
+                .findFirst()
+                .orElseGet(() -> new Gap(subject, Gap.Kind.UNSUPPORTED, "not reported by the status command"));
+        return answer.value().flatMap(part).map(Observed::present).orElseGet(() -> Observed.unavailable(gap));
     }
 
     @Override
     public Observed<OptionalLong> latestMetadataSnapshot(int nodeId) {
-        return ask(
+        return commands.read(
                 nodeId,
                 Step.SNAPSHOT,
                 printed -> printed.lines().isEmpty()
@@ -225,18 +262,19 @@ public final class CommandLifecycle implements BrokerLifecycle {
 
     @Override
     public Observed<Integer> javaVersion(int nodeId) {
-        return ask(
+        return commands.read(
                 nodeId, Step.JAVA, printed -> Integer.valueOf(printed.output().strip()));
     }
 
     @Override
     public Observed<List<String>> loggedErrors(int nodeId) {
-        return ask(nodeId, Step.ERRORS, Finished::lines);
+        return commands.read(nodeId, Step.ERRORS, Finished::lines);
     }
 
     @Override
     public Observed<List<String>> serverLog(int nodeId) {
-        return ask(nodeId, Step.LOG, printed -> printed.output().lines().toList());
+        return commands.read(
+                nodeId, Step.LOG, printed -> printed.output().lines().toList());
     }
 
     @Override
@@ -254,87 +292,10 @@ public final class CommandLifecycle implements BrokerLifecycle {
 
     @Override
     public Observed<Map<String, Double>> metrics(int nodeId, String pattern, String attribute) {
-        return ask(
+        return commands.read(
                 nodeId,
                 Step.METRICS,
                 line(nodeId, pattern) + line(nodeId, attribute),
                 printed -> MetricLines.read(printed.lines(), attribute));
-    }
-
-    private <T> Observed<T> ask(int nodeId, Step step, Function<Finished, T> read) {
-        return ask(nodeId, step, "", read);
-    }
-
-    private <T> Observed<T> ask(int nodeId, Step step, String input, Function<Finished, T> read) {
-        String subject = step.describe() + " of node " + nodeId;
-        if (settings.command(step).isEmpty()) {
-            return Observed.unavailable(new Gap(subject, Gap.Kind.UNSUPPORTED, "no command was given for it"));
-        }
-        try {
-            Finished printed = run(nodeId, step, values(nodeId), input);
-            return printed.exitCode() == 0
-                    ? Observed.present(read.apply(printed))
-                    : Observed.unavailable(new Gap(subject, Gap.Kind.FAILED, describe(printed)));
-        } catch (LifecycleException | IllegalArgumentException e) {
-            return Observed.unavailable(new Gap(subject, Gap.Kind.FAILED, String.valueOf(e.getMessage())));
-        }
-    }
-
-    private void act(Fence fence, int nodeId, Step step, Map<String, String> values, String input) {
-        demandDone(run(nodeId, step, values, input), fence, nodeId, step);
-    }
-
-    private static void demandDone(Finished finished, Fence fence, int nodeId, Step step) {
-        if (finished.exitCode() == FENCED) {
-            throw new FencedException(nodeId, fence, owner(finished, fence));
-        }
-        if (finished.exitCode() != 0) {
-            throw new LifecycleException(
-                    nodeId,
-                    "Did not " + step.describe() + " node " + nodeId + ": the command ended with " + describe(finished)
-                            + ". Make it work by hand, then resume.",
-                    null);
-        }
-    }
-
-    private static Fence owner(Finished finished, Fence caller) {
-        List<String> lines = finished.lines();
-        Matcher owner = OWNER.matcher(lines.isEmpty() ? "" : lines.get(lines.size() - 1));
-        return owner.matches()
-                ? new Fence(owner.group(1), Math.max(1, Long.parseLong(owner.group(2))))
-                : new Fence("another", caller.token());
-    }
-
-    private Finished run(int nodeId, Step step, Map<String, String> values, String input) {
-        CommandTemplate command = settings.command(step)
-                .orElseThrow(() -> new LifecycleException(
-                        nodeId,
-                        "Did not " + step.describe() + " node " + nodeId
-                                + ": no command was given for it. Give one to the" + " builder.",
-                        null));
-        try {
-            return CommandRunner.run(nodeId, command.fill(values), input, settings.timeout());
-        } catch (IllegalArgumentException e) {
-            throw new LifecycleException(nodeId, String.valueOf(e.getMessage()), e);
-        }
-    }
-
-    private Map<String, String> values(int nodeId) {
-        Map<String, String> values = new HashMap<>();
-        values.put("node", Integer.toString(nodeId));
-        values.put("host", settings.host(nodeId));
-        return values;
-    }
-
-    private Map<String, String> values(int nodeId, Fence fence) {
-        Map<String, String> values = values(nodeId);
-        values.put("runId", fence.runId());
-        values.put("token", Long.toString(fence.token()));
-        return values;
-    }
-
-    private static String describe(Finished finished) {
-        return "exit code " + finished.exitCode() + " and printed '"
-                + finished.output().strip() + "'";
     }
 }

@@ -19,6 +19,7 @@ public final class CommandLifecycleBuilder {
     private final SortedMap<Integer, String> hosts;
     private final Map<Step, CommandTemplate> commands;
     private Duration timeout = Duration.ofSeconds(60);
+    private boolean standardScript;
 
     CommandLifecycleBuilder(SortedMap<Integer, String> hosts) {
         this.hosts = new TreeMap<>(hosts);
@@ -29,6 +30,7 @@ public final class CommandLifecycleBuilder {
         this.hosts = new TreeMap<>(other.hosts);
         this.commands = new EnumMap<>(other.commands);
         this.timeout = other.timeout;
+        this.standardScript = other.standardScript;
     }
 
     /**
@@ -112,7 +114,8 @@ public final class CommandLifecycleBuilder {
     }
 
     /**
-     * Sets the command that keeps a copy of the configuration. If not set, the cluster stays with ZooKeeper.
+     * Sets the command that keeps a copy of the configuration. If not set, bad settings are not reverted from a copy, and the
+     * cluster cannot be migrated from ZooKeeper.
      *
      * @param arguments program and arguments
      * @return this
@@ -122,7 +125,7 @@ public final class CommandLifecycleBuilder {
     }
 
     /**
-     * Sets the command that brings such a copy back. If not set, the cluster stays with ZooKeeper.
+     * Sets the command that restores such a copy. It is needed whenever {@link #keep} is.
      *
      * @param arguments program and arguments
      * @return this
@@ -225,6 +228,17 @@ public final class CommandLifecycleBuilder {
 
     Optional<CommandTemplate> command(Step step) {
         return Optional.ofNullable(commands.get(step));
+    }
+
+    /** Declares that every command calls {@code quorate-node}, which may be an older one that lacks some of them. */
+    CommandLifecycleBuilder standardScript() {
+        standardScript = true;
+        return this;
+    }
+
+    /** The nodes whose hosts are known to have some release of {@code quorate-node}. */
+    List<Integer> nodesWithStandardScript() {
+        return standardScript ? List.copyOf(hosts.keySet()) : List.of();
     }
 
     Duration timeout() {

@@ -33,6 +33,15 @@ final class CommandRunner {
                     .filter(line -> !line.isEmpty())
                     .toList();
         }
+
+        /** How every release of {@code quorate-node} answers a command that it does not have. */
+        boolean isUnknownCommand() {
+            return exitCode == 2 && lines().stream().anyMatch(line -> line.startsWith("unknown: "));
+        }
+
+        String describe() {
+            return "exit code " + exitCode + " and printed '" + output.strip() + "'";
+        }
     }
 
     static Finished run(int nodeId, List<String> command, String input, Duration timeout) {

@@ -60,6 +60,10 @@ record CommandTemplate(List<String> arguments) {
             throw new IllegalArgumentException("Did not run " + arguments.get(0) + ": {" + name + "} would be '" + value
                     + "', which a shell at the other end may take for more than a word.");
         }
+        if (name.equals("host") && value.startsWith("-")) {
+            throw new IllegalArgumentException(
+                    "Did not run " + arguments.get(0) + ": host '" + value + "' would be read as an option.");
+        }
         return value;
     }
 }

@@ -27,6 +27,11 @@ final class NodeAnswer {
     }
 
     NodeStatus status(int nodeId) {
+        Optional<String> other = text("nodeId").filter(id -> !id.equals(Integer.toString(nodeId)));
+        if (other.isPresent()) {
+            return NodeStatus.unknown(
+                    nodeId, "its host runs node " + other.get() + "; correct the map of node ids to hosts");
+        }
         try {
             ProcessState state =
                     ProcessState.valueOf(text("state").orElse("none").toUpperCase(Locale.ROOT));
@@ -46,7 +51,18 @@ final class NodeAnswer {
         }
     }
 
-    private Optional<String> text(String key) {
+    /** Empty if the releases are not listed. An empty list means that the host has none. */
+    Optional<Optional<String>> installObstacle(KafkaVersion version) {
+        return Optional.ofNullable(values.get("releases")).map(releases -> {
+            if (List.of(releases.split("\\s*,\\s*", -1)).contains(version.toString())) {
+                return Optional.empty();
+            }
+            return text("obstacle." + version)
+                    .or(() -> Optional.of("it is not unpacked on the host, which has [" + releases + "]"));
+        });
+    }
+
+    Optional<String> text(String key) {
         return Optional.ofNullable(values.get(key)).filter(value -> !value.isEmpty());
     }
 }

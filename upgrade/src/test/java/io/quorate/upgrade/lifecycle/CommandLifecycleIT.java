@@ -211,7 +211,7 @@ class CommandLifecycleIT {
                 .waitFor();
     }
 
-    private static List<String> command(KafkaVersion version, String... mainAndArguments) {
+    static List<String> command(KafkaVersion version, String... mainAndArguments) {
         String classPath = KafkaDistribution.of(version.toString()).jars().stream()
                 .map(Path::toString)
                 .collect(Collectors.joining(File.pathSeparator));
@@ -247,7 +247,7 @@ class CommandLifecycleIT {
     }
 
     /** Not one of those that the system gives to clients: some client may have it when the broker starts, or starts again. */
-    private static int freePort(int from, int to) {
+    static int freePort(int from, int to) {
         return ThreadLocalRandom.current()
                 .ints(from, to)
                 .filter(CommandLifecycleIT::isFree)

@@ -116,6 +116,27 @@ class CommandLifecycleTest {
     }
 
     @Test
+    void hidesValuesThatAFailingCommandPrints() {
+        CommandLifecycle lifecycle = complete(builder().configure("bash", "-c", "cat; exit 1"));
+
+        assertThatExceptionOfType(LifecycleException.class)
+                .isThrownBy(() -> lifecycle.applyConfig(FENCE, 1, ConfigChange.setting("a.password", "hunter2")))
+                .withMessageContaining("a.password=[hidden]")
+                .withMessageNotContaining("hunter2");
+        assertThatExceptionOfType(LifecycleException.class)
+                .isThrownBy(() -> lifecycle.applyConfig(FENCE, 1, ConfigChange.setting("a.password=hunter2", "")))
+                .withMessageNotContaining("hunter2");
+    }
+
+    @Test
+    void refusesAHostThatLooksLikeAnOption() {
+        CommandLifecycle lifecycle =
+                complete(CommandLifecycle.builder(Map.of(1, "-v")).status("true", "{host}"));
+
+        assertThat(lifecycle.status(1).describe()).contains("UNKNOWN", "as an option");
+    }
+
+    @Test
     void isFencedByTheHostAndByItself() {
         CommandLifecycle lifecycle = complete(builder().install("bash", "-c", "echo run-2/9; exit 75"));
 

@@ -1,0 +1,139 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.upgrade.lifecycle;
+
+import io.quorate.cluster.Gap;
+import io.quorate.cluster.Observed;
+import io.quorate.upgrade.lifecycle.CommandRunner.Finished;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Runs the commands of a {@link CommandLifecycle}, and turns their exit codes into values, gaps and exceptions. */
+final class NodeCommands {
+    private static final int NOTHING_KEPT = 3;
+    private static final int FENCED = 75;
+    private static final Pattern OWNER = Pattern.compile("(.+)/([0-9]{1,18})");
+
+    /** Hiding shorter values, such as {@code 1}, would garble exit codes and node ids. */
+    private static final int SHORTEST_HIDDEN = 4;
+
+    private final CommandLifecycleBuilder settings;
+
+    NodeCommands(CommandLifecycleBuilder settings) {
+        this.settings = settings;
+    }
+
+    boolean has(Step step) {
+        return settings.command(step).isPresent();
+    }
+
+    void change(Fence fence, int nodeId, Step step, Map<String, String> values) {
+        requireDone(run(nodeId, step, with(fence, values), ""), fence, nodeId, step);
+    }
+
+    /** A command that fails may print its input, so the values are removed from the message. */
+    void configure(Fence fence, int nodeId, String input, Collection<String> values) {
+        try {
+            requireDone(run(nodeId, Step.CONFIGURE, with(fence, Map.of()), input), fence, nodeId, Step.CONFIGURE);
+        } catch (FencedException e) {
+            throw e;
+        } catch (LifecycleException e) {
+            String message = values.stream()
+                    .map(String::strip)
+                    .filter(value -> value.length() >= SHORTEST_HIDDEN)
+                    .sorted(Comparator.comparingInt(String::length).reversed())
+                    .reduce(String.valueOf(e.getMessage()), (text, value) -> text.replace(value, "[hidden]"));
+            throw new LifecycleException(nodeId, message, e.getCause());
+        }
+    }
+
+    boolean restore(Fence fence, int nodeId, String name) {
+        Finished finished = run(nodeId, Step.RESTORE, with(fence, Map.of("name", name)), "");
+        if (finished.exitCode() == NOTHING_KEPT) {
+            return false;
+        }
+        requireDone(finished, fence, nodeId, Step.RESTORE);
+        return true;
+    }
+
+    <T> Observed<T> read(int nodeId, Step step, Function<Finished, T> parse) {
+        return read(nodeId, step, "", parse);
+    }
+
+    <T> Observed<T> read(int nodeId, Step step, String input, Function<Finished, T> parse) {
+        String subject = step.describe() + " of node " + nodeId;
+        if (!has(step)) {
+            return Observed.unavailable(new Gap(subject, Gap.Kind.UNSUPPORTED, "no command was given for it"));
+        }
+        try {
+            Finished printed = run(nodeId, step, Map.of(), input);
+            return printed.exitCode() == 0 ? Observed.present(parse.apply(printed)) : gap(subject, printed);
+        } catch (LifecycleException | IllegalArgumentException e) {
+            return Observed.unavailable(new Gap(subject, Gap.Kind.FAILED, String.valueOf(e.getMessage())));
+        }
+    }
+
+    /** The first release of the script lacks format, wipe, keep and restore. It also lacks {@code log}, which is safe to try. */
+    List<Integer> nodesWithFirstScript() {
+        return settings.nodesWithStandardScript().stream()
+                .filter(node -> read(node, Step.LOG, Finished::exitCode).gaps().stream()
+                        .anyMatch(gap -> gap.kind() == Gap.Kind.UNSUPPORTED))
+                .toList();
+    }
+
+    private static <T> Observed<T> gap(String subject, Finished printed) {
+        return Observed.unavailable(
+                printed.isUnknownCommand()
+                        ? new Gap(subject, Gap.Kind.UNSUPPORTED, "the script on its host is too old for this")
+                        : new Gap(subject, Gap.Kind.FAILED, printed.describe()));
+    }
+
+    private static void requireDone(Finished finished, Fence fence, int nodeId, Step step) {
+        if (finished.exitCode() == FENCED) {
+            throw new FencedException(nodeId, fence, owner(finished, fence));
+        }
+        if (finished.exitCode() != 0) {
+            String why = finished.isUnknownCommand()
+                    ? "the script on its host does not have this command. Install the current quorate-node there."
+                    : "the command ended with " + finished.describe() + ". Make it work by hand, then resume.";
+            throw new LifecycleException(nodeId, "Did not " + step.describe() + " node " + nodeId + ": " + why, null);
+        }
+    }
+
+    private static Fence owner(Finished finished, Fence caller) {
+        List<String> lines = finished.lines();
+        Matcher owner = OWNER.matcher(lines.isEmpty() ? "" : lines.get(lines.size() - 1));
+        return owner.matches()
+                ? new Fence(owner.group(1), Math.max(1, Long.parseLong(owner.group(2))))
+                : new Fence("another", caller.token());
+    }
+
+    Finished run(int nodeId, Step step, Map<String, String> values, String input) {
+        Map<String, String> all = new HashMap<>(values);
+        all.put("node", Integer.toString(nodeId));
+        all.put("host", settings.host(nodeId));
+        CommandTemplate command = settings.command(step)
+                .orElseThrow(() -> new LifecycleException(
+                        nodeId,
+                        "Did not " + step.describe() + " node " + nodeId
+                                + ": no command was given for it. Give one to the builder.",
+                        null));
+        try {
+            return CommandRunner.run(nodeId, command.fill(all), input, settings.timeout());
+        } catch (IllegalArgumentException e) {
+            throw new LifecycleException(nodeId, String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    private static Map<String, String> with(Fence fence, Map<String, String> values) {
+        Map<String, String> all = new HashMap<>(values);
+        all.put("runId", fence.runId());
+        all.put("token", Long.toString(fence.token()));
+        return all;
+    }
+}

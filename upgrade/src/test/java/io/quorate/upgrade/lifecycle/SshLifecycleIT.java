@@ -1,0 +1,201 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.upgrade.lifecycle;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+
+import io.quorate.Quorate;
+import io.quorate.architecture.ReleasedFile;
+import io.quorate.cluster.Gap;
+import io.quorate.observe.ClusterObserver;
+import io.quorate.observe.ClusterWatch;
+import io.quorate.upgrade.Upgrades;
+import io.quorate.upgrade.execute.UpgradeExecution;
+import io.quorate.upgrade.journal.MemoryUpgradeJournal;
+import io.quorate.upgrade.journal.UpgradeJournal;
+import io.quorate.upgrade.plan.RestartPolicy;
+import io.quorate.upgrade.plan.UpgradePlan;
+import io.quorate.upgrade.plan.UpgradeRequest;
+import io.quorate.upgrade.version.KafkaVersion;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.apache.kafka.clients.admin.Admin;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The one-call set-up through a real {@code ssh} and {@code sshd}. */
+class SshLifecycleIT {
+    private static final String CLUSTER = "4L6g3nShT-eMCtK--X86sw";
+    private static final Fence FENCE = new Fence("set-up", 1);
+    private static final KafkaVersion OLD = KafkaVersion.of("4.3.0");
+    private static final KafkaVersion NEW = KafkaVersion.of("4.3.1");
+    private static final Duration SOON = Duration.ofMinutes(3);
+    private static final UpgradeRequest REQUEST = UpgradeRequest.to(NEW)
+            .policy(new RestartPolicy(RestartPolicy.DEFAULT.level(), 0, RestartPolicy.QuorumRule.MAY_BE_LOST, Set.of()))
+            .build();
+
+    @TempDir
+    private Path root;
+
+    @Test
+    void upgradesABrokerThatWasUnpackedFromATarball() throws IOException {
+        ScriptHost host = new ScriptHost(root, ScriptHost.CURRENT_SCRIPT);
+        try (LoopbackSshd sshd = sshd()) {
+            String broker = formatBroker(host);
+            CommandLifecycle nodes =
+                    sshd.client().script(host.launcher().toString()).build();
+            UpgradeJournal journal = new MemoryUpgradeJournal();
+            journal.open(CLUSTER).close(); // uses up the token of the set-up
+            nodes.start(FENCE, 1);
+            try (Admin admin = Admin.create(Map.of("bootstrap.servers", broker))) {
+                ClusterWatch.using(ClusterObserver.builder(admin).build())
+                        .await(state -> state.onlineBrokers().contains(1) ? List.of() : List.of("offline"), SOON);
+                Upgrades upgrades = Upgrades.of(Quorate.using(admin), nodes, journal);
+                assertThat(nodes.clusterId(1).value()).contains(CLUSTER);
+                assertThat(nodes.latestMetadataSnapshot(1).gaps()).isEmpty();
+                assertThat(upgrades.plan(REQUEST).preflight().blocking().toString())
+                        .contains("HOSTS", "4.3.1 cannot be installed on node 1");
+
+                unpack(host, NEW);
+                Files.delete(root.resolve("state/started")); // as with systemd, only the process can tell
+                assertThat(nodes.status(1).version())
+                        .as("although the symlink has been moved")
+                        .contains(OLD);
+                assertUnreadableHostsBlock(admin, sshd);
+
+                UpgradePlan plan = upgrades.plan(REQUEST);
+                try (UpgradeExecution run = upgrades.start(plan)) {
+                    run.await(SOON).throwIfFailed();
+                }
+                assertThat(nodes.status(1).version()).contains(NEW);
+                assertThat(root.resolve("server.log")).content().contains("Kafka version: 4.3.1");
+            }
+        } finally {
+            host.killNode();
+        }
+    }
+
+    private void assertUnreadableHostsBlock(Admin admin, LoopbackSshd sshd) {
+        Map<String, BrokerLifecycle> wrong = Map.of(
+                "exit code 127", sshd.client().script(root + "/missing").build(),
+                "no node 1", CommandLifecycle.overSsh(Map.of()));
+        wrong.forEach((why, nodes) -> assertThat(Upgrades.of(Quorate.using(admin), nodes, new MemoryUpgradeJournal())
+                        .plan(REQUEST)
+                        .preflight()
+                        .blocking()
+                        .toString())
+                .contains("the status of node 1 is unknown", why));
+    }
+
+    @Test
+    void keepsAndRestoresSettingsThroughSudo() throws IOException {
+        ScriptHost host = new ScriptHost(root, ScriptHost.CURRENT_SCRIPT);
+        host.program("bin/sudo", "echo \"$@\" >>" + root + "/sudo.log; shift 2; exec \"$@\"");
+        Files.writeString(host.config(), "a=1\n");
+        try (LoopbackSshd sshd = sshd()) {
+            CommandLifecycle nodes =
+                    sshd.client().sudo().script(host.launcher().toString()).build();
+
+            assertThat(nodes.restoreSettings(FENCE, 1, "before")).isFalse();
+            nodes.keepSettings(FENCE, 1, "before");
+            nodes.applyConfig(FENCE, 1, ConfigChange.setting("ssl.key.password", "hunter2 $(x)"));
+            assertThat(host.config()).hasContent("a=1\nssl.key.password=hunter2 $(x)");
+            assertThat(nodes.restoreSettings(FENCE, 1, "before")).isTrue();
+
+            assertThat(host.config()).hasContent("a=1");
+            assertThat(nodes.migrationObstacle()).isEmpty();
+            assertThat(root.resolve("sudo.log")).content().contains("configure").doesNotContain("hunter2");
+        }
+    }
+
+    @Test
+    void failsWithoutAPromptIfTheHostKeyIsUnknown() throws IOException {
+        try (LoopbackSshd sshd = sshd()) {
+            CommandLifecycle nodes =
+                    sshd.client().option("UserKnownHostsFile", "/dev/null").build();
+
+            assertThat(nodes.status(1).describe()).contains("UNKNOWN", "Host key verification failed");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"76c3d39, false", "2319528, true"})
+    void worksWithTheScriptOfAnEarlierRelease(String release, boolean keepsSettings) throws IOException {
+        ScriptHost host =
+                new ScriptHost(root, ReleasedFile.of(release + "/quorate-node").path());
+        Files.createDirectories(root.resolve("releases/4.3.1"));
+        Files.writeString(host.config(), "a=1\n");
+        try (LoopbackSshd sshd = sshd()) {
+            CommandLifecycle nodes =
+                    sshd.client().script(host.launcher().toString()).build();
+
+            nodes.install(FENCE, 1, NEW);
+            nodes.applyConfig(FENCE, 1, ConfigChange.setting("a", "2"));
+            nodes.start(FENCE, 1);
+            NodeStatus running = nodes.status(1);
+            nodes.stop(FENCE, 1, new StopRequest(running.startId().orElseThrow(), StopMode.CONTROLLED, SOON));
+
+            assertThat(running.version()).contains(NEW);
+            assertThat(host.config()).hasContent("a=2");
+            assertThat(nodes.clusterId(1).gaps()).extracting(Gap::kind).containsExactly(Gap.Kind.UNSUPPORTED);
+            assertThat(nodes.installObstacle(1, NEW).gaps())
+                    .extracting(Gap::kind)
+                    .containsExactly(Gap.Kind.UNSUPPORTED);
+            assertThat(nodes.migrationObstacle().isEmpty()).isEqualTo(keepsSettings);
+            if (keepsSettings) {
+                nodes.keepSettings(FENCE, 1, "before");
+            } else {
+                assertThatExceptionOfType(LifecycleException.class)
+                        .isThrownBy(() -> nodes.keepSettings(FENCE, 1, "before"))
+                        .withMessageContaining("Install the current quorate-node");
+            }
+        } finally {
+            host.killNode();
+        }
+    }
+
+    private LoopbackSshd sshd() throws IOException {
+        return new LoopbackSshd(root.resolve("ssh"), root.resolve("bin"));
+    }
+
+    /** Returns the address of the broker. */
+    private String formatBroker(ScriptHost host) throws IOException {
+        String broker = "127.0.0.1:" + CommandLifecycleIT.freePort(8_000, 9_000);
+        String controller = "127.0.0.1:" + CommandLifecycleIT.freePort(19_000, 20_000);
+        Files.write(
+                host.config(),
+                List.of(
+                        "node.id=1",
+                        "process.roles=broker,controller",
+                        "listeners=PLAINTEXT://" + broker + ",CONTROLLER://" + controller,
+                        "controller.listener.names=CONTROLLER",
+                        "controller.quorum.voters=1@" + controller,
+                        "log.cleaner.dedupe.buffer.size=2097152",
+                        "log.dirs=" + root.resolve("data")));
+        unpack(host, OLD);
+        host.set("RUN", "sh " + root + "/current/run kafka.Kafka " + host.config());
+        List<String> format = CommandLifecycleIT.command(
+                OLD,
+                "kafka.tools.StorageTool",
+                "format",
+                "-t",
+                CLUSTER,
+                "-c",
+                host.config().toString());
+        assertThat(CommandRunner.run(1, format, "", SOON).exitCode()).isZero();
+        return broker;
+    }
+
+    private static void unpack(ScriptHost host, KafkaVersion version) throws IOException {
+        String name = "kafka_2.13-" + version;
+        host.program(name + "/run", "exec " + String.join(" ", CommandLifecycleIT.command(version)) + " \"$@\"");
+        host.link(name);
+    }
+}
