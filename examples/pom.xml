@@ -31,7 +31,7 @@
       <groupId>io.quorate</groupId>
       <artifactId>quorate-upgrade</artifactId>
     </dependency>
-    <!-- hands on the testkit's clusters -->
+    <!-- TestClusterMigration -->
     <dependency>
       <groupId>io.quorate</groupId>
       <artifactId>quorate-upgrade</artifactId>

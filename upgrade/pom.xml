@@ -34,6 +34,12 @@
       <groupId>io.quorate</groupId>
       <artifactId>quorate-core</artifactId>
     </dependency>
+    <!-- Only for TestClusterLifecycle; its users add the testkit themselves -->
+    <dependency>
+      <groupId>io.quorate</groupId>
+      <artifactId>quorate-testkit</artifactId>
+      <optional>true</optional>
+    </dependency>
     <!-- For KubernetesLifecycle alone: who uses it brings io.fabric8:kubernetes-client -->
     <dependency>
       <groupId>io.fabric8</groupId>
@@ -126,11 +132,6 @@
     <dependency>
       <groupId>io.quorate</groupId>
       <artifactId>quorate-testkit</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.quorate</groupId>
-      <artifactId>quorate-testkit</artifactId>
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>
@@ -149,7 +150,6 @@
             </goals>
             <configuration>
               <includes>
-                <include>io/quorate/upgrade/testcluster/*Lifecycle*</include>
                 <include>io/quorate/upgrade/testcluster/*Migration*</include>
               </includes>
               <excludes>

@@ -7,6 +7,7 @@ module io.quorate.upgrade {
     requires org.slf4j;
 
     // Optional jars.
+    requires static io.quorate.testkit;
     requires static kubernetes.client.api;
     requires static kubernetes.model.apps;
     requires static kubernetes.model.core;
@@ -25,5 +26,6 @@ module io.quorate.upgrade {
     exports io.quorate.upgrade.progress;
     exports io.quorate.upgrade.report;
     exports io.quorate.upgrade.state;
+    exports io.quorate.upgrade.testcluster;
     exports io.quorate.upgrade.version;
 }

@@ -75,6 +75,7 @@ public final class Floors {
             "org.snakeyaml", ".*\\.Yaml[A-Za-z]+",
             "io.micrometer", "io\\.quorate\\.health\\.metrics\\..*",
             "io.fabric8", "io\\.quorate\\.upgrade\\.lifecycle\\.kubernetes\\..*",
+            "io.quorate.upgrade.testcluster", "io\\.quorate\\.upgrade\\.testcluster\\..*",
             "org.assertj", "io\\.quorate\\.testkit\\.assertion\\..*",
             "org.junit", "io\\.quorate\\.testkit\\.junit\\..*",
             "org.testcontainers", "io\\.quorate\\.testkit\\.cluster\\.(Container|Docker).*",

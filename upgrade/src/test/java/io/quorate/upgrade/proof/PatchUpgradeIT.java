@@ -16,12 +16,7 @@ import org.junit.jupiter.api.Test;
 class PatchUpgradeIT {
     @Test
     void goesBackFromTheMiddleAndThenAllTheWay() throws Exception {
-        try (TestCluster cluster = TestCluster.builder()
-                        .nodes(3)
-                        .version("4.3.0")
-                        .startTimeout(Duration.ofMinutes(2))
-                        .property("broker.session.timeout.ms", "9000") // one of 2 s does not outlive a busy machine
-                        .start();
+        try (TestCluster cluster = Rehearsal.cluster("4.3.0");
                 Proof proof = Proof.of(cluster)) {
             UpgradePlan plan = proof.planTo("4.3.1");
             assertThat(plan.finalization()).as(plan.describe()).isEmpty();
@@ -37,8 +32,7 @@ class PatchUpgradeIT {
             proof.end(coordinator.rollBack(plan), Outcome.ROLLED_BACK);
             assertThat(proof.installed().values()).containsOnly("RUNNING 4.3.0");
 
-            UpgradePlan again = proof.planTo("4.3.1");
-            proof.end(proof.coordinator().build().start(again), Outcome.FINISHED);
+            Rehearsal.upgrade(cluster, "4.3.1"); // the recipe of docs/upgrades/rehearsal.md
             proof.assertUpgraded("4.3.1");
         }
     }

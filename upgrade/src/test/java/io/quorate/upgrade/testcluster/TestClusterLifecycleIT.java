@@ -16,6 +16,7 @@ import io.quorate.upgrade.version.KafkaVersion;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.common.config.ConfigResource;
 import org.junit.jupiter.api.Test;
@@ -36,6 +37,10 @@ class TestClusterLifecycleIT {
 
             lifecycle.stop(FENCE, 1, stop);
             assertThat(lifecycle.status(1).isStopped()).isTrue();
+            assertThat(lifecycle.clusterId(1).value()).contains(cluster.clusterId());
+            assertThat(lifecycle.installObstacle(1, NEW).value()).contains(Optional.empty());
+            assertThat(lifecycle.installObstacle(1, KafkaVersion.of("1.0.0")).orElse(Optional.empty()))
+                    .isPresent();
             lifecycle.install(FENCE, 1, NEW);
             lifecycle.applyConfig(FENCE, 1, ConfigChange.setting(KEY, "3"));
             lifecycle.start(FENCE, 1);

@@ -6,6 +6,7 @@ import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.testkit.cluster.TestNode;
+import io.quorate.testkit.distribution.DistributionException;
 import io.quorate.testkit.distribution.KafkaDistribution;
 import io.quorate.upgrade.lifecycle.BrokerLifecycle;
 import io.quorate.upgrade.lifecycle.ConfigChange;
@@ -17,6 +18,8 @@ import io.quorate.upgrade.lifecycle.StopMode;
 import io.quorate.upgrade.lifecycle.StopRequest;
 import io.quorate.upgrade.version.KafkaVersion;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -27,6 +30,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.OptionalLong;
+import java.util.Properties;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletionException;
@@ -38,7 +42,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Stops, updates and starts the child processes of a {@link TestCluster}. */
+/**
+ * Stops, updates and starts the child processes of a {@link TestCluster}, to rehearse an upgrade; see docs/upgrades/rehearsal.md. Needs
+ * {@code io.quorate:quorate-testkit} on the class path. Releases are fetched with the user's Maven settings when the upgrade is planned.
+ *
+ * <p>Fencing tokens and kept settings are held in this object, so use one for all runs on a cluster. Thread-safe.
+ */
 public final class TestClusterLifecycle implements BrokerLifecycle {
     private static final Pattern SNAPSHOT = Pattern.compile("(\\d{20})-\\d{10}\\.checkpoint");
     private static final Pattern ERROR = Pattern.compile("\\b(ERROR|FATAL)\\b");
@@ -108,6 +117,36 @@ public final class TestClusterLifecycle implements BrokerLifecycle {
         if (!cluster.node(nodeId).release().toString().equals(version.toString())) {
             cluster.install(nodeId, KafkaDistribution.of(version.toString()));
         }
+    }
+
+    @Override
+    public Observed<Optional<String>> installObstacle(int nodeId, KafkaVersion version) {
+        try {
+            if (!cluster.node(nodeId).release().toString().equals(version.toString())) {
+                KafkaDistribution.of(version.toString()).jars();
+            }
+            return Observed.present(Optional.empty());
+        } catch (DistributionException | IllegalArgumentException e) {
+            return Observed.present(Optional.of(String.valueOf(e.getMessage())));
+        }
+    }
+
+    @Override
+    public Observed<String> clusterId(int nodeId) {
+        String failure = "its storage is not formatted";
+        for (Path directory : cluster.node(nodeId).logDirs()) {
+            Properties meta = new Properties();
+            try (InputStream in = Files.newInputStream(directory.resolve("meta.properties"))) {
+                meta.load(in);
+            } catch (IOException e) {
+                failure = e.toString();
+            }
+            String id = meta.getProperty("cluster.id");
+            if (id != null) {
+                return Observed.present(id);
+            }
+        }
+        return Observed.unavailable(new Gap("cluster id of node " + nodeId, Gap.Kind.FAILED, failure));
     }
 
     @Override
@@ -219,7 +258,7 @@ public final class TestClusterLifecycle implements BrokerLifecycle {
             List<String> errors =
                     lines.filter(line -> ERROR.matcher(line).find()).toList();
             return Observed.present(List.copyOf(errors.subList(Math.max(0, errors.size() - LINES), errors.size())));
-        } catch (IOException e) {
+        } catch (IOException | UncheckedIOException e) {
             return Observed.unavailable(new Gap(log.toString(), Gap.Kind.FAILED, e.toString()));
         }
     }
