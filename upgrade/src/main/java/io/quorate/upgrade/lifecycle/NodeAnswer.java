@@ -53,13 +53,15 @@ final class NodeAnswer {
 
     /** Empty if the releases are not listed. An empty list means that the host has none. */
     Optional<Optional<String>> installObstacle(KafkaVersion version) {
-        return Optional.ofNullable(values.get("releases")).map(releases -> {
-            if (List.of(releases.split("\\s*,\\s*", -1)).contains(version.toString())) {
-                return Optional.empty();
-            }
-            return text("obstacle." + version)
-                    .or(() -> Optional.of("it is not unpacked on the host, which has [" + releases + "]"));
-        });
+        String releases = values.get("releases");
+        if (releases == null) {
+            return Optional.empty();
+        }
+        if (List.of(releases.split("\\s*,\\s*", -1)).contains(version.toString())) {
+            return Optional.of(Optional.empty());
+        }
+        String why = text("obstacle." + version).orElse("it is not unpacked on the host, which has [" + releases + "]");
+        return Optional.of(Optional.of(why));
     }
 
     Optional<String> text(String key) {
