@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** What {@code quorate-node} reports about processes and releases. A waiting shell stands for the broker. */
-class NodeScriptStatusTest {
+class NodeScriptStatusIT {
     private static final Fence FENCE = new Fence("run", 1);
     private static final KafkaVersion OLD = KafkaVersion.of("4.3.0");
     private static final KafkaVersion NEW = KafkaVersion.of("4.3.1");
