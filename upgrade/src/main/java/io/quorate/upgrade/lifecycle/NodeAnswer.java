@@ -27,6 +27,11 @@ final class NodeAnswer {
     }
 
     NodeStatus status(int nodeId) {
+        Optional<String> other = text("nodeId").filter(id -> !id.equals(Integer.toString(nodeId)));
+        if (other.isPresent()) {
+            return NodeStatus.unknown(
+                    nodeId, "its host runs node " + other.get() + "; correct the map of node ids to hosts");
+        }
         try {
             ProcessState state =
                     ProcessState.valueOf(text("state").orElse("none").toUpperCase(Locale.ROOT));
@@ -46,7 +51,20 @@ final class NodeAnswer {
         }
     }
 
-    private Optional<String> text(String key) {
+    /** Empty if the releases are not listed. An empty list means that the host has none. */
+    Optional<Optional<String>> installObstacle(KafkaVersion version) {
+        String releases = values.get("releases");
+        if (releases == null) {
+            return Optional.empty();
+        }
+        if (List.of(releases.split("\\s*,\\s*", -1)).contains(version.toString())) {
+            return Optional.of(Optional.empty());
+        }
+        String why = text("obstacle." + version).orElse("it is not unpacked on the host, which has [" + releases + "]");
+        return Optional.of(Optional.of(why));
+    }
+
+    Optional<String> text(String key) {
         return Optional.ofNullable(values.get(key)).filter(value -> !value.isEmpty());
     }
 }
