@@ -150,6 +150,15 @@ public final class RollingUpgradeCoordinator {
         });
     }
 
+    /** For a caller that keeps records of its own between runs. */
+    JournalSession openJournal(String clusterId) {
+        return settings.journal.open(clusterId);
+    }
+
+    Time time() {
+        return settings.time;
+    }
+
     /** Opens the journal, lets {@code opening} refuse or return the work, and runs that in a thread of its own. */
     UpgradeExecution launch(UpgradePlan plan, Function<RunContext, Function<Verifier, Outcome>> opening) {
         ClusterGateway gateway = settings.gateways.apply(settings).apply(plan);

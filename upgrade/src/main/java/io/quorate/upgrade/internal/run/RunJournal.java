@@ -42,6 +42,9 @@ public final class RunJournal {
         MIGRATION
     }
 
+    /** A value of RUN_BEGUN: the intent that precedes the run's first change. Without that intent the run blocks no other. */
+    public static final String FIRST_CHANGE = "firstChange";
+
     private static final int CHUNK = 1000;
 
     private final JournalSession session;
@@ -109,6 +112,7 @@ public final class RunJournal {
     /** Tells whether the last run has nothing left to do. */
     public synchronized boolean isSettled() {
         return !isBegun()
+                || (begun.containsKey(FIRST_CHANGE) && !intents.containsKey(begun.get(FIRST_CHANGE)))
                 || outcome.equals(Optional.of(Outcome.FINISHED))
                 || outcome.equals(Optional.of(Outcome.ROLLED_BACK));
     }
