@@ -1,112 +1,117 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.execute;
 
-import io.quorate.upgrade.internal.run.RunJournal;
-import io.quorate.upgrade.internal.run.RunJournal.Action;
-import io.quorate.upgrade.internal.run.RunJournal.Mode;
-import io.quorate.upgrade.migration.plan.MigrationPlan;
-import io.quorate.upgrade.migration.state.MigrationPhase;
-import io.quorate.upgrade.plan.Roll;
+import io.quorate.upgrade.migration.state.BrokerMode;
+import java.util.stream.Collectors;
+import java.util.UUID;
+import java.util.TreeMap;
+import java.util.Map;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeMap;
-import java.util.UUID;
+import io.quorate.upgrade.migration.state.MigrationPhase;
+import io.quorate.upgrade.internal.migration.MigrationJournal;
+import io.quorate.upgrade.internal.run.RunJournal;
+import io.quorate.upgrade.migration.plan.MigrationPlan;
+import io.quorate.upgrade.internal.run.RunJournal.Mode;
+import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 
-/** Decides whether a part of a migration may begin now, by what is written about the runs before it. */
+/** Decides from the journal whether a part of a migration may begin now, and records that it does. */
 final class MigrationOpening {
     private final MigrationPlan plan;
     private final RunJournal journal;
+    private final MigrationJournal migration;
 
     MigrationOpening(MigrationPlan plan, RunJournal journal) {
         this.plan = plan;
         this.journal = journal;
+        this.migration = new MigrationJournal(journal);
+    }
+
+    static String describe(Mode mode) {
+        return switch (mode) {
+            case ROLL -> "start the migration";
+            case FINALIZE -> "finalize the migration";
+            case ROLL_BACK -> "roll back the migration";
+        };
     }
 
     void open(Mode mode) {
-        String what =
-                switch (mode) {
-                    case ROLL -> "start the migration";
-                    case FINALIZE -> "finalize the migration";
-                    case ROLL_BACK -> "go back to ZooKeeper";
-                };
         if (journal.isSettled()) {
-            refuseUnfit(what, mode);
-            begin();
+            refuseUnfit(mode);
+            begin(mode);
         } else {
-            refuseOther(what);
-            refuseTurn(what, mode);
-            refuseUnseen(what);
+            refuseOtherPlan(mode);
+            refuseOtherDirection(mode);
         }
         journal.enter(mode);
     }
 
-    private void refuseUnfit(String what, Mode mode) {
-        if (mode == Mode.ROLL && !plan.isExecutable()) {
-            List<String> reasons = new ArrayList<>();
+    private void refuseUnfit(Mode mode) {
+        boolean isFinalized = plan.survey().signs().phase().equals(Optional.of(MigrationPhase.FINALIZED));
+        List<String> reasons = new ArrayList<>();
+        if (mode == Mode.ROLL) {
             plan.preflight().blocking().forEach(finding -> reasons.add(finding.describe()));
-            plan.survey()
-                    .signs()
-                    .phase()
-                    .filter(phase -> !phase.leadsBack())
-                    .ifPresent(phase -> reasons.add("The cluster is there: " + phase.describe() + "."));
-            throw new UpgradeRefusedException(what, reasons);
         }
-        Optional<String> obstacle = plan.survey().obstacle();
-        if (obstacle.isPresent()) {
-            throw new UpgradeRefusedException(what, List.of(obstacle.get()));
+        if (reasons.isEmpty()) {
+            plan.survey().obstacle().ifPresent(reasons::add);
         }
-        if (mode == Mode.ROLL_BACK && plan.survey().signs().phase().equals(Optional.of(MigrationPhase.FINALIZED))) {
-            throw new UpgradeRefusedException(what, List.of("The migration is finalized, and nothing leads back."));
+        if (isFinalized && mode != Mode.FINALIZE) {
+            reasons.add("The migration is finalized, and cannot be rolled back.");
+        }
+        if (!reasons.isEmpty()) {
+            throw new UpgradeRefusedException(describe(mode), reasons);
         }
     }
 
-    private void refuseOther(String what) {
-        if (!journal.begun("plan").equals(key())) {
+    private void refuseOtherPlan(Mode mode) {
+        if (!isSamePlan()) {
             throw new UpgradeRefusedException(
-                    what,
+                    describe(mode),
                     List.of("Run " + journal.runId() + " of another plan is not finished: " + journal.begun("plan")
-                            + ". Finish it or take it back first. This plan: " + key() + "."));
+                            + ". Finish it, roll it back or abandon it first. This plan: " + key() + "."));
         }
     }
 
-    /** From the way back nothing turns round, and from the end only as long as no controller was touched. */
-    private void refuseTurn(String what, Mode mode) {
-        Mode now = journal.mode().orElse(Mode.ROLL);
-        boolean hasBegun = plan.request().controllers().keySet().stream()
-                .map(node -> RunJournal.restartKey(Roll.Purpose.WITHOUT_ZOOKEEPER.name(), node))
-                .anyMatch(turn -> journal.isIntended(Action.STOP, turn));
-        boolean turns = mode != now && (now == Mode.ROLL_BACK || (now == Mode.FINALIZE && hasBegun));
-        if (turns) {
+    /** The direction may change until the quorum is being removed, or a controller has lost its flag. */
+    private void refuseOtherDirection(Mode mode) {
+        if (mode != Mode.ROLL_BACK && migration.isRollbackCommitted()) {
             throw new UpgradeRefusedException(
-                    what,
-                    List.of("Run " + journal.runId() + " is at " + now + ". Call the matching method to continue it."));
+                    describe(mode),
+                    List.of("Run " + journal.runId() + " has begun to remove the controllers. Call rollBack to complete it."));
         }
-    }
-
-    /** A broker without replicas that an earlier coordinator stopped is nowhere to be seen but here. */
-    private void refuseUnseen(String what) {
-        Set<Integer> unseen = journal.touched();
-        unseen.removeAll(plan.brokerIds());
-        unseen.removeAll(plan.request().controllers().keySet());
-        if (!unseen.isEmpty()) {
+        if (mode != Mode.FINALIZE && migration.isFinalizationCommitted()) {
             throw new UpgradeRefusedException(
-                    what,
-                    List.of("Brokers " + unseen
-                            + " were begun with, and the plan does not have them: they are down. Start"
-                            + " them as they are, and plan again."));
+                    describe(mode),
+                    List.of("Run " + journal.runId()
+                            + " has begun to restart the controllers without ZooKeeper. Call finalizeMigration to complete it."));
         }
     }
 
-    private void begin() {
+    private void begin(Mode mode) {
         Map<String, String> values = new TreeMap<>();
         values.put("runId", UUID.randomUUID().toString());
         values.put("plan", key());
         values.put("clusterId", plan.clusterId());
+        values.put(RunJournal.FIRST_CHANGE, MigrationJournal.FIRST_CHANGE);
+        values.put(
+                MigrationJournal.BROKERS,
+                plan.brokerIds().stream().map(String::valueOf).collect(Collectors.joining(",")));
+        if (continuesAbandonedRun(mode)) {
+            values.put(MigrationJournal.SAVED_BY, migration.savedBy());
+        }
         journal.begin(values);
         new TreeMap<>(plan.request().overrides()).forEach((check, reason) -> journal.override(check.id(), reason));
+    }
+
+    /** The configs that an abandoned run saved are current, unless the migration begins again from ZooKeeper mode. */
+    private boolean continuesAbandonedRun(Mode mode) {
+        boolean isFromScratch = mode == Mode.ROLL && plan.survey().signs().in(BrokerMode.ZOOKEEPER).equals(plan.brokerIds());
+        return isSamePlan() && !journal.outcome().equals(Optional.of(Outcome.ROLLED_BACK)) && !isFromScratch;
+    }
+
+    boolean isSamePlan() {
+        return journal.begun("plan").equals(key());
     }
 
     private String key() {

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.execute;
 
+import io.quorate.upgrade.internal.migration.MigrationJournal;
+import java.util.Map;
+import io.quorate.cluster.Observed;
+import io.quorate.upgrade.migration.plan.MigrationSurvey;
 import io.quorate.upgrade.internal.QuorumClient;
 import io.quorate.upgrade.internal.migration.MigrationAccess;
 import io.quorate.upgrade.internal.migration.MigrationRolls;
@@ -31,16 +35,18 @@ import org.apache.kafka.clients.admin.Admin;
  * {@link RollingUpgradeCoordinator}.
  *
  * <ol>
- *   <li>{@link #start} starts the controllers, and restarts each broker twice. Then the quorum decides, and ZooKeeper still gets
- *       everything: all of it can be taken back.
- *   <li>{@link #finalizeMigration} is the end of ZooKeeper, and of the way back.
- *   <li>{@link #rollBack} goes back to ZooKeeper from wherever the cluster is, as long as there is a way.
+ *   <li>{@link #plan} observes the cluster, and changes nothing.
+ *   <li>{@link #start} starts the controllers, and restarts each broker twice. The quorum is then the controller, and still writes
+ *       everything to ZooKeeper, so all of it can be rolled back.
+ *   <li>{@link #finalizeMigration} stops using ZooKeeper, and cannot be rolled back.
+ *   <li>{@link #rollBack} returns to ZooKeeper from any phase before that.
  * </ol>
  *
- * <p>{@link #upgradeForGood} does all of it, with the upgrades before and after, in one call.
+ * <p>{@link #upgradeAndFinalize} does all of it, with the upgrades before and after, in one call.
  *
- * <p>The next step is decided from what nodes say, each time. So a migration that somebody else began is gone on with, and after
- * a crash the same call continues. Thread-safe.
+ * <p>Each step is chosen from what the nodes report. So a migration that was started with another tool can be continued, and after
+ * a crash the same call continues. A run that finds a ZooKeeper or controllers of another cluster ends as {@link Outcome#BLOCKED}
+ * before it changes anything. Thread-safe.
  */
 public final class ZooKeeperMigration {
     private static final Duration CALL = Duration.ofSeconds(10);
@@ -64,8 +70,8 @@ public final class ZooKeeperMigration {
     /**
      * Returns a migration.
      *
-     * @param coordinator who carries it out; its lifecycle knows the new controllers, too
-     * @param observer who looks at the cluster, with the same lifecycle
+     * @param coordinator runs the migration; its lifecycle knows the new controllers, too
+     * @param observer observes the cluster, with the same lifecycle
      * @param controllers makes a client with {@code bootstrap.controllers}; each is closed here
      * @param zooKeeper how to reach ZooKeeper
      * @return the migration
@@ -79,10 +85,21 @@ public final class ZooKeeperMigration {
     }
 
     /**
-     * Begins, or resumes, the part that can be taken back: to where every broker is in KRaft mode, and ZooKeeper still gets
-     * everything.
+     * Observes the cluster, and plans the migration for the observer's request. Changes nothing.
      *
-     * @param plan what to do; after a crash, the same or one that was made again
+     * @return the plan; if it must not be started, {@link MigrationPlan#describe()} says why
+     * @throws io.quorate.observe.ClusterObservationException if no broker responds
+     * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
+     */
+    public MigrationPlan plan() {
+        return MigrationPlan.of(observer.observe(), observer.request());
+    }
+
+    /**
+     * Starts, or resumes, the part that can be rolled back. It ends when every broker is in KRaft mode, and the controllers still
+     * write everything to ZooKeeper. Releases and settings are checked again, and the controllers get the brokers' current settings.
+     *
+     * @param plan what to do; after a crash, the same or a new one
      * @return the run, which continues in a thread of its own
      * @throws UpgradeRefusedException if its preflight failed, or another run is not finished; nothing was changed
      * @throws io.quorate.upgrade.journal.JournalOwnershipException if another coordinator is at work
@@ -92,10 +109,10 @@ public final class ZooKeeperMigration {
     }
 
     /**
-     * Begins, or resumes, what cannot be taken back: controllers restart without ZooKeeper. Every broker is proven to be in KRaft
-     * mode before each of them.
+     * Starts, or resumes, the part that cannot be rolled back: the controllers restart without ZooKeeper. Before each of them, every
+     * broker must report KRaft mode.
      *
-     * @param plan the plan that was started
+     * @param plan the plan that was started, or a new one
      * @return the run, which continues in a thread of its own
      * @throws UpgradeRefusedException if another run is not finished; nothing was changed
      * @throws io.quorate.upgrade.journal.JournalOwnershipException if another coordinator is at work
@@ -105,9 +122,11 @@ public final class ZooKeeperMigration {
     }
 
     /**
-     * Begins, or resumes, the way back to ZooKeeper, to its end: no controller is left, and a later migration begins again.
+     * Starts, or resumes, the rollback to ZooKeeper, with the brokers that the cluster has now. It removes the controllers, so a later
+     * migration begins from scratch. If the quorum is down, its controllers are started first. While the cluster has no controller,
+     * an abort or a pause is deferred.
      *
-     * @param plan the plan to take back
+     * @param plan the plan that was started, or a new one
      * @return the run, which continues in a thread of its own
      * @throws UpgradeRefusedException if the migration is finalized, or another run is not finished; nothing was changed
      * @throws io.quorate.upgrade.journal.JournalOwnershipException if another coordinator is at work
@@ -117,62 +136,69 @@ public final class ZooKeeperMigration {
     }
 
     /**
-     * Takes a cluster with ZooKeeper all the way to a release that has none: to 3.9.2, to KRaft, to the target. Each part is finalized,
-     * so nothing leads back behind it. Blocks. After a crash the same call continues.
+     * Takes a ZooKeeper cluster to a release without ZooKeeper: to 3.9.2, to KRaft, to the target. Each part is finalized, and cannot
+     * be rolled back afterwards. Blocks. After a crash at any point, the same call continues.
      *
      * <pre>{@code
-     * migration.upgradeForGood(KafkaVersion.of("4.4.0"), way -> true, Duration.ofHours(6))
+     * migration.upgradeAndFinalize(KafkaVersion.of("4.4.0"), way -> true, Duration.ofHours(6))
      *         .forEach(UpgradeResult::throwIfFailed);
      * }</pre>
      *
      * @param target the release to arrive at
-     * @param goOn asked before each part, with its plan; with {@code false} the cluster stays where it is
-     * @param atMost how long a run may take; each part has two
-     * @return how each run ended, in order. The last is {@link Outcome#FINISHED} unless something was in the way
-     * @throws IllegalArgumentException if the target knows ZooKeeper
+     * @param proceed asked before each part, with its plan; with {@code false} the cluster stays as it is. It is also asked before a
+     *     part is resumed, when the plan may show a node that is down
+     * @param timeout how long a run may take; each part has two
+     * @return how each run ended, in order. The last is {@link Outcome#FINISHED} unless it was blocked. Empty if an earlier call has
+     *     reached the target
+     * @throws IllegalArgumentException if the target supports ZooKeeper
      * @throws UpgradeRefusedException if the next part must not begin; nothing of it was changed
      * @throws io.quorate.upgrade.journal.JournalOwnershipException if another coordinator is at work
      * @throws StillRunningException if a run takes longer; it continues
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted; a run continues
      */
-    public List<UpgradeResult> upgradeForGood(KafkaVersion target, Predicate<WayToKafka4> goOn, Duration atMost) {
-        List<UpgradeResult> results = new ArrayList<>();
-        Optional<Part> before = Optional.empty();
-        while (!before.equals(Optional.of(Part.UPGRADE))) {
-            WayToKafka4 way = observer.planTo(target);
-            if (before.equals(Optional.of(way.part()))) {
-                throw new UpgradeRefusedException(
-                        "go on to " + target,
-                        List.of("The part before has ended well, but the cluster does not show it: " + way.describe()));
-            }
-            if (!goOn.test(way) || !carryOut(way, atMost, results)) {
-                break;
-            }
-            before = Optional.of(way.part());
-        }
-        return results;
+    public List<UpgradeResult> upgradeAndFinalize(KafkaVersion target, Predicate<WayToKafka4> proceed, Duration timeout) {
+        return new UpgradeToKafka4(coordinator, observer::planTo, this::begin).run(target, proceed, timeout);
     }
 
-    /** Returns whether the part came to its end. */
-    private boolean carryOut(WayToKafka4 way, Duration atMost, List<UpgradeResult> results) {
-        Optional<UpgradePlan> upgrade = way.upgrade();
-        UpgradeExecution begun = upgrade.isPresent() ? coordinator.start(upgrade.get()) : start(way.migration());
-        UpgradeResult result = begun.await(atMost);
-        results.add(result);
-        if (result.outcome() == Outcome.ROLLED) {
-            UpgradeExecution ending = upgrade.isPresent()
-                    ? coordinator.finalizeUpgrade(upgrade.get())
-                    : finalizeMigration(way.migration());
-            result = ending.await(atMost);
-            results.add(result);
-        }
-        return result.outcome() == Outcome.FINISHED;
+    /**
+     * The same as {@link #upgradeAndFinalize}, under its former name.
+     *
+     * @param target the release to arrive at
+     * @param goOn asked before each part, with its plan
+     * @param atMost how long a run may take
+     * @return how each run ended, in order
+     */
+    public List<UpgradeResult> upgradeForGood(KafkaVersion target, Predicate<WayToKafka4> goOn, Duration atMost) {
+        return upgradeAndFinalize(target, goOn, atMost);
     }
 
     private UpgradeExecution begin(MigrationPlan plan, Mode mode) {
+        if (!plan.request().voters().equals(observer.request().voters())) {
+            throw new UpgradeRefusedException(
+                    MigrationOpening.describe(mode),
+                    List.of("The plan is for controllers " + plan.request().voters() + ", but the observer is for "
+                            + observer.request().voters() + ". Use the same request for both."));
+        }
         QuorumClient quorum = new QuorumClient(controllers, CALL);
-        UpgradeExecution run =
-                begin(coordinator, plan, mode, new MigrationAccess(observer::signs, quorum::quorum, zooKeeper));
+        MigrationAccess.Details details = new MigrationAccess.Details() {
+            @Override
+            public Optional<MigrationSurvey> survey() {
+                return Optional.of(observer.observe());
+            }
+
+            @Override
+            public Optional<String> otherQuorum() {
+                return quorum.mismatch(plan.clusterId());
+            }
+
+            @Override
+            public Observed<Map<String, String>> controllerConfig(int nodeId) {
+                return quorum.config(nodeId);
+            }
+        };
+        MigrationAccess access =
+                new MigrationAccess(observer::signs, () -> quorum.quorum(plan.clusterId()), zooKeeper, details);
+        UpgradeExecution run = begin(coordinator, plan, mode, access);
         run.completion().whenComplete((result, failure) -> quorum.close());
         return run;
     }
@@ -180,10 +206,13 @@ public final class ZooKeeperMigration {
     /** Also for tests without a cluster. */
     static UpgradeExecution begin(
             RollingUpgradeCoordinator coordinator, MigrationPlan plan, Mode mode, MigrationAccess access) {
-        MigrationRolls rolls = new MigrationRolls(plan);
+        MigrationRolls rolls = new MigrationRolls(plan, plan.brokerIds());
         UpgradePlan frame = rolls.frame(Era.ZOOKEEPER, rolls.brokers(Roll.Purpose.MIGRATION_MODE));
         return coordinator.launch(frame, context -> {
             new MigrationOpening(plan, context.journal()).open(mode);
+            if (new MigrationJournal(context.journal()).isInFailback()) {
+                context.signals().deferAbortAndPause();
+            }
             return verifier -> new MigrationRun(plan, access, context, verifier).run(mode);
         });
     }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.internal;
 
+import io.quorate.internal.admin.ConfigCalls;
+import java.util.TreeMap;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.MetadataQuorum;
 import io.quorate.cluster.Observed;
@@ -24,6 +26,9 @@ import org.jspecify.annotations.Nullable;
  * {@code metadata.version} yet fails forever, so each failure is followed by a new client. Thread-safe.
  */
 public final class QuorumClient implements AutoCloseable {
+    /** Before a migration no controller listens, so this is spent on every plan. */
+    private static final Duration PROBE = Duration.ofSeconds(2);
+
     private final Supplier<Admin> maker;
     private final Duration callTimeout;
     private @Nullable Admin admin;
@@ -33,7 +38,7 @@ public final class QuorumClient implements AutoCloseable {
         this.callTimeout = callTimeout;
     }
 
-    /** Asks, and throws what came back instead of an answer. */
+    /** Makes a call, and throws its error. */
     public synchronized <T> T ask(Function<Admin, T> question) {
         Admin asked = admin == null ? maker.get() : admin;
         admin = asked;
@@ -45,9 +50,53 @@ public final class QuorumClient implements AutoCloseable {
         }
     }
 
-    /** The quorum as controllers see it. They answer little else, so {@code ClusterObserver} cannot ask them. */
-    public Observed<MetadataQuorum> quorum() {
+    /** Returns why the client is connected to another cluster; nothing if it is not, or no controller responds promptly. */
+    public Optional<String> mismatch(String clusterId) {
         try {
+            return mismatch(clusterId, PROBE);
+        } catch (KafkaException e) {
+            return Optional.empty();
+        }
+    }
+
+    private Optional<String> mismatch(String clusterId, Duration timeout) {
+        String found = ask(client -> new AdminCalls(client, timeout)
+                .withoutRetries()
+                .cluster()
+                .describe()
+                .get()
+                .clusterId());
+        return found.equals(clusterId)
+                ? Optional.empty()
+                : Optional.of("the controllers' client is connected to cluster " + found
+                        + ", but the brokers belong to cluster " + clusterId + ". Check bootstrap.controllers");
+    }
+
+    /** The effective settings of a controller, without secrets. */
+    public Observed<Map<String, String>> config(int nodeId) {
+        try {
+            Map<String, String> values = new TreeMap<>();
+            ask(client -> new AdminCalls(client, callTimeout)
+                            .configs()
+                            .describe(ConfigCalls.broker(nodeId))
+                            .get())
+                    .entries()
+                    .stream()
+                    .filter(entry -> entry.value() != null && !entry.isSensitive())
+                    .forEach(entry -> values.put(entry.name(), entry.value()));
+            return Observed.present(values);
+        } catch (KafkaException e) {
+            return Observed.unavailable(AdminErrors.gap("configs of controller " + nodeId, e));
+        }
+    }
+
+    /** The quorum of this cluster as its controllers see it. They support few requests, so {@code ClusterObserver} cannot ask them. */
+    public Observed<MetadataQuorum> quorum(String clusterId) {
+        try {
+            Optional<String> mismatch = mismatch(clusterId, callTimeout);
+            if (mismatch.isPresent()) {
+                return Observed.unavailable(new Gap("quorum", Gap.Kind.FAILED, mismatch.get()));
+            }
             return Observed.present(ask(client -> translate(new AdminCalls(client, callTimeout)
                     .withoutRetries()
                     .cluster()

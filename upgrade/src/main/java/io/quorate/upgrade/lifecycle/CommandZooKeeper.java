@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.lifecycle;
 
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import io.quorate.upgrade.lifecycle.CommandRunner.Finished;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -12,11 +14,13 @@ import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Reaches ZooKeeper through its shell, for example {@code zookeeper-shell.sh zk1:2181} of the brokers' release, with
+ * Reaches ZooKeeper through its shell, for example {@code zookeeper-shell.sh zk1:2181/chroot} of the brokers' release, with
  * {@code -zk-tls-config-file} and a JAAS file where it needs them. So no client of ZooKeeper is needed here. Thread-safe.
  */
 public final class CommandZooKeeper implements ZooKeeperNodes {
     private static final int NO_NODE = -1;
+    private static final String CLUSTER_ID = "/cluster/id";
+    private static final Pattern ID = Pattern.compile("\\{.*\"id\"\\s*:\\s*\"([^\"]+)\".*}");
 
     private final List<String> shell;
     private final Duration timeout;
@@ -39,10 +43,11 @@ public final class CommandZooKeeper implements ZooKeeperNodes {
         if (shell.length == 0) {
             throw new IllegalArgumentException("Name the shell of ZooKeeper, and where ZooKeeper is.");
         }
-        for (String word : shell) {
+        for (int index = 0; index < shell.length; index++) {
+            String word = shell[index];
             if (word.isBlank() || word.endsWith(":")) {
-                throw new IllegalArgumentException("Did not take " + List.of(shell) + " for ZooKeeper: \"" + word
-                        + "\" lacks a host or port, and the shell would go to localhost:2181. Write host:port.");
+                throw new IllegalArgumentException("Invalid ZooKeeper shell command: argument " + index
+                        + " lacks a host or port, and the shell would connect to localhost:2181. Write host:port.");
             }
         }
         return new CommandZooKeeper(List.of(shell), Duration.ofMinutes(1));
@@ -54,8 +59,8 @@ public final class CommandZooKeeper implements ZooKeeperNodes {
         if (isMissing(finished)) {
             return Optional.empty();
         }
-        demandDone(finished, "read", place);
-        // The shell tells of its connection, too, before and behind it.
+        requireSuccess(finished, "read", place.path());
+        // The shell prints connection events before and after the data.
         String wanted = place == Place.CONTROLLER_EPOCH ? "\\d+" : "\\{.*}";
         Optional<String> text =
                 finished.lines().stream().filter(line -> line.matches(wanted)).reduce((first, second) -> second);
@@ -68,17 +73,36 @@ public final class CommandZooKeeper implements ZooKeeperNodes {
         return Optional.of(text.orElse(""));
     }
 
-    /** Without what it logs of itself. */
+    @Override
+    public Optional<String> readClusterId() {
+        Finished finished = run("get", CLUSTER_ID);
+        if (isMissing(finished)) {
+            return Optional.empty();
+        }
+        requireSuccess(finished, "read", CLUSTER_ID);
+        return Optional.of(finished.lines().stream()
+                .map(ID::matcher)
+                .filter(Matcher::matches)
+                .map(line -> line.group(1))
+                .findFirst()
+                .orElseThrow(() -> new ZooKeeperException(
+                        "Did not read " + CLUSTER_ID + " in ZooKeeper: " + shell.get(0) + " printed '" + said(finished)
+                                + "'. Try it by hand.",
+                        null)));
+    }
+
+    /** Omits the shell's log, and the JVM's echo of its options, which may hold passwords. */
     private static String said(Finished finished) {
         return finished.lines().stream()
-                .filter(line -> !line.contains(" INFO ") && !line.startsWith("at "))
+                .filter(line -> !line.contains(" INFO ") && !line.startsWith("at ") && !line.contains("Picked up "))
                 .limit(5)
                 .collect(Collectors.joining("; "));
     }
 
     @Override
     public void writeControllerEpoch(long epoch) {
-        demandDone(run("set", Place.CONTROLLER_EPOCH.path(), String.valueOf(epoch)), "write", Place.CONTROLLER_EPOCH);
+        String path = Place.CONTROLLER_EPOCH.path();
+        requireSuccess(run("set", path, String.valueOf(epoch)), "write", path);
     }
 
     @Override
@@ -88,7 +112,7 @@ public final class CommandZooKeeper implements ZooKeeperNodes {
         }
         Finished finished = run("delete", place.path());
         if (!isMissing(finished)) {
-            demandDone(finished, "delete", place);
+            requireSuccess(finished, "delete", place.path());
         }
     }
 
@@ -108,7 +132,7 @@ public final class CommandZooKeeper implements ZooKeeperNodes {
         try {
             return CommandRunner.run(NO_NODE, command, "", timeout);
         } catch (LifecycleException e) {
-            throw new ZooKeeperException(String.valueOf(e.getMessage()), e);
+            throw ShellPartitionStates.notFinished(shell, timeout, e);
         }
     }
 
@@ -116,12 +140,12 @@ public final class CommandZooKeeper implements ZooKeeperNodes {
         return finished.lines().stream().anyMatch(line -> line.contains("Node does not exist"));
     }
 
-    private void demandDone(Finished finished, String what, Place place) {
+    private void requireSuccess(Finished finished, String what, String path) {
         if (finished.exitCode() != 0) {
             throw new ZooKeeperException(
-                    "Did not " + what + " " + place.path() + " in ZooKeeper: " + shell.get(0) + " ended with exit code "
+                    "Did not " + what + " " + path + " in ZooKeeper: " + shell.get(0) + " ended with exit code "
                             + finished.exitCode() + " and printed '" + said(finished)
-                            + "'. See that ZooKeeper is up and lets you in.",
+                            + "'. Check that ZooKeeper is up and grants access.",
                     null);
         }
     }

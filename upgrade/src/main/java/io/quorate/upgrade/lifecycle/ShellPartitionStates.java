@@ -90,8 +90,18 @@ final class ShellPartitionStates {
         try {
             return CommandRunner.runScript(shell, batch.stream().map(command).toList(), timeout);
         } catch (IOException | LifecycleException e) {
-            throw new ZooKeeperException("Did not finish a script for " + shell.get(0) + ": " + e.getMessage(), e);
+            throw notFinished(shell, timeout, e);
         }
+    }
+
+    /** Drops a {@link LifecycleException}, because it quotes the whole command line, which may hold passwords. */
+    static ZooKeeperException notFinished(List<String> shell, Duration timeout, Exception failure) {
+        Throwable cause = failure instanceof LifecycleException ? failure.getCause() : failure;
+        return new ZooKeeperException(
+                "Did not finish a call of " + shell.get(0) + ": "
+                        + (cause == null ? "it did not end within " + timeout : cause)
+                        + ". Check the command, and that ZooKeeper is up.",
+                cause);
     }
 
     private static List<TopicPartition> notSkipped(List<TopicPartition> batch, Finished finished) {
@@ -115,7 +125,7 @@ final class ShellPartitionStates {
 
     private ZooKeeperException incomplete(String verb, Finished finished) {
         List<String> errors = finished.lines().stream()
-                .filter(line -> !line.contains(" INFO ") && !line.matches("at .*|\\{.*|[a-z]\\w+ = \\w.*"))
+                .filter(line -> !line.contains(" INFO ") && !line.matches(".*Picked up .*|at .*|\\{.*|[a-z]\\w+ = \\w.*"))
                 .toList();
         return new ZooKeeperException(
                 "Did not " + verb + " every partition state in ZooKeeper: " + shell.get(0) + " ended with exit code "

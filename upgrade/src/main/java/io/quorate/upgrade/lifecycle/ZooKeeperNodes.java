@@ -8,14 +8,14 @@ import org.apache.kafka.common.TopicPartition;
 
 /**
  * Reads and changes the znodes that a migration to KRaft and its rollback need: three fixed places, and the state of each partition.
- * Implement it with the client that you have, including the two default methods, or take {@link CommandZooKeeper}.
+ * Implement it with the client that you have, including the default methods, or use {@link CommandZooKeeper}.
  */
 public interface ZooKeeperNodes {
-    /** A place below the {@code chroot} of the cluster. */
+    /** A znode below the {@code chroot} of the cluster. */
     enum Place {
-        /** Who decides. It outlives the controllers of KRaft, and must be deleted before a broker takes over. */
+        /** The active controller. It outlives the KRaft controllers, and must be deleted before a broker can be elected. */
         CONTROLLER("/controller"),
-        /** How often that changed. A broker elects no leader where it finds a higher number (KAFKA-20488). */
+        /** The controller epoch. A broker elects no leader where it finds a higher number (KAFKA-20488). */
         CONTROLLER_EPOCH("/controller_epoch"),
         /** How far the metadata was copied. A new quorum that finds it deletes every topic from ZooKeeper. */
         MIGRATION("/migration");
@@ -62,6 +62,17 @@ public interface ZooKeeperNodes {
     void delete(Place place);
 
     /**
+     * Reads the {@code id} in {@code /cluster/id}, below the same {@code chroot} as the places. The default returns nothing; a
+     * migration then has only {@code /controller} and {@code /controller_epoch} to recognize the ZooKeeper of another cluster.
+     *
+     * @return the cluster id, or nothing if the znode does not exist
+     * @throws ZooKeeperException if it cannot be read
+     */
+    default Optional<String> readClusterId() {
+        return Optional.empty();
+    }
+
+    /**
      * The znode {@code /brokers/topics/TOPIC/partitions/INDEX/state}.
      *
      * @param json its data
@@ -70,8 +81,8 @@ public interface ZooKeeperNodes {
     record PartitionState(String json, int version) {}
 
     /**
-     * Reads the state znodes of partitions. The default returns none; a rollback then warns that it cannot align the partition
-     * epochs, and continues.
+     * Reads the state znodes of partitions. The default returns none. A rollback cannot align the partition epochs then: it is refused
+     * if {@link #readClusterId()} is implemented, and otherwise continues with a warning.
      *
      * @param partitions which; may be all of the cluster
      * @return the states, without partitions whose znode does not exist

@@ -137,6 +137,11 @@ final class SimulatedMigration implements ZooKeeperNodes, SimulatedCluster.Weath
     }
 
     @Override
+    public Optional<String> readClusterId() {
+        return Optional.of(SimulatedCluster.ID);
+    }
+
+    @Override
     public void writeControllerEpoch(long value) {
         epoch = value;
     }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.proof;
 
+import io.quorate.testkit.cluster.NodeSpec;
+import io.quorate.upgrade.lifecycle.BrokerLifecycle;
 import io.quorate.testkit.cluster.Layout;
 import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.testkit.cluster.Timeouts;
@@ -12,7 +14,9 @@ import io.quorate.upgrade.progress.UpgradeResult;
 import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import io.quorate.upgrade.testcluster.TestClusterLifecycle;
 import io.quorate.upgrade.testcluster.TestClusterMigration;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
+import io.quorate.testkit.cluster.TestClusterBuilder;
 import java.util.Map;
 import java.util.function.BiFunction;
 
@@ -23,9 +27,15 @@ import java.util.function.BiFunction;
 record MigrationProof(TestCluster cluster, Proof proof, TestClusterMigration migration, SecuredCluster secured)
         implements AutoCloseable {
     static MigrationProof start(int controllers) throws Exception {
-        TestCluster cluster = TestCluster.builder()
-                .nodes(3)
-                .layout(Layout.ZOOKEEPER)
+        TestClusterBuilder builder = TestCluster.builder();
+        for (int node = 1; node <= 3; node++) {
+            // Only the brokers have these: a cluster-wide property would reach the controllers through the testkit.
+            builder.node(NodeSpec.broker(node)
+                    .withProperty("num.partitions", "5")
+                    .withProperty("default.replication.factor", "2")
+                    .withProperty("log.retention.hours", "100"));
+        }
+        TestCluster cluster = builder.layout(Layout.ZOOKEEPER)
                 .version("3.9.2")
                 .logDirs(2)
                 .security(Security.saslScram().overTls().withAuthorizer())
@@ -47,8 +57,13 @@ record MigrationProof(TestCluster cluster, Proof proof, TestClusterMigration mig
 
     /** Plans anew, and carries one part out to its end. */
     UpgradeResult end(BiFunction<ZooKeeperMigration, MigrationPlan, UpgradeExecution> part, Outcome expected) {
+        return end(migration.plan(), part, expected);
+    }
+
+    UpgradeResult end(
+            MigrationPlan plan, BiFunction<ZooKeeperMigration, MigrationPlan, UpgradeExecution> part, Outcome expected) {
         try {
-            return proof.end(part.apply(coordinator(), migration.plan()), expected);
+            return proof.end(part.apply(coordinator(), plan), expected);
         } catch (RuntimeException | AssertionError e) {
             cluster.keepFiles();
             throw e;
@@ -60,8 +75,25 @@ record MigrationProof(TestCluster cluster, Proof proof, TestClusterMigration mig
         return coordinator().start(migration.plan());
     }
 
-    private ZooKeeperMigration coordinator() {
-        return migration.using(proof.coordinator()
+    /** With a coordinator that dies as soon as it has stopped a node. */
+    ZooKeeperMigration dyingAfterAStop() {
+        BrokerLifecycle real = proof.lifecycle();
+        return using((BrokerLifecycle) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {BrokerLifecycle.class}, (self, method, arguments) -> {
+                    Object result = method.invoke(real, arguments);
+                    if (method.getName().equals("stop")) {
+                        throw new AssertionError("The coordinator dies");
+                    }
+                    return result;
+                }));
+    }
+
+    ZooKeeperMigration coordinator() {
+        return using(proof.lifecycle());
+    }
+
+    private ZooKeeperMigration using(BrokerLifecycle lifecycle) {
+        return migration.using(proof.coordinator(lifecycle)
                 .nodeTimeout(Duration.ofMinutes(5))
                 .gateTimeout(Duration.ofMinutes(5))
                 .build());

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.proof;
 
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import io.quorate.upgrade.migration.plan.MigrationPlan;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.testkit.load.WorkloadReport;
@@ -17,17 +19,18 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.CreateTopicsResult;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
 
-/** To dual write under load, and back. {@link ProvenMigration} goes further, with three controllers. */
+/** To dual write under load, back, and then to the end. {@link ProvenMigration} goes further, with three controllers. */
 class ZooKeeperMigrationIT {
     private static final TopicPartition AHEAD = new TopicPartition("made-by-the-quorum", 0);
 
     @Test
-    void goesToKraftAndBackWithoutLosingARecord() throws Exception {
+    void rollsBackAndThenFinalizesWithoutLosingARecord() throws Exception {
         try (MigrationProof migration = MigrationProof.start(1)) {
             Set<String> kept = migration.secured().kept();
             migration.end(ZooKeeperMigration::start, Outcome.ROLLED);
@@ -46,14 +49,31 @@ class ZooKeeperMigrationIT {
             assertThat(migration.cluster().admin().listTopics().names().get(1, TimeUnit.MINUTES))
                     .contains(AHEAD.topic());
             migration.secured().assertKeeps(kept);
-            assertThat(migration.migration().plan().isExecutable())
-                    .as("a second attempt")
-                    .isTrue();
-            // The controller is gone for good, so the cluster is not asked whether each of its nodes runs.
+            migrateAndFinalizeAcrossACrash(migration);
+            assertThat(migration.migration().phaseByAdmin()).isEqualTo(MigrationPhase.FINALIZED);
+            migration.secured().assertKeeps(kept);
+            assertHasTheBrokersDefaults(migration.cluster().admin());
             WorkloadReport report = migration.proof().load().stop(Duration.ofMinutes(2));
             report.throwIfNotClean();
             assertThat(report.acknowledged()).isPositive();
         }
+    }
+
+    private static void migrateAndFinalizeAcrossACrash(MigrationProof migration) {
+        MigrationPlan plan = migration.coordinator().plan();
+        migration.end(plan, ZooKeeperMigration::start, Outcome.ROLLED);
+        assertThatThrownBy(() -> migration.dyingAfterAStop().finalizeMigration(plan).await(Proof.ENOUGH))
+                .hasRootCauseMessage("The coordinator dies");
+        assertThat(migration.proof().lifecycle().status(101).isStopped()).isTrue();
+        migration.end(plan, ZooKeeperMigration::finalizeMigration, Outcome.FINISHED);
+    }
+
+    private static void assertHasTheBrokersDefaults(Admin admin) throws Exception {
+        CreateTopicsResult created =
+                admin.createTopics(List.of(new NewTopic("defaults", Optional.empty(), Optional.empty())));
+        assertThat(created.numPartitions("defaults").get(1, TimeUnit.MINUTES)).isEqualTo(5);
+        assertThat(created.replicationFactor("defaults").get()).isEqualTo(2);
+        assertThat(created.config("defaults").get().get("retention.ms").value()).isEqualTo("360000000");
     }
 
     /** Each new replica order raises the partition epoch by one. Six are more than the rollback's first attempt covers. */

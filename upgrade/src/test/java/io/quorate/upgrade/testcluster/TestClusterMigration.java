@@ -83,14 +83,16 @@ public final class TestClusterMigration {
         this.zooKeeper = CommandZooKeeper.of(shell().toArray(String[]::new));
     }
 
-    /** Controllers that were placed have the secrets of the cluster; whoever plans has to see that they do. */
+    /** The testkit gives placed controllers these settings anyway, but the plan cannot know that. */
     private void secure(MigrationRequest.Builder wanted) {
         Map<String, String> broker = cluster.properties(brokers.iterator().next());
         wanted.listener("CONTROLLER", (String) cluster.clientConfig().getOrDefault(PROTOCOL, "PLAINTEXT"));
         if (broker.containsKey(AUTHORIZER)) {
             wanted.controllerSetting(AUTHORIZER, "org.apache.kafka.metadata.authorizer.StandardAuthorizer");
         }
-        Optional.ofNullable(broker.get(ENCODER)).ifPresent(secret -> wanted.controllerSetting(ENCODER, secret));
+        for (String key : List.of(ENCODER, "super.users", "allow.everyone.if.no.acl.found")) {
+            Optional.ofNullable(broker.get(key)).ifPresent(value -> wanted.controllerSetting(key, value));
+        }
     }
 
     /** What zookeeper-shell.sh starts, with the jars of the release. */
@@ -164,7 +166,7 @@ public final class TestClusterMigration {
     }
 
     /**
-     * Tells the phase to somebody who has nothing but Kafka's own protocol.
+     * Reads the phase with Kafka's protocol alone, without a lifecycle or ZooKeeper.
      *
      * @return the phase
      * @throws IllegalStateException if nodes contradict each other, or do not tell
@@ -176,7 +178,7 @@ public final class TestClusterMigration {
     }
 
     /**
-     * Looks at the cluster, and plans.
+     * Observes the cluster, and plans.
      *
      * @return the plan
      */
@@ -188,7 +190,7 @@ public final class TestClusterMigration {
     /**
      * Returns the migration.
      *
-     * @param coordinator who carries it out
+     * @param coordinator runs the migration
      * @return the migration
      */
     public ZooKeeperMigration using(RollingUpgradeCoordinator coordinator) {

@@ -1,6 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.internal.migration;
 
+import java.util.stream.Collectors;
+import java.util.ArrayList;
+import io.quorate.upgrade.internal.run.RunStoppedException;
+import java.util.regex.Matcher;
+import java.util.Set;
+import java.util.regex.Pattern;
 import io.quorate.cluster.MetadataQuorum;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.upgrade.internal.run.ControllerProbe;
@@ -19,73 +25,124 @@ import java.util.OptionalInt;
 import org.apache.kafka.common.KafkaException;
 
 /**
- * Gives the decisions back from the quorum to a broker with ZooKeeper. Between the stop of the controllers and the election
- * nobody elects leaders, so no broker is stopped, and nothing here waits but for ZooKeeper.
+ * Makes a broker the controller again. Between the stop of the quorum and the election the cluster has no controller, so no broker is
+ * stopped, and an abort or a pause is deferred.
  */
 final class ControllerFailback {
-    private static final String EPOCH = "controller epoch";
+    private static final String EPOCH = MigrationJournal.EPOCH;
+    private static final String STUCK = "restart first";
     private static final String LAG = "kafka.controller:type=KafkaController,name=ZkWriteBehindLag";
+    private static final Pattern RECORDED_EPOCH = Pattern.compile("\"kraft_controller_epoch\"\\s*:\\s*(\\d+)");
 
-    /** A quorum that elects again and again while it is stopped raises its epoch by some; a thousand is none of these. */
+    /** Elections during the shutdown of the quorum raise its epoch by far less than this. */
     private static final int MORE = 1000;
 
     private final RunContext context;
-    private final MigrationPlan plan;
+    private final MigrationScope scope;
     private final ZooKeeperNodes zooKeeper;
     private final PartitionEpochs partitionEpochs;
 
     ControllerFailback(
-            RunContext context, MigrationPlan plan, ZooKeeperNodes zooKeeper, PartitionEpochs partitionEpochs) {
+            RunContext context, MigrationScope scope, ZooKeeperNodes zooKeeper, PartitionEpochs partitionEpochs) {
         this.context = context;
-        this.plan = plan;
+        this.scope = scope;
         this.zooKeeper = zooKeeper;
         this.partitionEpochs = partitionEpochs;
     }
 
-    /** Whether a broker decides by ZooKeeper, and so no controller does. */
+    /** Whether a broker is the controller. */
     boolean isDone() {
-        return decider().stream().anyMatch(plan.brokerIds()::contains);
+        return activeController().stream().anyMatch(node -> !scope.controllers().contains(node));
     }
 
-    OptionalInt decider() {
+    /** Whether the quorum has claimed {@code /controller}, which stays so while it is down. */
+    boolean isQuorumInCharge() {
+        return activeController().stream().anyMatch(scope.controllers()::contains);
+    }
+
+    OptionalInt activeController() {
         return ZooKeeperTexts.controller(zooKeeper.read(Place.CONTROLLER).orElse(""));
     }
 
+    /** Can be repeated after a crash at any point. */
     void perform() {
-        // When the controllers are down already, an earlier coordinator has come as far as this.
-        if (!context.journal().isIntended(Action.MIGRATION, EPOCH)) {
-            new VisibilityGuard(context).require();
-            partitionEpochs.prepare();
-            awaitZooKeeperHasAll();
-            context.journal()
-                    .intend(
-                            Action.MIGRATION,
-                            EPOCH,
-                            Map.of(
-                                    "quorum",
-                                    String.valueOf(quorum().leadership().epoch())));
-        }
-        new Controllers(context, plan).stop();
-        raiseEpoch();
         if (!isDone()) {
-            zooKeeper.delete(Place.CONTROLLER);
+            if (new Controllers(context, scope).hasRunningMajority()) {
+                prepare();
+            } else if (!context.journal().isIntended(Action.MIGRATION, EPOCH)) {
+                prepareWithoutQuorum();
+            }
+            elect();
         }
-        awaitElection();
         complete();
     }
 
-    /** What remains to be done once a broker is the controller, before any broker may be stopped. Safe to repeat. */
-    void complete() {
+    private void prepare() {
+        new VisibilityGuard(context).require();
+        partitionEpochs.prepare();
+        // If the copy has not ended, the quorum has changed nothing yet.
+        if (ZooKeeperTexts.copiedUpTo(zooKeeper.read(Place.MIGRATION).orElse("")).isPresent()) {
+            awaitZooKeeperHasAll();
+        }
+        recordEpoch(String.valueOf(quorum().leadership().epoch()));
+    }
+
+    /** The active controller writes its epoch to {@code /migration} with everything that it writes to ZooKeeper. */
+    private void prepareWithoutQuorum() {
+        context.tracker()
+                .warn("The quorum is down, so changes that it had not yet written to ZooKeeper are lost."
+                        + " Check the topics, configs and ACLs that were changed last.");
+        Matcher epoch = RECORDED_EPOCH.matcher(zooKeeper.read(Place.MIGRATION).orElse(""));
+        recordEpoch(epoch.find() ? epoch.group(1) : "0");
+    }
+
+    private void recordEpoch(String epoch) {
+        context.journal().intend(Action.MIGRATION, EPOCH, Map.of("quorum", epoch));
+    }
+
+    /** Stops the quorum, and lets the brokers elect a controller. {@link #complete} must follow. */
+    void elect() {
+        context.signals().deferAbortAndPause();
+        try {
+            new Controllers(context, scope).stop();
+            raiseEpoch();
+            if (!isDone()) {
+                zooKeeper.delete(Place.CONTROLLER);
+            }
+            awaitElection();
+        } catch (RunStoppedException e) {
+            List<String> reasons = new ArrayList<>(e.reasons());
+            reasons.add("The cluster may have no controller. Do not stop a broker; call rollBack again at once.");
+            throw new RunStoppedException(e.outcome(), reasons);
+        }
+    }
+
+    /** Leaders cannot change their ISRs until the epochs are aligned, so this is not interrupted either. */
+    private void complete() {
+        context.signals().deferAbortAndPause();
+        Set<Integer> stuck;
         try {
             awaitFollowers();
-            partitionEpochs.align(() -> {
+            stuck = partitionEpochs.align(() -> {
                 zooKeeper.delete(Place.CONTROLLER);
                 awaitElection();
             });
         } finally {
             deleteProbeTopic();
         }
-        decider().ifPresent(broker -> context.tracker().note("Broker " + broker + " decides, with ZooKeeper"));
+        if (!stuck.isEmpty()) {
+            context.tracker().warn("Brokers " + stuck + " did not expand the ISR of a probe partition, so they restart first.");
+            stuck.forEach(node -> context.journal().intend(Action.MIGRATION, STUCK + "/" + node, Map.of()));
+        }
+        activeController().ifPresent(broker -> context.tracker().note("Broker " + broker + " is the ZooKeeper controller"));
+        context.signals().allowAbortAndPause();
+    }
+
+    /** No restarted broker would get back into the ISRs of the partitions that these lead. Their own restart clears that. */
+    Set<Integer> stuckLeaders() {
+        return scope.brokers().stream()
+                .filter(node -> context.journal().isIntended(Action.MIGRATION, STUCK + "/" + node))
+                .collect(Collectors.toSet());
     }
 
     private void awaitElection() {
@@ -95,7 +152,7 @@ final class ControllerFailback {
                 () -> isDone() ? List.of() : List.of("/controller in ZooKeeper names no broker"));
     }
 
-    /** A broker that is stopped before it has heard of the new controller asks the old one for leave, in vain, for a minute. */
+    /** A broker that does not know the new controller yet sends its controlled shutdown request to the stopped quorum, and hangs. */
     private void awaitFollowers() {
         try {
             context.await(
@@ -103,7 +160,7 @@ final class ControllerFailback {
                     context.settings().timeouts().node(),
                     () -> {
                         try {
-                            return context.gateway().brokersNotFollowing(plan.brokerIds());
+                            return context.gateway().brokersNotFollowing(scope.brokers());
                         } catch (KafkaException e) {
                             if (!AdminErrors.isTransient(e)) {
                                 throw e;
@@ -115,7 +172,7 @@ final class ControllerFailback {
         } catch (KafkaException e) {
             context.tracker()
                     .warn(
-                            "It could not be seen whether every broker follows the new controller; the first stop may take a"
+                            "Could not check whether every broker follows the new controller; the first stop may take a"
                                     + " minute: " + AdminErrors.reason(e));
         }
     }
@@ -153,11 +210,11 @@ final class ControllerFailback {
     void awaitZooKeeperHasAll() {
         long end = quorum().leadership().highWatermark();
         context.await(
-                "ZooKeeper to have everything", context.settings().timeouts().gate(), () -> lacking(end));
+                "the quorum to write its changes to ZooKeeper", context.settings().timeouts().gate(), () -> lacking(end));
     }
 
     private List<String> lacking(long end) {
-        Optional<Double> lag = plan.request().controllers().keySet().stream()
+        Optional<Double> lag = scope.controllers().stream()
                 .flatMap(node -> context.lifecycle().metric(node, LAG, "Value").value().stream())
                 .max(Double::compare);
         long written = ZooKeeperTexts.copiedUpTo(zooKeeper.read(Place.MIGRATION).orElse(""))

@@ -1,6 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.internal.migration;
 
+import io.quorate.upgrade.lifecycle.LifecycleException;
+import io.quorate.upgrade.lifecycle.FencedException;
+import io.quorate.cluster.Gap;
+import io.quorate.upgrade.lifecycle.ConfigChange;
+import java.util.TreeSet;
+import java.util.Map;
+import io.quorate.cluster.Observed;
+import io.quorate.upgrade.lifecycle.ProcessState;
 import io.quorate.availability.QuorumImpact;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.MetadataQuorum;
@@ -16,76 +24,153 @@ import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import io.quorate.upgrade.internal.run.RunJournal.Action;
+import java.util.concurrent.atomic.AtomicBoolean;
 
-/** Starts the controllers beside ZooKeeper, and takes them away again. */
-public final class Controllers {
+/** Starts the KRaft controllers, and removes them again. */
+final class Controllers {
+    private static final String SETTINGS = "controller settings/";
+
     private final RunContext context;
-    private final MigrationPlan plan;
+    private final MigrationScope scope;
 
-    Controllers(RunContext context, MigrationPlan plan) {
+    Controllers(RunContext context, MigrationScope scope) {
         this.context = context;
-        this.plan = plan;
+        this.scope = scope;
     }
 
     private Set<Integer> ids() {
-        return plan.request().controllers().keySet();
+        return scope.controllers();
     }
 
-    /** Starts those that do not run. All have their settings before the first one starts: they have to know each other. */
+    private List<Integer> in(ProcessState state) {
+        return ids().stream()
+                .filter(node -> context.lifecycle().status(node).state() == state)
+                .toList();
+    }
+
+    List<Integer> stopped() {
+        return in(ProcessState.STOPPED);
+    }
+
+    boolean hasRunningMajority() {
+        return in(ProcessState.RUNNING).size() > ids().size() / 2;
+    }
+
+    /** Whether this run wrote the controller's settings. */
+    boolean isConfigured(int node) {
+        return context.journal().isIntended(Action.MIGRATION, SETTINGS + node);
+    }
+
+    /** Configures, formats and starts those that are stopped. All have their settings before the first one starts. */
     void start() {
-        BrokerLifecycle lifecycle = context.lifecycle();
-        Fence fence = context.journal().fence();
-        List<Integer> down = new ArrayList<>();
-        for (int node : ids()) {
-            NodeStatus status = lifecycle.status(node);
-            if (status.isStopped()) {
-                down.add(node);
-            } else if (!status.isRunning()) {
-                throw new RunStoppedException(
-                        Outcome.BLOCKED, "Controller " + node + " is not started, as " + status.describe() + ".");
-            }
+        List<Integer> unknown = in(ProcessState.UNKNOWN);
+        if (!unknown.isEmpty()) {
+            throw new RunStoppedException(
+                    Outcome.BLOCKED,
+                    "No controller was started: " + context.lifecycle().status(unknown.get(0)).describe()
+                            + ". Fix that, then repeat the call.");
         }
+        List<Integer> down = stopped();
         for (int node : down) {
-            lifecycle.applyConfig(fence, node, plan.settings().controller(node));
-            lifecycle.formatStorage(fence, node, plan.clusterId());
+            configure(node);
+            context.lifecycle().formatStorage(context.journal().fence(), node, scope.plan().clusterId());
         }
-        for (int node : down) {
-            context.tracker().note("Starting controller " + node);
-            lifecycle.start(fence, node);
-        }
-        awaitHealthy();
-    }
-
-    /** Every voter has caught up with a leader. */
-    void awaitHealthy() {
+        down.forEach(this::launch);
         context.await(
                 "every controller to follow the quorum",
                 context.settings().timeouts().node(),
                 () -> {
-                    ClusterState state = context.gateway().observe();
-                    List<String> missing = new ArrayList<>();
-                    RunStoppedException.ifDenied(state.quorum().gaps());
-                    state.quorum().gaps().forEach(gap -> missing.add(gap.describe()));
-                    MetadataQuorum quorum = state.quorum().value().orElse(null);
-                    if (quorum != null) {
-                        if (quorum.leadership().leaderId() < 0) {
-                            missing.add("the quorum has no leader");
-                        }
-                        ids().stream()
-                                .filter(node -> quorum.replica(node)
-                                        .filter(voter -> quorum.isCaughtUp(voter, QuorumImpact.TOLERANCE))
-                                        .isEmpty())
-                                .forEach(node -> missing.add("controller " + node + " has not caught up"));
+                    List<String> missing = notFollowing();
+                    if (!missing.isEmpty()) {
+                        stopped().forEach(this::refuseExited);
                     }
                     return missing;
                 });
     }
 
-    /** Stops all: none of them decides anything afterwards. */
+    /** Also removes what an earlier call has set and the request no longer has, which may be why the controller did not start. */
+    private void configure(int node) {
+        Map<String, String> wanted = scope.plan().settings().controller(node).set();
+        Set<String> written = new TreeSet<>(wanted.keySet());
+        context.journal()
+                .intent(Action.MIGRATION, SETTINGS + node)
+                .ifPresent(values -> written.addAll(List.of(values.getOrDefault("keys", "").split(","))));
+        context.journal().intend(Action.MIGRATION, SETTINGS + node, Map.of("keys", String.join(",", written)));
+        written.removeAll(wanted.keySet());
+        context.lifecycle().applyConfig(context.journal().fence(), node, ConfigChange.of(wanted, written));
+    }
+
+    private void launch(int node) {
+        context.tracker().note("Starting controller " + node);
+        context.lifecycle().start(context.journal().fence(), node);
+    }
+
+    private void refuseExited(int node) {
+        throw new RunStoppedException(
+                Outcome.BLOCKED,
+                "Controller " + node + " exited after its start: " + context.lifecycle().status(node).describe()
+                        + ". Check its log, correct the request's controller settings and start a new plan, or roll back.");
+    }
+
+    private List<String> notFollowing() {
+        Observed<MetadataQuorum> observed = context.gateway().observe().quorum();
+        List<String> missing = new ArrayList<>(noLeader(observed));
+        observed.value().ifPresent(quorum -> ids().stream()
+                .filter(node -> quorum.replica(node)
+                        .filter(voter -> quorum.isCaughtUp(voter, QuorumImpact.TOLERANCE))
+                        .isEmpty())
+                .forEach(node -> missing.add("controller " + node + " has not caught up")));
+        return missing;
+    }
+
+    private static List<String> noLeader(Observed<MetadataQuorum> quorum) {
+        RunStoppedException.ifDenied(quorum.gaps());
+        return quorum.value().filter(found -> found.leadership().leaderId() < 0).isPresent()
+                ? List.of("the quorum has no leader")
+                : quorum.gaps().stream().map(Gap::describe).toList();
+    }
+
+    /** Starts the stopped controllers as they are. Never one with empty storage: an empty quorum deletes every topic from ZooKeeper. */
+    void restart() {
+        for (int node : stopped()) {
+            if (context.lifecycle().clusterId(node).gaps().stream().allMatch(gap -> gap.kind() == Gap.Kind.UNSUPPORTED)) {
+                try {
+                    launch(node);
+                } catch (FencedException e) {
+                    throw e;
+                } catch (LifecycleException e) {
+                    context.tracker().warn(String.valueOf(e.getMessage()));
+                }
+            }
+        }
+    }
+
+    /** Returns true when the quorum has a leader, and false as soon as no majority of the controllers runs. */
+    boolean awaitLeader() {
+        AtomicBoolean running = new AtomicBoolean();
+        context.await(
+                "the quorum to elect a leader (if it cannot, stop the controllers and repeat the call)",
+                context.settings().timeouts().node(),
+                () -> {
+                    running.set(hasRunningMajority());
+                    return running.get() ? noLeader(context.gateway().observeReplicas().quorum()) : List.of();
+                });
+        return running.get();
+    }
+
+    /** Stops all that run. A minority on unreachable hosts is tolerated, because it cannot elect a leader. */
     void stop() {
+        List<Integer> unknown = in(ProcessState.UNKNOWN);
+        if (unknown.size() > ids().size() / 2) {
+            throw new RunStoppedException(
+                    Outcome.BLOCKED,
+                    "The state of controllers " + unknown + " is unknown, and they could form a quorum."
+                            + " Make the lifecycle report their state, then repeat the call.");
+        }
         for (int node : ids()) {
             NodeStatus status = context.lifecycle().status(node);
-            if (!status.isStopped()) {
+            if (!status.isStopped() && !unknown.contains(node)) {
                 context.tracker().note("Stopping controller " + node);
                 context.lifecycle()
                         .stop(
@@ -99,7 +184,7 @@ public final class Controllers {
         }
     }
 
-    /** A quorum that is started again begins with nothing. */
+    /** A later migration must begin with empty storage. */
     void wipe() {
         for (int node : ids()) {
             context.lifecycle().wipeStorage(context.journal().fence(), node);

@@ -1,40 +1,84 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.internal.migration;
 
-import io.quorate.cluster.Gap;
-import io.quorate.cluster.MetadataQuorum;
-import io.quorate.cluster.Observed;
 import io.quorate.upgrade.internal.run.RunStoppedException;
+import io.quorate.cluster.Gap;
+import java.util.Objects;
+import java.util.Map;
+import io.quorate.upgrade.migration.plan.MigrationSurvey;
+import java.util.Optional;
+import java.util.List;
+import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.lifecycle.BrokerLifecycle;
 import io.quorate.upgrade.lifecycle.ZooKeeperNodes;
-import io.quorate.upgrade.migration.plan.MigrationPlan;
+import io.quorate.cluster.MetadataQuorum;
+import io.quorate.cluster.Observed;
+import java.util.function.Supplier;
 import io.quorate.upgrade.migration.state.MigrationSigns;
-import io.quorate.upgrade.progress.UpgradeResult.Outcome;
-import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.function.Supplier;
-import java.util.stream.Stream;
+import io.quorate.upgrade.progress.UpgradeResult.Outcome;
+import java.util.concurrent.atomic.AtomicReference;
 
-/** What a migration sees that an upgrade does not need: signs of the given brokers, the quorum by itself, and ZooKeeper. */
+/** What a migration reads beyond an upgrade: the signs of the given brokers, the quorum from the controllers, and ZooKeeper. */
 public record MigrationAccess(
         Function<Set<Integer>, MigrationSigns> signs,
         Supplier<Observed<MetadataQuorum>> quorum,
-        ZooKeeperNodes zooKeeper) {
+        ZooKeeperNodes zooKeeper,
+        Details details) {
+    /** Reads that only the checks before a change need. The defaults are for a simulation. */
+    public interface Details {
+        /** The cluster as a plan made now would see it. */
+        default Optional<MigrationSurvey> survey() {
+            return Optional.empty();
+        }
+
+        /** Why the controllers' client is connected to another cluster. */
+        default Optional<String> otherQuorum() {
+            return Optional.empty();
+        }
+
+        default Observed<Map<String, String>> controllerConfig(int nodeId) {
+            return Observed.present(Map.of());
+        }
+    }
+
+    public MigrationAccess(
+            Function<Set<Integer>, MigrationSigns> signs,
+            Supplier<Observed<MetadataQuorum>> quorum,
+            ZooKeeperNodes zooKeeper) {
+        this(signs, quorum, zooKeeper, new Details() {});
+    }
+
     /** For a decision that rests on one read: repeats it if a running node did not respond. */
-    MigrationSigns confirmedSigns(MigrationPlan plan, BrokerLifecycle lifecycle) {
-        MigrationSigns first = signs.apply(plan.brokerIds());
+    MigrationSigns confirmedSigns(MigrationScope scope, BrokerLifecycle lifecycle) {
+        MigrationSigns first = signs.apply(scope.brokers());
         boolean missed = !first.unseen().isEmpty()
-                && Stream.concat(plan.brokerIds().stream(), plan.request().controllers().keySet().stream())
+                && scope.nodes().stream()
                         .filter(node -> !first.brokers().containsKey(node)
                                 && !first.controllers().containsKey(node))
                         .anyMatch(node -> !lifecycle.status(node).isStopped());
-        return missed ? signs.apply(plan.brokerIds()) : first;
+        return missed ? signs.apply(scope.brokers()) : first;
     }
 
     /** For a wait, which an authorization error ends. */
-    MigrationSigns pollSigns(MigrationPlan plan) {
-        return unlessDenied(signs.apply(plan.brokerIds()));
+    MigrationSigns pollSigns(MigrationScope scope) {
+        return unlessDenied(signs.apply(scope.brokers()));
+    }
+
+    /** Polls until {@code missing} finds nothing in the signs. */
+    MigrationSigns awaitSigns(
+            MigrationScope scope, RunContext context, Function<MigrationSigns, List<String>> missing) {
+        AtomicReference<MigrationSigns> last = new AtomicReference<>();
+        context.await(
+                "every node to report its part in the migration (start those that are down)",
+                context.settings().timeouts().node(),
+                () -> {
+                    MigrationSigns found = pollSigns(scope);
+                    last.set(found);
+                    return missing.apply(found);
+                });
+        return Objects.requireNonNull(last.get());
     }
 
     /** Signs carry their gaps as text only. */

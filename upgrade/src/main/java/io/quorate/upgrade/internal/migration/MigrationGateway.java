@@ -16,7 +16,7 @@ import java.util.function.Supplier;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 
-/** Brokers tell of brokers and topics; of the quorum only controllers tell, as long as some brokers use ZooKeeper. */
+/** Reads the quorum from the controllers, because brokers that use ZooKeeper cannot describe it. */
 final class MigrationGateway implements ClusterGateway {
     private final ClusterGateway brokers;
     private final Supplier<Observed<MetadataQuorum>> quorum;

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.internal.migration;
 
+import java.util.Comparator;
+import java.util.TreeSet;
 import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.migration.plan.MigrationPlan;
 import io.quorate.upgrade.plan.NodeRole;
@@ -23,25 +25,30 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** The passes over the nodes that a migration is made of: always one node at a time, as each restart changes who decides. */
+/** The rolls of a migration: always one node at a time, because each restart may change the active controller. */
 public final class MigrationRolls {
     private final MigrationPlan plan;
+    private final Set<Integer> brokers;
 
-    public MigrationRolls(MigrationPlan plan) {
+    public MigrationRolls(MigrationPlan plan, Set<Integer> brokers) {
         this.plan = plan;
+        this.brokers = new TreeSet<>(brokers);
     }
 
-    /** The broker that decides with ZooKeeper goes last: each election is one more for its clients. */
+    /** The ZooKeeper controller restarts last, which saves elections. */
     public Roll brokers(Roll.Purpose purpose) {
         return brokers(purpose, plan.survey().cluster().zookeeperController());
     }
 
     /** For a controller that was elected after the plan was made. */
-    public Roll brokers(Roll.Purpose purpose, OptionalInt controller) {
-        List<Integer> order = new ArrayList<>(plan.brokerIds());
-        if (controller.isPresent() && order.remove(Integer.valueOf(controller.getAsInt()))) {
-            order.add(controller.getAsInt());
-        }
+    Roll brokers(Roll.Purpose purpose, OptionalInt controller) {
+        return brokers(purpose, controller, Set.of());
+    }
+
+    Roll brokers(Roll.Purpose purpose, OptionalInt controller, Set<Integer> first) {
+        List<Integer> order = new ArrayList<>(brokers);
+        order.sort(Comparator.<Integer, Boolean>comparing(node -> !first.contains(node))
+                .thenComparing(node -> controller.equals(OptionalInt.of(node))));
         return roll(purpose, NodeRole.BROKER, order);
     }
 
@@ -71,10 +78,10 @@ public final class MigrationRolls {
     /** What gates and checks ask a plan for: nodes, era and policy. */
     public UpgradePlan frame(Era era, Roll roll) {
         Map<Integer, DetectedVersion> nodes = new TreeMap<>();
-        Set<Integer> brokers = plan.brokerIds();
+        
         brokers.forEach(node -> nodes.put(node, version(node)));
         plan.request().controllers().keySet().forEach(node -> nodes.put(node, version(node)));
-        Rollback back = new Rollback.Refused(List.of("A migration has a way back of its own."));
+        Rollback back = new Rollback.Refused(List.of("Use ZooKeeperMigration.rollBack."));
         boolean isOfBrokers = roll.steps().stream().allMatch(step -> step.role() == NodeRole.BROKER);
         return UpgradePlan.builder(
                         plan.clusterId(),

@@ -1,201 +1,243 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.internal.migration;
 
-import io.quorate.upgrade.internal.roll.NodeRoller;
-import io.quorate.upgrade.internal.roll.Verifier;
-import io.quorate.upgrade.internal.run.ClusterGateway;
-import io.quorate.upgrade.internal.run.NodeUpdate;
-import io.quorate.upgrade.internal.run.RunContext;
-import io.quorate.upgrade.internal.run.RunJournal;
-import io.quorate.upgrade.internal.run.RunJournal.Action;
-import io.quorate.upgrade.internal.run.RunSettings;
-import io.quorate.upgrade.internal.run.RunStoppedException;
 import io.quorate.upgrade.lifecycle.NodeStatus;
-import io.quorate.upgrade.lifecycle.ZooKeeperNodes;
-import io.quorate.upgrade.lifecycle.ZooKeeperNodes.Place;
-import io.quorate.upgrade.migration.plan.MigrationPlan;
-import io.quorate.upgrade.migration.plan.MigrationStep;
-import io.quorate.upgrade.migration.state.BrokerMode;
 import io.quorate.upgrade.migration.state.MigrationPhase;
-import io.quorate.upgrade.migration.state.MigrationSigns;
-import io.quorate.upgrade.migration.state.ZooKeeperTexts;
-import io.quorate.upgrade.plan.NodeStep;
-import io.quorate.upgrade.plan.Roll;
-import io.quorate.upgrade.progress.UpgradeResult.Outcome;
-import io.quorate.upgrade.version.Era;
+import io.quorate.upgrade.internal.run.RunSettings;
+import java.util.ArrayList;
+import io.quorate.upgrade.plan.Wave;
 import java.util.List;
+import io.quorate.upgrade.internal.run.ClusterGateway;
+import io.quorate.upgrade.migration.state.BrokerMode;
+import io.quorate.upgrade.internal.roll.NodeRoller;
+import io.quorate.upgrade.plan.NodeStep;
+import java.util.TreeSet;
+import io.quorate.upgrade.state.RunPhase;
 import java.util.Map;
 import java.util.Optional;
+import io.quorate.upgrade.version.Era;
+import io.quorate.upgrade.migration.state.MigrationSigns;
 import java.util.Set;
-import java.util.TreeSet;
+import io.quorate.upgrade.plan.Roll;
+import io.quorate.upgrade.migration.plan.MigrationStep;
+import io.quorate.upgrade.lifecycle.ZooKeeperNodes;
+import io.quorate.upgrade.internal.roll.Verifier;
+import io.quorate.upgrade.internal.run.RunContext;
+import io.quorate.upgrade.progress.UpgradeResult.Outcome;
+import io.quorate.upgrade.internal.run.RunJournal.Action;
+import io.quorate.upgrade.lifecycle.ZooKeeperNodes.Place;
 
-/** Takes one step of a migration. Each can be taken again after a crash in the middle of it. */
+/** Takes one step of a migration. Each can be repeated after a crash in the middle of it. */
 final class MigrationSteps {
-    private final MigrationPlan plan;
+    private static final String COPY = "the copy of the metadata";
+
+    private final MigrationScope scope;
     private final MigrationAccess access;
     private final RunContext context;
     private final Verifier verifier;
     private final MigrationRolls rolls;
+    private final MigrationJournal journal;
     private final ZooKeeperNodes zooKeeper;
 
-    MigrationSteps(MigrationPlan plan, MigrationAccess access, RunContext context, Verifier verifier) {
-        this.plan = plan;
+    MigrationSteps(MigrationScope scope, MigrationAccess access, RunContext context, Verifier verifier) {
+        this.scope = scope;
         this.access = access;
         this.context = context;
         this.verifier = verifier;
-        this.rolls = new MigrationRolls(plan);
+        this.rolls = new MigrationRolls(scope.plan(), scope.brokers());
+        this.journal = new MigrationJournal(context.journal());
         this.zooKeeper = new RetryingZooKeeper(access.zooKeeper(), context);
     }
 
     void take(MigrationStep step) {
+        context.signals().safePoint(context.tracker());
+        begin(step);
         switch (step) {
-            case START_CONTROLLERS -> {
-                refuseSecondAttempt();
-                controllers(Era.KRAFT).start();
-            }
+            case START_CONTROLLERS -> startControllers();
             case ENTER_MIGRATION -> {
-                controllers(Era.KRAFT).start();
+                startControllers();
                 enterMigration();
             }
             case AWAIT_COPY -> awaitCopy();
-            case ENTER_KRAFT -> roll(Era.KRAFT, rolls.brokers(Roll.Purpose.KRAFT_MODE), BrokerMode.KRAFT);
-            case FINALIZE -> finalizeControllers();
-            case BACK_TO_MIGRATION ->
-                roll(Era.KRAFT, rolls.brokers(Roll.Purpose.BACK_TO_MIGRATION_MODE), BrokerMode.MIGRATION);
-            case HAND_OVER -> handOver().perform();
-            case BACK_TO_ZOOKEEPER ->
-                roll(
-                        Era.ZOOKEEPER,
-                        rolls.brokers(
-                                Roll.Purpose.BACK_TO_ZOOKEEPER_MODE, handOver().decider()),
-                        BrokerMode.ZOOKEEPER);
+            case ENTER_KRAFT -> roll(rolls.brokers(Roll.Purpose.KRAFT_MODE));
+            case FINALIZE -> roll(rolls.controllers());
+            case BACK_TO_MIGRATION -> roll(rolls.brokers(Roll.Purpose.BACK_TO_MIGRATION_MODE));
+            case HAND_OVER -> failback().perform();
+            case BACK_TO_ZOOKEEPER -> backToZooKeeper();
             case REMOVE_CONTROLLERS -> {
-                controllers(Era.ZOOKEEPER).stop();
-                controllers(Era.ZOOKEEPER).wipe();
+                controllers().stop();
+                controllers().wipe();
                 zooKeeper.delete(Place.MIGRATION);
             }
         }
+        context.journal().done(Action.MIGRATION, MigrationJournal.STEP, Map.of());
     }
 
-    boolean brokerDecides() {
-        return handOver().isDone();
-    }
-
-    /** Whether a roll left a node down; a step of another kind is decided again. */
-    boolean hasNodeDown(MigrationStep step, List<String> unseen) {
-        return !unseen.isEmpty()
-                && switch (step) {
-                    case ENTER_MIGRATION, ENTER_KRAFT, BACK_TO_MIGRATION, BACK_TO_ZOOKEEPER, FINALIZE -> true;
-                    case START_CONTROLLERS, AWAIT_COPY, HAND_OVER, REMOVE_CONTROLLERS -> false;
+    private void begin(MigrationStep step) {
+        RunPhase phase =
+                switch (step) {
+                    case START_CONTROLLERS, ENTER_MIGRATION, AWAIT_COPY, ENTER_KRAFT -> RunPhase.ROLLING;
+                    case FINALIZE -> RunPhase.FINALIZING;
+                    case BACK_TO_MIGRATION, HAND_OVER, BACK_TO_ZOOKEEPER, REMOVE_CONTROLLERS -> RunPhase.ROLLING_BACK;
                 };
+        context.tracker().phase(phase, step.describe());
+        context.journal().intend(Action.MIGRATION, MigrationJournal.STEP, Map.of("name", step.name()));
     }
 
-    /** A node that an earlier run restarted reports its new mode before it is in sync, so its restart must still be completed. */
-    void awaitRestarted(MigrationStep step, MigrationSigns signs) {
-        switch (step) {
-            case ENTER_MIGRATION ->
-                complete(Era.KRAFT, rolls.brokers(Roll.Purpose.MIGRATION_MODE), signs.in(BrokerMode.MIGRATION));
-            case ENTER_KRAFT -> complete(Era.KRAFT, rolls.brokers(Roll.Purpose.KRAFT_MODE), signs.in(BrokerMode.KRAFT));
-            case FINALIZE -> complete(Era.KRAFT, rolls.controllers(), signs.controllersWithoutFlag());
-            case BACK_TO_MIGRATION ->
-                complete(Era.KRAFT, rolls.brokers(Roll.Purpose.BACK_TO_MIGRATION_MODE), signs.in(BrokerMode.MIGRATION));
-            case BACK_TO_ZOOKEEPER ->
-                complete(
-                        Era.ZOOKEEPER,
-                        rolls.brokers(Roll.Purpose.BACK_TO_ZOOKEEPER_MODE),
-                        signs.in(BrokerMode.ZOOKEEPER));
-            case HAND_OVER -> {
-                // Once a broker is the controller, the phase no longer shows that this step is unfinished.
-                if (brokerDecides()) {
-                    handOver().complete();
-                }
-            }
-            case START_CONTROLLERS, AWAIT_COPY, REMOVE_CONTROLLERS -> {}
+    /** Completes the restarts that an earlier run left in progress, and begins no other. */
+    void completeInterrupted() {
+        Set<Integer> nodes = journal.interruptedNodes();
+        if (nodes.isEmpty()) {
+            return;
+        }
+        Roll.Purpose purpose =
+                journal.interruptedStep().flatMap(MigrationJournal::purpose).orElseThrow();
+        // A stopped node is started without a read that would only time out on it.
+        if (nodes.stream().noneMatch(this::isStopped)) {
+            MigrationSigns signs = signs();
+            nodes.removeIf(node -> !journal.isDone(Action.SWAP, purpose, node)
+                    || (reports(signs, node) && !changedBy(purpose, signs).contains(node)));
+        } else {
+            nodes.removeIf(node -> !isStopped(node));
+        }
+        restartOnly(purpose, nodes);
+    }
+
+    /** Returns the brokers that a forward step left down or unresponsive to the mode that they came from. */
+    void undoInterrupted(MigrationStep opposite) {
+        Set<Integer> nodes = journal.interruptedNodes();
+        if (nodes.stream().noneMatch(this::isStopped)) {
+            nodes.removeAll(signs().brokers().keySet());
+        }
+        if (nodes.isEmpty()) {
+            return;
+        }
+        if (opposite == MigrationStep.BACK_TO_ZOOKEEPER && !stopWaitingQuorum()) {
+            return;
+        }
+        Roll.Purpose purpose = MigrationJournal.purpose(opposite).orElseThrow();
+        nodes.forEach(node -> journal.intendRestart(purpose, context.lifecycle().status(node)));
+        begin(opposite);
+        restartOnly(purpose, nodes);
+    }
+
+    private void restartOnly(Roll.Purpose purpose, Set<Integer> nodes) {
+        if (!nodes.isEmpty()) {
+            Roll roll = purpose == Roll.Purpose.WITHOUT_ZOOKEEPER ? rolls.controllers() : rolls.brokers(purpose);
+            Set<Integer> others = new TreeSet<>();
+            roll.steps().stream().map(NodeStep::nodeId).filter(node -> !nodes.contains(node)).forEach(others::add);
+            new NodeRoller(in(roll), roll, verifier).run(others);
         }
     }
 
-    private void complete(Era era, Roll roll, Set<Integer> inNewMode) {
-        Set<Integer> others = new TreeSet<>();
-        for (NodeStep step : roll.steps()) {
-            if (!inNewMode.contains(step.nodeId())
-                    || !context.journal()
-                            .isDone(
-                                    Action.SWAP,
-                                    RunJournal.restartKey(roll.purpose().name(), step.nodeId()))) {
-                others.add(step.nodeId());
+    private boolean isStopped(int node) {
+        return context.lifecycle().status(node).isStopped();
+    }
+
+    private static boolean reports(MigrationSigns signs, int node) {
+        return signs.brokers().containsKey(node) || signs.controllers().containsKey(node);
+    }
+
+    /** The nodes that already run with the settings that a roll gives them. */
+    private static Set<Integer> changedBy(Roll.Purpose purpose, MigrationSigns signs) {
+        Set<Integer> nodes = new TreeSet<>();
+        switch (purpose) {
+            case WITHOUT_ZOOKEEPER -> nodes.addAll(signs.controllersWithoutFlag());
+            case KRAFT_MODE -> nodes.addAll(signs.in(BrokerMode.KRAFT));
+            case BACK_TO_ZOOKEEPER_MODE -> nodes.addAll(signs.in(BrokerMode.ZOOKEEPER));
+            case BACK_TO_MIGRATION_MODE -> {
+                nodes.addAll(signs.in(BrokerMode.MIGRATION));
+                nodes.addAll(signs.in(BrokerMode.ZOOKEEPER));
             }
+            default -> nodes.addAll(signs.in(BrokerMode.MIGRATION));
         }
-        new NodeRoller(in(era, roll), roll, verifier).run(others);
+        return nodes;
+    }
+
+    private RunContext in(Roll roll) {
+        return in(roll.purpose() == Roll.Purpose.BACK_TO_ZOOKEEPER_MODE ? Era.ZOOKEEPER : Era.KRAFT, roll);
     }
 
     private RunContext in(Era era, Roll roll) {
-        NodeUpdate swap = new MigrationUpdate(
-                plan, () -> MigrationRun.notFinal(access.confirmedSigns(plan, context.lifecycle()), plan));
         ClusterGateway gateway =
                 era == Era.KRAFT ? new MigrationGateway(context.gateway(), access.quorum()) : context.gateway();
-        return context.with(rolls.frame(era, roll), gateway, swap);
+        return context.with(rolls.frame(era, roll), gateway, new MigrationUpdate(scope, roll.purpose(), this::notFinal));
+    }
+
+    /** Why no controller may run without the flag: it would end the migration, and leave these brokers behind. */
+    private Optional<String> notFinal() {
+        MigrationSigns signs = access.confirmedSigns(scope, context.lifecycle());
+        return signs.in(BrokerMode.KRAFT).containsAll(scope.brokers())
+                ? Optional.empty()
+                : Optional.of("not every broker reports KRaft mode: " + signs.describe() + ".");
     }
 
     /** An authorization error must not end the run while one of its nodes is down. */
     private MigrationSigns signs() {
-        MigrationSigns signs = access.confirmedSigns(plan, context.lifecycle());
-        return signs.unseen().isEmpty() || !context.stoppedNodes().isEmpty()
+        MigrationSigns signs = access.confirmedSigns(scope, context.lifecycle());
+        return signs.unseen().isEmpty() || journal.interruptedNodes().stream().anyMatch(this::isStopped)
                 ? signs
                 : MigrationAccess.unlessDenied(signs);
     }
 
-    private Controllers controllers(Era era) {
-        return new Controllers(in(era, rolls.controllers()), plan);
+    Controllers controllers() {
+        return new Controllers(in(rolls.controllers()), scope);
     }
 
-    private ControllerFailback handOver() {
-        PartitionEpochs epochs = new PartitionEpochs(in(Era.ZOOKEEPER, rolls.controllers()), zooKeeper);
-        return new ControllerFailback(in(Era.KRAFT, rolls.controllers()), plan, zooKeeper, epochs);
+    PartitionEpochs partitionEpochs() {
+        return new PartitionEpochs(in(Era.ZOOKEEPER, rolls.controllers()), zooKeeper);
     }
 
-    private void refuseSecondAttempt() {
-        if (ZooKeeperTexts.copiedUpTo(zooKeeper.read(Place.MIGRATION).orElse(""))
-                .isPresent()) {
-            throw new RunStoppedException(
-                    Outcome.BLOCKED,
-                    List.of(
-                            "No controller was started: /migration in ZooKeeper says that an earlier attempt has copied"
-                                    + " everything, and a new quorum would delete every topic from ZooKeeper.",
-                            "Make sure that no controller of that attempt runs, then delete /migration."));
-        }
+    ControllerFailback failback() {
+        return new ControllerFailback(in(rolls.controllers()), scope, zooKeeper, partitionEpochs());
     }
 
-    /** The restart of the last broker starts the copy, so whoever is to approve it is asked before. */
+    private void startControllers() {
+        controllers().start();
+        new MigrationChecks(access, context).requireInheritedSettings(scope, controllers());
+    }
+
+    /** The restart of the last broker that is not in migration mode starts the copy, so the approval comes before it. */
     private void enterMigration() {
         Roll all = rolls.brokers(Roll.Purpose.MIGRATION_MODE);
-        String copy = "the copy of the metadata";
-        if (context.settings().pauses().approval() == RunSettings.Approval.NEEDED
-                && !context.journal().isApproved(copy)) {
-            int most = all.waves().size() - 1;
-            if (most > 0) {
-                roll(
-                        Era.KRAFT,
-                        new Roll(
-                                all.purpose(),
-                                all.version(),
-                                all.change(),
-                                all.waves().subList(0, most)),
-                        BrokerMode.MIGRATION);
+        if (needsApproval()) {
+            Set<Integer> entered = signs().in(BrokerMode.MIGRATION);
+            List<Wave> waves = new ArrayList<>(all.waves());
+            all.waves().stream()
+                    .filter(wave -> !entered.containsAll(wave.nodeIds()))
+                    .reduce((earlier, later) -> later)
+                    .ifPresent(waves::remove);
+            if (!waves.isEmpty()) {
+                roll(new Roll(all.purpose(), all.version(), all.change(), waves));
             }
-            context.signals()
-                    .awaitApproval(context.tracker(), copy + ", which begins with the restart of the last broker");
-            context.journal().approved(copy);
+            awaitApproval("the restart of the last broker");
         }
-        roll(Era.KRAFT, all, BrokerMode.MIGRATION);
+        roll(all);
+    }
+
+    private boolean needsApproval() {
+        return context.settings().pauses().approval() == RunSettings.Approval.NEEDED
+                && !context.journal().isApproved(COPY);
+    }
+
+    private void awaitApproval(String trigger) {
+        context.signals().awaitApproval(context.tracker(), COPY + ", which begins with " + trigger);
+        context.journal().approved(COPY);
     }
 
     private void awaitCopy() {
+        if (!controllers().stopped().isEmpty()) {
+            if (needsApproval()) {
+                awaitApproval("the start of the controllers");
+            }
+            startControllers();
+        }
         context.await(
                 "the controllers to copy the metadata",
                 context.settings().timeouts().gate(),
                 () -> {
-                    MigrationSigns signs = access.pollSigns(plan);
-                    boolean isCopied = signs.phase()
+                    boolean isCopied = access.pollSigns(scope)
+                            .phase()
                             .filter(phase -> phase.compareTo(MigrationPhase.COPIED) >= 0)
                             .isPresent();
                     return isCopied
@@ -206,27 +248,38 @@ final class MigrationSteps {
                 });
     }
 
-    private void finalizeControllers() {
-        handOver().awaitZooKeeperHasAll();
-        Roll roll = rolls.controllers();
-        Set<Integer> done = signs().controllersWithoutFlag();
-        new NodeRoller(in(Era.KRAFT, roll), roll, verifier).run(done);
-    }
-
-    private void roll(Era era, Roll roll, BrokerMode wanted) {
-        Set<Integer> there = new TreeSet<>(signs().in(wanted));
-        roll.steps().stream().filter(step -> !there.contains(step.nodeId())).forEach(step -> beginAnew(roll, step));
-        new NodeRoller(in(era, roll), roll, verifier).run(there);
-    }
-
-    /** What a node runs in wins over what was written of its turn: somebody may have put it back since. */
-    private void beginAnew(Roll roll, NodeStep step) {
-        String turn = RunJournal.restartKey(roll.purpose().name(), step.nodeId());
-        NodeStatus status = context.lifecycle().status(step.nodeId());
-        Optional<String> running = status.startId().filter(id -> status.isRunning());
-        if (running.isPresent() && context.journal().isIntended(Action.STOP, turn)) {
-            context.journal().intend(Action.TURN, turn, Map.of());
-            context.journal().intend(Action.STOP, turn, Map.of("startId", running.get()));
+    private void backToZooKeeper() {
+        if (stopWaitingQuorum()) {
+            ControllerFailback failback = failback();
+            roll(rolls.brokers(
+                    Roll.Purpose.BACK_TO_ZOOKEEPER_MODE, failback.activeController(), failback.stuckLeaders()));
         }
+    }
+
+    /** A quorum that waits for the brokers could take over in the middle of the rollback. Returns false if it just has. */
+    private boolean stopWaitingQuorum() {
+        if (controllers().hasRunningMajority()) {
+            context.signals().deferAbortAndPause();
+            controllers().stop();
+            if (failback().isQuorumInCharge()) {
+                return false;
+            }
+            context.signals().allowAbortAndPause();
+        }
+        return true;
+    }
+
+    /** The observed mode wins over the journal: a node may have been reverted since its restart. */
+    private void roll(Roll roll) {
+        Set<Integer> changed = changedBy(roll.purpose(), signs());
+        for (NodeStep step : roll.steps()) {
+            if (!changed.contains(step.nodeId()) && journal.isIntended(Action.STOP, roll.purpose(), step.nodeId())) {
+                NodeStatus status = context.lifecycle().status(step.nodeId());
+                if (status.isRunning()) {
+                    journal.intendRestart(roll.purpose(), status);
+                }
+            }
+        }
+        new NodeRoller(in(roll), roll, verifier).run(changed);
     }
 }

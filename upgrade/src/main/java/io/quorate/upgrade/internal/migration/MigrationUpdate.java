@@ -1,27 +1,29 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.internal.migration;
 
-import io.quorate.upgrade.internal.run.NodeUpdate;
-import io.quorate.upgrade.internal.run.RunContext;
+import io.quorate.upgrade.lifecycle.LifecycleException;
+import io.quorate.upgrade.migration.plan.MigrationSettings;
+import io.quorate.upgrade.lifecycle.Fence;
 import io.quorate.upgrade.lifecycle.BrokerLifecycle;
 import io.quorate.upgrade.lifecycle.ConfigChange;
-import io.quorate.upgrade.lifecycle.Fence;
-import io.quorate.upgrade.lifecycle.LifecycleException;
-import io.quorate.upgrade.migration.plan.MigrationPlan;
-import io.quorate.upgrade.migration.plan.MigrationSettings;
-import io.quorate.upgrade.plan.Roll;
+import io.quorate.upgrade.internal.run.RunContext;
 import java.util.Optional;
 import java.util.function.Supplier;
+import io.quorate.upgrade.plan.Roll;
+import io.quorate.upgrade.internal.run.NodeUpdate;
+import io.quorate.upgrade.internal.run.RunJournal.Action;
 
-/** Gives a node the settings of its next phase. What a broker had is kept on it, so that the way back brings the same file back. */
+/** Gives a node the settings of its next phase. Its previous config is saved on the node first, for a revert or a rollback. */
 final class MigrationUpdate implements NodeUpdate {
-    private final MigrationPlan plan;
+    private final MigrationScope scope;
+    private final Roll.Purpose purpose;
 
-    /** Why no controller may lose its flag now, asked again before each one does. */
+    /** Why no controller may lose its flag now; evaluated again before each one does. */
     private final Supplier<Optional<String>> notFinal;
 
-    MigrationUpdate(MigrationPlan plan, Supplier<Optional<String>> notFinal) {
-        this.plan = plan;
+    MigrationUpdate(MigrationScope scope, Roll.Purpose purpose, Supplier<Optional<String>> notFinal) {
+        this.scope = scope;
+        this.purpose = purpose;
         this.notFinal = notFinal;
     }
 
@@ -29,28 +31,25 @@ final class MigrationUpdate implements NodeUpdate {
     public void apply(RunContext context, int nodeId, Roll roll) {
         BrokerLifecycle lifecycle = context.lifecycle();
         Fence fence = context.journal().fence();
-        MigrationSettings settings = plan.settings();
+        if (roll.purpose() == Roll.Purpose.RESTART) {
+            lifecycle.restoreSettings(fence, nodeId, savedBefore(context, purpose));
+            return;
+        }
+        if (roll.purpose() == purpose) {
+            lifecycle.keepSettings(fence, nodeId, savedBefore(context, purpose));
+        }
+        MigrationSettings settings = scope.plan().settings();
+        String protocol = scope.plan().protocol();
         switch (roll.purpose()) {
-            case MIGRATION_MODE -> {
-                lifecycle.keepSettings(fence, nodeId, name("zookeeper", fence));
-                lifecycle.applyConfig(fence, nodeId, settings.intoMigration(nodeId, plan.protocol()));
-            }
-            case KRAFT_MODE -> {
-                lifecycle.keepSettings(fence, nodeId, name("migration", fence));
-                lifecycle.applyConfig(fence, nodeId, settings.intoKraft(nodeId));
-            }
+            case MIGRATION_MODE -> lifecycle.applyConfig(fence, nodeId, settings.intoMigration(nodeId, protocol));
+            case KRAFT_MODE -> lifecycle.applyConfig(fence, nodeId, settings.intoKraft(nodeId));
             case BACK_TO_MIGRATION_MODE ->
-                restore(
-                        context,
-                        nodeId,
-                        name("migration", fence),
-                        settings.backToMigration(nodeId, plan.protocol(), settings.zooKeeper()));
-            case BACK_TO_ZOOKEEPER_MODE ->
-                restore(context, nodeId, name("zookeeper", fence), settings.backToZooKeeper());
+                undo(context, nodeId, Roll.Purpose.KRAFT_MODE, () -> settings.backToMigration(nodeId, protocol, connect(nodeId)));
+            case BACK_TO_ZOOKEEPER_MODE -> undo(context, nodeId, Roll.Purpose.MIGRATION_MODE, settings::backToZooKeeper);
             case WITHOUT_ZOOKEEPER -> {
                 notFinal.get().ifPresent(why -> {
                     throw new LifecycleException(
-                            nodeId, "Controller " + nodeId + " keeps its settings of the migration: " + why, null);
+                            nodeId, "Controller " + nodeId + " keeps its migration settings: " + why, null);
                 });
                 lifecycle.applyConfig(fence, nodeId, settings.finalized());
             }
@@ -58,31 +57,53 @@ final class MigrationUpdate implements NodeUpdate {
         }
     }
 
-    /** The names differ from run to run: what an earlier attempt kept may be out of date. */
-    private static String name(String what, Fence fence) {
-        return what + "-" + fence.runId();
+    /** The name of the config that is saved before a roll. Nodes hold files with these names. */
+    private static String savedBefore(RunContext context, Roll.Purpose roll) {
+        String name =
+                switch (roll) {
+                    case MIGRATION_MODE -> "zookeeper";
+                    case KRAFT_MODE -> "migration";
+                    case BACK_TO_MIGRATION_MODE -> "kraft";
+                    case BACK_TO_ZOOKEEPER_MODE -> "failback";
+                    default -> "dual-write";
+                };
+        return name + "-" + new MigrationJournal(context.journal()).savedBy();
     }
 
-    private static void restore(RunContext context, int nodeId, String name, ConfigChange otherwise) {
-        if (!context.lifecycle().restoreSettings(context.journal().fence(), nodeId, name)) {
-            context.tracker()
-                    .warn("Nobody kept the former settings of broker " + nodeId + ", so they were derived: "
-                            + otherwise.unset() + " went out, and "
-                            + otherwise.set().keySet() + " came in.");
-            context.lifecycle().applyConfig(context.journal().fence(), nodeId, otherwise);
+    private String connect(int nodeId) {
+        if (scope.zooKeeperConnect().isEmpty()) {
+            throw new LifecycleException(
+                    nodeId, "Broker " + nodeId + " keeps its settings: " + RollbackChecks.NO_CONNECT, null);
         }
+        return scope.zooKeeperConnect();
     }
 
+    private static void undo(RunContext context, int nodeId, Roll.Purpose forward, Supplier<ConfigChange> derived) {
+        Fence fence = context.journal().fence();
+        if (context.lifecycle().restoreSettings(fence, nodeId, savedBefore(context, forward))) {
+            return;
+        }
+        MigrationJournal journal = new MigrationJournal(context.journal());
+        // A config is saved before it is changed, so this one was not changed.
+        if (journal.isIntended(Action.STOP, forward, nodeId) && !journal.isDone(Action.SWAP, forward, nodeId)) {
+            return;
+        }
+        ConfigChange change = derived.get();
+        context.tracker()
+                .warn("The former settings of broker " + nodeId + " were not saved, so they were derived: removed "
+                        + change.unset() + ", set " + change.set().keySet() + ".");
+        context.lifecycle().applyConfig(fence, nodeId, change);
+    }
+
+    /** A roll that has no opposite is reverted by a plain restart with the saved config. */
     @Override
     public Optional<Roll> revert(RunContext context, Roll roll) {
-        return switch (roll.purpose()) {
-            case MIGRATION_MODE -> Optional.of(as(roll, Roll.Purpose.BACK_TO_ZOOKEEPER_MODE));
-            case KRAFT_MODE -> Optional.of(as(roll, Roll.Purpose.BACK_TO_MIGRATION_MODE));
-            default -> Optional.empty();
-        };
-    }
-
-    private static Roll as(Roll roll, Roll.Purpose purpose) {
-        return new Roll(purpose, roll.version(), roll.change(), roll.waves());
+        Roll.Purpose opposite =
+                switch (roll.purpose()) {
+                    case MIGRATION_MODE -> Roll.Purpose.BACK_TO_ZOOKEEPER_MODE;
+                    case KRAFT_MODE -> Roll.Purpose.BACK_TO_MIGRATION_MODE;
+                    default -> Roll.Purpose.RESTART;
+                };
+        return Optional.of(new Roll(opposite, roll.version(), roll.change(), roll.waves()));
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.internal.migration;
 
+import java.util.function.BiFunction;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.LeaderCalls;
 import io.quorate.upgrade.internal.run.ControllerProbe;
@@ -46,6 +47,8 @@ final class PartitionEpochs {
     /** How long a new controller gets to reach the brokers, times the number of the attempt. Too short only costs an attempt. */
     private static final Duration GRACE = Duration.ofSeconds(10);
 
+    private static final int SAMPLE = 10;
+
     private static final Pattern LEADER_EPOCH = Pattern.compile("(\"leader_epoch\"\\s*:\\s*)(\\d+)");
     private static final Pattern NO_LEADER = Pattern.compile("\"leader\"\\s*:\\s*-");
 
@@ -62,8 +65,19 @@ final class PartitionEpochs {
         raiseVersions(zooKeeper.readPartitionStates(partitions()), MARGIN);
     }
 
-    /** Returns when every leader has accepted the ZooKeeper controller's state. {@code election} forces a controller failover. */
-    void align(Runnable election) {
+    /** Whether partition states can be read. Also rewrites some unchanged, which fails without write access. */
+    boolean isAccessible() {
+        Set<TopicPartition> sample = partitions().stream().limit(SAMPLE).collect(Collectors.toSet());
+        Map<TopicPartition, PartitionState> states = zooKeeper.readPartitionStates(sample);
+        raiseVersions(states, 1);
+        return sample.isEmpty() || !states.isEmpty();
+    }
+
+    /**
+     * Returns when every leader has accepted the ZooKeeper controller's state. {@code election} forces a controller failover. The
+     * result is the brokers that still cannot change an ISR.
+     */
+    Set<Integer> align(Runnable election) {
         Set<TopicPartition> pending = partitions();
         Map<TopicPartition, PartitionState> states = zooKeeper.readPartitionStates(pending);
         if (states.isEmpty() && !pending.isEmpty()) {
@@ -72,16 +86,16 @@ final class PartitionEpochs {
                             + " Some partitions may be unavailable or under-replicated until all their brokers have"
                             + " restarted. Implement readPartitionStates and writePartitionStates of ZooKeeperNodes,"
                             + " or let the ZooKeeper shell read its standard input.");
-            return;
+            return Set.of();
         }
         for (int attempt = 1; !states.isEmpty(); attempt++) {
             // A controller reads the znodes only when it is elected, and brokers ignore a leader epoch that they have.
-            states = rewrite(states, PartitionEpochs::withNextLeaderEpoch);
+            states = rewrite(states, (partition, json) -> withNextLeaderEpoch(IsrProbe.shrink(partition, json)));
             election.run();
             Set<TopicPartition> behind = awaitLeaders(states, GRACE.multipliedBy(attempt));
             if (behind.isEmpty()) {
                 context.tracker().note("Every partition leader has accepted the partition epoch from ZooKeeper");
-                return;
+                return IsrProbe.stuckLeaders(context);
             }
             if (attempt == ATTEMPTS) {
                 throw new RunStoppedException(
@@ -93,14 +107,14 @@ final class PartitionEpochs {
             }
             context.tracker().note("Raising the partition epoch in ZooKeeper further for " + describe(behind));
             raiseVersions(zooKeeper.readPartitionStates(behind), MARGIN << attempt);
-            // The roll call has a partition on each broker, which shows that all of them follow the next controller
-            // too.
+            // Each broker leads a partition of the probe topic, which shows that it follows the next controller.
             Set<TopicPartition> again = new HashSet<>(behind);
             states.keySet().stream()
                     .filter(partition -> partition.topic().equals(ControllerProbe.TOPIC))
                     .forEach(again::add);
             states = zooKeeper.readPartitionStates(again);
         }
+        return Set.of();
     }
 
     private Set<TopicPartition> partitions() {
@@ -113,16 +127,16 @@ final class PartitionEpochs {
     private void raiseVersions(Map<TopicPartition, PartitionState> read, int writes) {
         Map<TopicPartition, PartitionState> states = read;
         for (int write = 0; write < writes && !states.isEmpty(); write++) {
-            states = rewrite(states, UnaryOperator.identity());
+            states = rewrite(states, (partition, json) -> json);
         }
     }
 
     /** Returns the states afterwards. A znode that the controller has changed meanwhile is left as it is, and read again. */
     private Map<TopicPartition, PartitionState> rewrite(
-            Map<TopicPartition, PartitionState> states, UnaryOperator<String> change) {
+            Map<TopicPartition, PartitionState> states, BiFunction<TopicPartition, String, String> change) {
         Map<TopicPartition, PartitionState> wanted = new HashMap<>();
         states.forEach((partition, state) ->
-                wanted.put(partition, new PartitionState(change.apply(state.json()), state.version())));
+                wanted.put(partition, new PartitionState(change.apply(partition, state.json()), state.version())));
         Set<TopicPartition> written = zooKeeper.writePartitionStates(wanted);
         Map<TopicPartition, PartitionState> after = new HashMap<>();
         Set<TopicPartition> conflicts = new HashSet<>();

@@ -13,13 +13,18 @@ import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Asks ZooKeeper again while it does not answer. On the way back the cluster has no controller for a moment, and a run that ended
- * there would leave it so. Every call may be made twice.
+ * Repeats a call while ZooKeeper does not respond. During a rollback the cluster has no controller for a moment, and a run that ended
+ * there would leave it so. Every call is idempotent.
  */
 record RetryingZooKeeper(ZooKeeperNodes nodes, RunContext context) implements ZooKeeperNodes {
     @Override
     public Optional<String> read(Place place) {
         return answered(() -> nodes.read(place));
+    }
+
+    @Override
+    public Optional<String> readClusterId() {
+        return answered(nodes::readClusterId);
     }
 
     @Override

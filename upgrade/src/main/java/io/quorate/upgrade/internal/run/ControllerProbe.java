@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.internal.run;
 
+import java.util.stream.Stream;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.Recheck;
@@ -15,7 +16,7 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.Uuid;
 
-/** Finds out which brokers obey the controller: each is given a partition of a topic that is there for nothing else. */
+/** Finds out which brokers accept requests from the controller, by giving each a partition of a temporary topic. */
 public final class ControllerProbe {
     public static final String TOPIC = "quorate-roll-call";
 
@@ -33,7 +34,7 @@ public final class ControllerProbe {
         }
         return calls.replicas().logDirs(brokers, ControllerProbe::hasTopic).all().entrySet().stream()
                 .filter(broker -> !broker.getValue())
-                .map(broker -> "broker " + broker.getKey() + " has not heard of the new controller")
+                .map(broker -> "broker " + broker.getKey() + " has not received the probe topic from the new controller")
                 .toList();
     }
 
@@ -55,7 +56,15 @@ public final class ControllerProbe {
 
     private void create(Set<Integer> brokers) {
         Map<Integer, List<Integer>> assignment = new TreeMap<>();
-        brokers.forEach(broker -> assignment.put(assignment.size(), List.of(broker)));
+        List<Integer> ring = List.copyOf(brokers);
+        // Each broker leads one partition, and has a follower so that it can be made to change the ISR.
+        for (int index = 0; index < ring.size(); index++) {
+            assignment.put(
+                    index,
+                    Stream.of(ring.get(index), ring.get((index + 1) % ring.size()))
+                            .distinct()
+                            .toList());
+        }
         KafkaException error = calls.topics()
                 .create(List.of(new NewTopic(TOPIC, assignment)), WriteMode.APPLY)
                 .get(TOPIC);

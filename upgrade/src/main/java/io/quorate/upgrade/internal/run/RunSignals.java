@@ -10,7 +10,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.function.BooleanSupplier;
 
-/** What somebody outside wants of a run. Any thread may ask; the thread of the run obeys where that is safe. */
+/** Requests to pause, abort, detach or approve a run. Any thread may make them; the run acts on them at its safe points. */
 public final class RunSignals {
     private final Time time;
     private final Duration poll;
@@ -18,6 +18,7 @@ public final class RunSignals {
     private volatile boolean aborted;
     private volatile boolean detached;
     private volatile boolean approved;
+    private volatile boolean deferred;
 
     public RunSignals(Time time, Duration poll) {
         this.time = time;
@@ -52,9 +53,22 @@ public final class RunSignals {
         return paused;
     }
 
+    /** Suspends the safe points while the cluster has no working controller. Detaching still takes effect at once. */
+    public void deferAbortAndPause() {
+        deferred = true;
+    }
+
+    /** A request that was made meanwhile takes effect at the next safe point. */
+    public void allowAbortAndPause() {
+        deferred = false;
+    }
+
     /** Every node is up here: this is where a run pauses and aborts. */
     public void safePoint(ProgressTracker tracker) {
         throwIfDetached();
+        if (deferred) {
+            return;
+        }
         if (paused && !aborted) {
             tracker.control(RunControl.PAUSED, "until it is resumed");
             awaitSignal(() -> !paused || aborted);
@@ -65,7 +79,7 @@ public final class RunSignals {
         }
     }
 
-    /** Waits until somebody approves; every node is up here. */
+    /** Waits for the approval; every node is up here. */
     public void awaitApproval(ProgressTracker tracker, String of) {
         tracker.control(RunControl.AWAITING_APPROVAL, of);
         awaitSignal(() -> approved || aborted);
@@ -76,12 +90,12 @@ public final class RunSignals {
         tracker.control(RunControl.RUNNING, "");
     }
 
-    /** Throws if this process is to let go of the run, wherever it is. */
+    /** Throws if the run is detached, wherever it is. */
     void throwIfDetached() {
         if (detached) {
             throw new RunStoppedException(
                     Outcome.DETACHED,
-                    "This process let go of the run. Start the same plan again soon: nodes may be down.");
+                    "This process detached from the run. Start the same plan again soon: nodes may be down.");
         }
     }
 

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.migration.observe;
 
+import io.quorate.internal.admin.AdminCalls;
+import io.quorate.upgrade.internal.zookeeper.ZooKeeperIdentity;
+import io.quorate.upgrade.migration.state.MigrationPhase;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.internal.Durations;
@@ -49,10 +52,10 @@ public final class MigrationObserver {
     }
 
     /**
-     * Looks at everything. Blocks at most some call time-outs, more where nodes do not answer.
+     * Reads the brokers, the controllers and ZooKeeper. Blocks for a few call timeouts at most, longer if nodes do not respond.
      *
-     * @return what was seen; what was not is named in it
-     * @throws io.quorate.observe.ClusterObservationException if nobody of the cluster answers
+     * @return the observations, and their gaps
+     * @throws io.quorate.observe.ClusterObservationException if no broker responds
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
     public MigrationSurvey observe() {
@@ -60,12 +63,12 @@ public final class MigrationObserver {
     }
 
     /**
-     * Looks at everything, and plans the way to a release that has no ZooKeeper. Changes nothing.
+     * Observes, and plans the upgrade to a release that has no ZooKeeper. Changes nothing.
      *
      * @param target the release to arrive at
      * @return the way, from wherever the cluster is
      * @throws IllegalArgumentException if the target knows ZooKeeper
-     * @throws io.quorate.observe.ClusterObservationException if nobody of the cluster answers
+     * @throws io.quorate.observe.ClusterObservationException if no broker responds
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
     public WayToKafka4 planTo(KafkaVersion target) {
@@ -88,7 +91,47 @@ public final class MigrationObserver {
         Map<Integer, NodeSettings> files = new SettingsReader(settings.admin, settings.callTimeout)
                 .read(cluster.state().onlineBrokers())
                 .orElse(Map.of());
-        return new MigrationSurvey(cluster, signs(brokers), files, obstacle(), note());
+        MigrationSurvey survey = new MigrationSurvey(cluster, signs(brokers), files, obstacle(), note());
+        if (survey.obstacle().isPresent() || survey.signs().phase().equals(Optional.of(MigrationPhase.FINALIZED))) {
+            return survey;
+        }
+        Optional<String> mismatch = otherZooKeeper(survey).or(() -> otherQuorum(survey));
+        return new MigrationSurvey(cluster, survey.signs(), files, mismatch, survey.note());
+    }
+
+    private Optional<String> otherZooKeeper(MigrationSurvey survey) {
+        if (!survey.note().isComplete()) {
+            return Optional.empty(); // reported as a gap
+        }
+        Set<Integer> candidates = ZooKeeperIdentity.candidates(survey, settings.request.controllers().keySet());
+        try {
+            return ZooKeeperIdentity.mismatch(
+                    settings.zooKeeper.orElseThrow(),
+                    survey.cluster().state().clusterId(),
+                    () -> candidates.size() == 1 ? reportedController().orElse(candidates) : candidates);
+        } catch (ZooKeeperException e) {
+            return Optional.of("could not read which cluster ZooKeeper belongs to: " + e.getMessage());
+        }
+    }
+
+    private Optional<Set<Integer>> reportedController() {
+        return new AdminCalls(settings.admin, settings.callTimeout)
+                .cluster()
+                .controller()
+                .observed("the controller")
+                .orElse(Optional.empty())
+                .map(Set::of);
+    }
+
+    private Optional<String> otherQuorum(MigrationSurvey survey) {
+        try (QuorumClient quorum = new QuorumClient(settings.controllers, settings.callTimeout)) {
+            return quorum.mismatch(survey.cluster().state().clusterId());
+        }
+    }
+
+    /** {@return the request that this observer was built for} */
+    public MigrationRequest request() {
+        return settings.request;
     }
 
     /** What would only be noticed when the first controllers run. */
@@ -148,7 +191,7 @@ public final class MigrationObserver {
         }
 
         /**
-         * Sets who knows the machines. If not set, the phase is told all the same, and nothing can be carried out.
+         * Sets the lifecycle of the nodes. If not set, the phase is still reported, and nothing can be carried out.
          *
          * @param value the lifecycle of brokers and controllers; only its reading methods are called
          * @return this builder

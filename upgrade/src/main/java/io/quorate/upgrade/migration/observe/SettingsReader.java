@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.migration.observe;
 
+import io.quorate.upgrade.internal.ControllerConfigs;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.internal.admin.AdminCalls;
@@ -46,7 +47,7 @@ final class SettingsReader {
         Set<String> inFile = new HashSet<>();
         for (ConfigEntry entry : config.entries()) {
             if (entry.value() != null && !entry.isSensitive()) {
-                values.put(entry.name(), entry.value());
+                values.put(entry.name(), ownValue(entry));
             }
             boolean isStatic = entry.source() == ConfigEntry.ConfigSource.STATIC_BROKER_CONFIG
                     || entry.synonyms().stream()
@@ -57,5 +58,20 @@ final class SettingsReader {
             }
         }
         return new NodeSettings(values, inFile);
+    }
+
+    /** A cluster-wide dynamic value is migrated with the metadata. In a controller's file it would outlive its own deletion. */
+    private static String ownValue(ConfigEntry entry) {
+        if (entry.source() != ConfigEntry.ConfigSource.DYNAMIC_DEFAULT_BROKER_CONFIG
+                || !ControllerConfigs.isCopied(entry.name())) {
+            return entry.value();
+        }
+        return entry.synonyms().stream()
+                .filter(one -> one.name().equals(entry.name()) && one.value() != null)
+                .filter(one -> one.source() == ConfigEntry.ConfigSource.STATIC_BROKER_CONFIG
+                        || one.source() == ConfigEntry.ConfigSource.DEFAULT_CONFIG)
+                .map(one -> one.value().strip())
+                .findFirst()
+                .orElse("");
     }
 }

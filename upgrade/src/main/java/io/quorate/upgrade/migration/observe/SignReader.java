@@ -23,7 +23,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.apache.kafka.common.KafkaException;
 
-/** Asks each node what it says of the migration. */
+/** Reads each node's part in the migration. */
 final class SignReader {
     private static final String STATE = "kafka.controller:type=KafkaController,name=ZkMigrationState";
 
@@ -44,15 +44,21 @@ final class SignReader {
         new TreeSet<>(expected)
                 .stream()
                         .filter(node -> !modes.containsKey(node))
-                        .forEach(node -> unseen.add("broker " + node + " does not tell its mode"));
+                        .forEach(node -> unseen.add("broker " + node + " does not report its mode"));
         files.gaps().stream()
                 .filter(gap -> gap.kind() != Gap.Kind.UNREACHABLE)
                 .forEach(gap -> unseen.add(gap.describe()));
         Map<Integer, Boolean> controllers = controllers(unseen);
         OptionalInt state = controllers.isEmpty() ? OptionalInt.empty() : state(controllers.keySet());
-        boolean decides = modes.values().stream().allMatch(mode -> mode == BrokerMode.MIGRATION);
+        // A minority without the flag has not finalized anything, and the stopped controllers may still have it.
+        if (modes.containsValue(BrokerMode.KRAFT)
+                && !controllers.isEmpty()
+                && controllers.size() <= settings.request.controllers().size() / 2) {
+            unseen.add("only controllers " + controllers.keySet() + " respond, which is not a majority");
+        }
+        boolean allMigrating = modes.values().stream().allMatch(mode -> mode == BrokerMode.MIGRATION);
         Observed<Optional<Boolean>> copied =
-                decides && !controllers.isEmpty() ? copied() : Observed.present(Optional.empty());
+                allMigrating && !controllers.isEmpty() ? copied() : Observed.present(Optional.empty());
         if (state.isEmpty()) {
             copied.gaps().forEach(gap -> unseen.add(gap.describe()));
         }
@@ -90,7 +96,7 @@ final class SignReader {
 
     private boolean isDown(int node, List<String> unseen) {
         try {
-            // Without a lifecycle nobody can tell a controller that is not there yet from one that hangs.
+            // Without a lifecycle, a controller that is not started yet looks like one that hangs.
             return settings.lifecycle
                     .map(one -> one.status(node))
                     .map(NodeStatus::isStopped)

@@ -7,8 +7,8 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * How a cluster gets from ZooKeeper to KRaft, and back as long as there is a way. Immutable; making it changes nothing. What is done
- * next is decided again from what is seen, so the same plan serves from any phase on.
+ * How a cluster gets from ZooKeeper to KRaft, and back until it is finalized. Immutable; making it changes nothing. Each step is chosen
+ * from the observed state, so the same plan serves from any phase on.
  *
  * @param survey the cluster as it was seen
  * @param request which controllers take over
@@ -86,9 +86,9 @@ public record MigrationPlan(MigrationSurvey survey, MigrationRequest request, Pr
     }
 
     /**
-     * Returns the plan as text for people.
+     * Returns the plan as human-readable text.
      *
-     * @return some lines: where the cluster is, preflight, phases with the restarts, and how to go back from each
+     * @return some lines: where the cluster is, preflight, phases with the restarts, and the rollback from each
      */
     public String describe() {
         return MigrationText.of(this);

@@ -50,6 +50,7 @@ final class MigrationPreflight {
             checks.brokers();
             checks.controllers();
             new SecurityChecks(survey.settings(), request).check(checks::failed);
+            checks.inheritedSettings();
         }
         return new PreflightReport(checks.found.stream()
                 .sorted(java.util.Comparator.comparing(PreflightFinding::check))
@@ -103,9 +104,9 @@ final class MigrationPreflight {
         survey.signs().doubts().forEach(impossible::add);
         boolean isBefore = survey.signs()
                 .phase()
-                .filter(phase -> phase == MigrationPhase.ZOOKEEPER)
+                .filter(phase -> phase == MigrationPhase.ZOOKEEPER || phase == MigrationPhase.CONTROLLERS_UP)
                 .isPresent();
-        String remedy = "Nothing is started before that is clear.";
+        String remedy = "Fix that, and plan again.";
         if (isBefore) {
             survey.note().gaps().forEach(gap -> impossible.add("could not see " + gap.describe()));
             OptionalLong copied = ZooKeeperTexts.copiedUpTo(
@@ -156,6 +157,16 @@ final class MigrationPreflight {
                         + ", and the controllers " + BRIDGE + ": finalize the upgrade first"));
         if (!bad.isEmpty()) {
             failed(PreflightCheck.CONFIGS, bad, "A broker that restarts with it does not start, or is not let in.");
+        }
+    }
+
+    private void inheritedSettings() {
+        List<String> problems = new InheritedSettings(survey.settings(), request).problems();
+        if (!problems.isEmpty()) {
+            failed(
+                    PreflightCheck.CONFIGS,
+                    problems,
+                    "Set each of them for the controllers with MigrationRequest.Builder.controllerSetting.");
         }
     }
 

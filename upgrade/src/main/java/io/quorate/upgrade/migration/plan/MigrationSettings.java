@@ -35,7 +35,7 @@ public final class MigrationSettings {
     /**
      * Creates the settings.
      *
-     * @param request which controllers, and what nodes need beside
+     * @param request which controllers, and the additional settings
      * @param brokers what is in the brokers' files, by node id; at least one
      */
     public MigrationSettings(MigrationRequest request, Map<Integer, NodeSettings> brokers) {
@@ -44,7 +44,7 @@ public final class MigrationSettings {
     }
 
     /**
-     * Returns the whole file of a controller that waits for the brokers.
+     * Returns the settings of a new controller, including those that it inherits from the brokers, such as {@code num.partitions}.
      *
      * @param nodeId which
      * @return what to write
@@ -62,6 +62,7 @@ public final class MigrationSettings {
         set.put("inter.broker.listener.name", interBrokerListener());
         set.put(CONNECT, any(CONNECT));
         set.put(FLAG, "true");
+        set.putAll(new InheritedSettings(brokers, request).values());
         set.putAll(request.controllerSettings());
         return ConfigChange.of(set, Set.of());
     }
@@ -117,8 +118,8 @@ public final class MigrationSettings {
     }
 
     /**
-     * Returns what takes a broker from KRaft mode back into migration mode where nobody kept its former settings. Secrets for
-     * ZooKeeper are not among it.
+     * Returns what takes a broker from KRaft mode back into migration mode if its former settings were not saved. The {@code zookeeper.*} and
+     * {@code password.encoder.secret} settings are those that the request gives the controllers.
      *
      * @param nodeId which
      * @param protocol the release line of all nodes
@@ -128,15 +129,24 @@ public final class MigrationSettings {
     public ConfigChange backToMigration(int nodeId, String protocol, String zooKeeper) {
         Map<String, String> set = new TreeMap<>(intoMigration(nodeId, protocol).set());
         set.put("broker.id", String.valueOf(nodeId));
+        if (nodeId > 1000) {
+            set.put("broker.id.generation.enable", "false");
+        }
+        request.controllerSettings().forEach((key, value) -> {
+            if (key.startsWith(ZOOKEEPER) || key.equals(SecurityChecks.ENCODER)) {
+                set.put(key, value);
+            }
+        });
         set.put(CONNECT, zooKeeper);
-        if (of(nodeId).value(AUTHORIZER).filter(NEW_AUTHORIZER::equals).isPresent()) {
+        // The plan may have been made before or after the authorizer was replaced.
+        if (of(nodeId).value(AUTHORIZER).filter(Set.of(OLD_AUTHORIZER, NEW_AUTHORIZER)::contains).isPresent()) {
             set.put(AUTHORIZER, OLD_AUTHORIZER);
         }
         return ConfigChange.of(set, Set.of("process.roles", "node.id"));
     }
 
     /**
-     * Returns what takes a broker from migration mode back into ZooKeeper mode where nobody kept its former settings.
+     * Returns what takes a broker from migration mode back into ZooKeeper mode if its former settings were not saved.
      *
      * @return the change
      */
@@ -169,7 +179,7 @@ public final class MigrationSettings {
         return !name.isEmpty() ? name : protocol.isEmpty() ? "PLAINTEXT" : protocol;
     }
 
-    /** A broker that is down tells nothing; others have the same listeners and the same security. */
+    /** A broker that is down reports nothing; the others have the same listeners and the same security. */
     private NodeSettings of(int nodeId) {
         return Optional.ofNullable(brokers.get(nodeId))
                 .or(() -> new TreeMap<>(brokers).values().stream().findFirst())

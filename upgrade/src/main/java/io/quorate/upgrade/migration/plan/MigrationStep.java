@@ -20,15 +20,15 @@ public enum MigrationStep {
     /** Brokers restart in KRaft mode, one by one. */
     ENTER_KRAFT("restart each broker in KRaft mode"),
     /** Controllers restart without ZooKeeper, the active one last. */
-    FINALIZE("restart each controller without ZooKeeper; from then on nothing leads back"),
-    /** Back: brokers in KRaft mode restart in migration mode. */
+    FINALIZE("restart each controller without ZooKeeper; this cannot be rolled back"),
+    /** Rollback: brokers in KRaft mode restart in migration mode. */
     BACK_TO_MIGRATION("restart each broker that is in KRaft mode in migration mode"),
-    /** Back: controllers stop, and a broker takes over from ZooKeeper. */
+    /** Rollback: controllers stop, and a broker takes over from ZooKeeper. */
     HAND_OVER("stop the controllers, and let a broker take over from ZooKeeper"),
-    /** Back: brokers restart with the settings that they had before. */
+    /** Rollback: brokers restart with the settings that they had before. */
     BACK_TO_ZOOKEEPER("restart each broker with the settings that it had before"),
-    /** Back: what is left of the controllers goes, also in ZooKeeper. */
-    REMOVE_CONTROLLERS("remove the controllers' storage and the note of the copy in ZooKeeper");
+    /** Rollback: the controllers' storage and {@code /migration} are deleted. */
+    REMOVE_CONTROLLERS("remove the controllers' storage and /migration in ZooKeeper");
 
     private final String description;
 
@@ -59,22 +59,22 @@ public enum MigrationStep {
      * @param phase where the cluster is
      * @param brokerDecides whether {@code /controller} in ZooKeeper names a broker
      * @return the step; the last one is {@link #REMOVE_CONTROLLERS}
-     * @throws IllegalArgumentException if nothing leads back from there
+     * @throws IllegalArgumentException if the migration is finalized
      */
     public static MigrationStep back(MigrationPhase phase, boolean brokerDecides) {
         return switch (phase) {
             case DUAL_WRITE, HYBRID -> BACK_TO_MIGRATION;
             case COPIED -> HAND_OVER;
-            // Also a cluster whose controllers are stopped already, and whose brokers have nobody who decides yet.
+            // Also a cluster whose controllers are stopped already, and that has not elected a broker yet.
             case ENTERING -> brokerDecides ? BACK_TO_ZOOKEEPER : HAND_OVER;
             case CONTROLLERS_UP, ZOOKEEPER -> REMOVE_CONTROLLERS;
             case FINALIZED ->
-                throw new IllegalArgumentException("Nothing leads back to ZooKeeper: the migration is finalized.");
+                throw new IllegalArgumentException("A finalized migration cannot be rolled back.");
         };
     }
 
     /**
-     * Returns the step in words for people.
+     * Returns the step as human-readable text.
      *
      * @return what is done
      */

@@ -18,7 +18,7 @@ import java.util.TreeSet;
  * @param cluster the cluster as brokers show it
  * @param signs what each node says of the migration
  * @param settings what is in the brokers' files, by node id
- * @param obstacle what keeps the lifecycle of the nodes from it, if anything does
+ * @param obstacle what prevents every part of a migration: an unsuitable lifecycle, or a ZooKeeper or quorum of another cluster
  * @param note what {@code /migration} in ZooKeeper says, if it is there
  */
 public record MigrationSurvey(

@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.migration.plan;
 
+import java.util.Map;
 import io.quorate.upgrade.migration.state.MigrationPhase;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** A plan of a migration as text for people. */
+/** A plan of a migration as human-readable text. */
 final class MigrationText {
     private MigrationText() {}
 
@@ -20,12 +21,16 @@ final class MigrationText {
                         .orElse("not known: " + plan.survey().signs().doubts()));
         lines.add("Preflight: " + (plan.preflight().isPassed() ? "passed" : "BLOCKED"));
         plan.preflight().findings().forEach(found -> lines.add("  " + found.describe()));
+        Map<String, String> inherited = new InheritedSettings(plan.survey().settings(), plan.request()).values();
+        if (!inherited.isEmpty()) {
+            lines.add("Controller settings copied from the brokers: " + inherited);
+        }
         lines.add("Restarts: each broker twice, each controller once; one node at a time");
         for (MigrationPhase phase : MigrationPhase.values()) {
             if (phase != MigrationPhase.ZOOKEEPER) {
                 lines.add((now.equals(Optional.of(phase)) ? "> " : "  ") + phase.describe());
                 lines.add("      reached by: " + reachedBy(phase));
-                lines.add("      way back: " + phase.wayBack());
+                lines.add("      rollback: " + phase.wayBack());
             }
         }
         lines.add(
@@ -41,7 +46,7 @@ final class MigrationText {
             case ENTERING -> MigrationStep.ENTER_MIGRATION.describe();
             case COPIED -> "the controllers do it by themselves when the last broker is in migration mode";
             case HYBRID -> MigrationStep.ENTER_KRAFT.describe();
-            case DUAL_WRITE -> "the last of these restarts; stay here as long as the way back is wanted";
+            case DUAL_WRITE -> "the last of these restarts; stay here as long as you may want to roll back";
             case FINALIZED -> MigrationStep.FINALIZE.describe();
         };
     }

@@ -8,7 +8,7 @@ import java.util.Set;
 /**
  * The static settings that a broker reports. For a secret, it reports only that it is set.
  *
- * @param values effective values by key, without secrets
+ * @param values effective values by key, without secrets; for a setting that controllers inherit, without a cluster-wide dynamic value
  * @param inFile keys that its file has, secrets too
  */
 public record NodeSettings(Map<String, String> values, Set<String> inFile) {

@@ -8,10 +8,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** What controllers need of the brokers' security: without it they copy nonsense, or let everybody in. */
+/** The security settings that controllers need: without them they copy encoded passwords as they are, or authorize nothing. */
 final class SecurityChecks {
     private static final String AUTHORIZER = "authorizer.class.name";
-    private static final String ENCODER = "password.encoder.secret";
+    static final String ENCODER = "password.encoder.secret";
 
     private final Map<Integer, NodeSettings> brokers;
     private final MigrationRequest request;
@@ -21,7 +21,7 @@ final class SecurityChecks {
         this.request = request;
     }
 
-    /** Who hears of what is missing. */
+    /** Receives the findings. */
     interface Report {
         void failed(PreflightCheck check, List<String> saw, String remedy);
     }

@@ -4,7 +4,7 @@ package io.quorate.upgrade.migration.state;
 /** The phases of a migration from ZooKeeper to KRaft (KIP-866), in order. */
 public enum MigrationPhase {
     /** Nothing has begun. */
-    ZOOKEEPER(0, "brokers use ZooKeeper, and there are no controllers beside it", "There is nothing to take back."),
+    ZOOKEEPER(0, "brokers use ZooKeeper, and there are no controllers beside it", "There is nothing to roll back."),
     /** Controllers run and wait for the brokers. */
     CONTROLLERS_UP(
             1,
@@ -15,17 +15,17 @@ public enum MigrationPhase {
             2,
             "some brokers have restarted with zookeeper.metadata.migration.enable",
             "These brokers restart with their former settings, then the controllers go."),
-    /** The quorum decides, and writes everything to ZooKeeper, too. */
+    /** The quorum is the controller, and writes everything to ZooKeeper, too. */
     COPIED(
             3,
-            "the metadata is copied, the quorum decides, and ZooKeeper gets everything as well",
+            "the metadata is copied, the quorum is the controller, and ZooKeeper gets everything as well",
             "The controllers stop, a broker takes over from ZooKeeper, then each broker restarts with its former settings."),
     /** Some brokers do not use ZooKeeper any more. */
     HYBRID(
             4,
             "some brokers run in KRaft mode",
             "Brokers in KRaft mode restart in migration mode, and then as from the phase before: two restarts for each."),
-    /** No broker uses ZooKeeper, and the controllers still write to it: the last phase with a way back. */
+    /** No broker uses ZooKeeper, and the controllers still write to it: the last phase that can be rolled back. */
     DUAL_WRITE(
             5,
             "every broker runs in KRaft mode, and ZooKeeper still gets everything",
@@ -44,7 +44,7 @@ public enum MigrationPhase {
     }
 
     /**
-     * Returns how to go back to ZooKeeper from here.
+     * Returns what a rollback does from here.
      *
      * @return a sentence or two
      */
@@ -62,7 +62,7 @@ public enum MigrationPhase {
     }
 
     /**
-     * Returns the phase in words for people.
+     * Returns the phase as human-readable text.
      *
      * @return its number, 0 to 6, and what is going on
      */

@@ -14,11 +14,11 @@ import java.util.TreeSet;
  * What each node reports about itself during a migration. Cluster-wide answers are unreliable then, because they depend on
  * which broker is asked.
  *
- * @param brokers the mode of each broker that told
- * @param controllers each controller that told, and whether it runs with {@code zookeeper.metadata.migration.enable}
+ * @param brokers the mode of each broker that responded
+ * @param controllers each controller that responded, and whether it runs with {@code zookeeper.metadata.migration.enable}
  * @param state {@code ZkMigrationState} of the active controller, where JMX is offered: 1 dual write, 2 waiting, 3 finalized
  * @param copied whether the controllers know the topics of the brokers; empty if that could not be seen
- * @param unseen nodes that did not tell, each with the reason
+ * @param unseen nodes that did not respond, each with the reason
  */
 public record MigrationSigns(
         Map<Integer, BrokerMode> brokers,
@@ -36,7 +36,7 @@ public record MigrationSigns(
      * @param controllers each controller, and whether it has the flag
      * @param state {@code ZkMigrationState}
      * @param copied whether the controllers know the topics
-     * @param unseen nodes that did not tell
+     * @param unseen nodes that did not respond
      */
     public MigrationSigns {
         brokers = Map.copyOf(brokers);
@@ -76,7 +76,7 @@ public record MigrationSigns(
     }
 
     /**
-     * Returns what contradicts itself, or was not seen and decides about the phase.
+     * Returns why the phase is unknown: contradictions, and nodes that did not respond.
      *
      * @return sentences; none if {@link #phase()} is known
      */
@@ -84,7 +84,10 @@ public record MigrationSigns(
         List<String> doubts = new ArrayList<>(unseen);
         boolean allKraft = !brokers.isEmpty() && in(BrokerMode.KRAFT).size() == brokers.size();
         if (brokers.isEmpty()) {
-            doubts.add("no broker told its mode");
+            doubts.add("no broker reported its mode");
+        }
+        if (!in(BrokerMode.KRAFT).isEmpty() && controllers.isEmpty()) {
+            doubts.add("no controller responds, and only controllers know whether the migration is finalized");
         }
         if (!allKraft && !controllersWithoutFlag().isEmpty()) {
             doubts.add(
@@ -95,7 +98,7 @@ public record MigrationSigns(
                 && in(BrokerMode.MIGRATION).size() == brokers.size()
                 && !controllers.isEmpty();
         if (decidesCopy && copied.isEmpty() && state.isEmpty()) {
-            doubts.add("nobody told whether the metadata is copied");
+            doubts.add("no controller reported whether the metadata is copied");
         }
         return doubts;
     }
@@ -143,7 +146,7 @@ public record MigrationSigns(
     }
 
     /**
-     * Returns the signs in words for people.
+     * Returns the signs as human-readable text.
      *
      * @return a line
      */

@@ -14,7 +14,7 @@ public final class ZooKeeperTexts {
     private ZooKeeperTexts() {}
 
     /**
-     * Returns who decides.
+     * Returns the active controller.
      *
      * @param controller the text of {@code /controller}; empty if there is none
      * @return the id of a broker or of a controller

@@ -192,7 +192,7 @@ class MigrationPlanTest {
         assertThat(MigrationStep.back(MigrationPhase.ENTERING, true)).isEqualTo(MigrationStep.BACK_TO_ZOOKEEPER);
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> MigrationStep.back(MigrationPhase.FINALIZED, false))
-                .withMessageContaining("Nothing leads back");
+                .withMessageContaining("cannot be rolled back");
     }
 
     private Map<String, String> file(int node) {

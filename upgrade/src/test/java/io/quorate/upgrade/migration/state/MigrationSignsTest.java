@@ -37,6 +37,12 @@ class MigrationSignsTest {
     }
 
     @Test
+    void thePhaseIsUnknownWithoutAController() {
+        assertThat(signs(NONE, true, KRAFT, KRAFT).phase()).isEmpty();
+        assertThat(signs(NONE, true, KRAFT, MIGRATION).phase()).isEmpty();
+    }
+
+    @Test
     void believesJmxWhereItIsOffered() {
         Map<Integer, BrokerMode> brokers = Map.of(1, MIGRATION, 2, MIGRATION);
 
@@ -61,8 +67,8 @@ class MigrationSignsTest {
                                 + " use ZooKeeper");
         assertThat(blind.phase()).isEmpty();
         assertThat(blind.describe()).contains("not seen: broker 2 does not tell");
-        assertThat(unknown.doubts()).containsExactly("nobody told whether the metadata is copied");
-        assertThat(signs(NONE, false).doubts()).containsExactly("no broker told its mode");
+        assertThat(unknown.doubts()).containsExactly("no controller reported whether the metadata is copied");
+        assertThat(signs(NONE, false).doubts()).containsExactly("no broker reported its mode");
     }
 
     private static MigrationPhase phase(MigrationSigns signs) {

@@ -1,0 +1,172 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.upgrade.execute;
+
+import java.nio.charset.StandardCharsets;
+import java.io.IOException;
+import io.quorate.upgrade.json.UpgradePlanJson;
+import java.util.Map;
+import io.quorate.upgrade.internal.migration.MigrationJournal;
+import io.quorate.upgrade.internal.run.RunJournal;
+import io.quorate.upgrade.journal.JournalSession;
+import java.util.ArrayList;
+import io.quorate.upgrade.plan.UpgradePlan;
+import io.quorate.upgrade.journal.UpgradeRecord;
+import java.util.Optional;
+import io.quorate.upgrade.progress.UpgradeResult;
+import java.util.List;
+import java.time.Duration;
+import java.util.function.Predicate;
+import io.quorate.upgrade.migration.plan.MigrationPlan;
+import java.util.function.BiFunction;
+import io.quorate.upgrade.migration.plan.WayToKafka4;
+import io.quorate.upgrade.version.KafkaVersion;
+import java.util.function.Function;
+import io.quorate.upgrade.internal.run.RunJournal.Mode;
+import io.quorate.upgrade.progress.UpgradeResult.Outcome;
+import io.quorate.upgrade.internal.run.RunJournal.Action;
+import io.quorate.upgrade.journal.UpgradeRecord.Kind;
+import io.quorate.upgrade.migration.plan.WayToKafka4.Part;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.UncheckedIOException;
+
+/**
+ * Runs the three parts from ZooKeeper to Kafka 4. Each part is recorded with its plan before it starts: a cluster with a node down, or
+ * in the middle of a finalization, does not show which part it is in, and a new plan for it would lack the steps that are in progress.
+ */
+final class UpgradeToKafka4 {
+    private static final String PART = "part";
+
+    private final RollingUpgradeCoordinator coordinator;
+    private final Function<KafkaVersion, WayToKafka4> planner;
+    private final BiFunction<MigrationPlan, Mode, UpgradeExecution> migration;
+
+    UpgradeToKafka4(
+            RollingUpgradeCoordinator coordinator,
+            Function<KafkaVersion, WayToKafka4> planner,
+            BiFunction<MigrationPlan, Mode, UpgradeExecution> migration) {
+        this.coordinator = coordinator;
+        this.planner = planner;
+        this.migration = migration;
+    }
+
+    /** A part, and the call that starts or resumes it. */
+    private record Next(WayToKafka4 way, Mode mode) {}
+
+    List<UpgradeResult> run(KafkaVersion target, Predicate<WayToKafka4> proceed, Duration timeout) {
+        List<UpgradeResult> results = new ArrayList<>();
+        Optional<Part> previous = Optional.empty();
+        while (!previous.equals(Optional.of(Part.UPGRADE))) {
+            Next next = next(planner.apply(target)).orElse(null);
+            if (next == null) {
+                break;
+            }
+            if (previous.equals(Optional.of(next.way().part()))) {
+                throw new UpgradeRefusedException(
+                        "continue to " + target,
+                        List.of("The previous part has finished, but the cluster does not show it: "
+                                + next.way().describe()));
+            }
+            if (!proceed.test(next.way()) || !complete(next, timeout, results)) {
+                break;
+            }
+            previous = Optional.of(next.way().part());
+        }
+        return results;
+    }
+
+    /** The part that the journal shows in progress, or else the planned one. Empty if the last part has finished. */
+    private Optional<Next> next(WayToKafka4 planned) {
+        try (JournalSession session = coordinator.openJournal(planned.migration().clusterId())) {
+            RunJournal journal = new RunJournal(session, coordinator.time());
+            Optional<UpgradeRecord> saved = savedPart(session.read())
+                    .filter(record -> !record.value(PART).equals(Part.UPGRADE.name())
+                            || record.value("target").equals(planned.target().toString()));
+            if (journal.isSettled()) {
+                boolean isThere = journal.outcome().equals(Optional.of(Outcome.FINISHED))
+                        && saved.filter(record -> record.value(PART).equals(Part.UPGRADE.name())).isPresent()
+                        && planned.migration().survey().cluster().versions().values().stream()
+                                .allMatch(version -> version.line().equals(Optional.of(planned.target().line())));
+                return isThere ? Optional.empty() : Optional.of(new Next(planned, Mode.ROLL));
+            }
+            // An unfinished rollback is not continued here: the start of the part is refused, and says what to call.
+            Mode mode = journal.mode().filter(Mode.FINALIZE::equals).orElse(Mode.ROLL);
+            if (new MigrationOpening(planned.migration(), journal).isSamePlan()) {
+                WayToKafka4 way = new WayToKafka4(planned.target(), Part.MIGRATION, Optional.empty(), planned.migration());
+                // A finalization that was blocked before its first restart may still need the forward steps.
+                return Optional.of(new Next(way, new MigrationJournal(journal).isFinalizationCommitted() ? Mode.FINALIZE : Mode.ROLL));
+            }
+            return Optional.of(new Next(
+                    saved.map(record -> new WayToKafka4(
+                                    planned.target(),
+                                    Part.valueOf(record.value(PART)),
+                                    Optional.of(fromJson(record.value("plan"))),
+                                    planned.migration()))
+                            .orElse(planned),
+                    planned.upgrade().isPresent() || saved.isPresent() ? mode : Mode.ROLL));
+        }
+    }
+
+    /** The record that directly precedes the beginning of the last run. */
+    private static Optional<UpgradeRecord> savedPart(List<UpgradeRecord> records) {
+        for (int index = records.size() - 1; index > 0; index--) {
+            if (records.get(index).kind() == Kind.RUN_BEGUN) {
+                return Optional.of(records.get(index - 1))
+                        .filter(record -> record.kind() == Kind.INTENT && record.value("of").equals(PART));
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Returns whether the part has finished. */
+    private boolean complete(Next next, Duration timeout, List<UpgradeResult> results) {
+        WayToKafka4 way = next.way();
+        Optional<UpgradePlan> upgrade = way.upgrade();
+        if (next.mode() == Mode.ROLL) {
+            upgrade.filter(UpgradePlan::isExecutable).ifPresent(plan -> save(way, plan));
+            UpgradeResult result = upgrade.map(coordinator::start)
+                    .orElseGet(() -> migration.apply(way.migration(), Mode.ROLL))
+                    .await(timeout);
+            results.add(result);
+            if (result.outcome() != Outcome.ROLLED) {
+                return result.outcome() == Outcome.FINISHED;
+            }
+        }
+        UpgradeResult result = upgrade.map(coordinator::finalizeUpgrade)
+                .orElseGet(() -> migration.apply(way.migration(), Mode.FINALIZE))
+                .await(timeout);
+        results.add(result);
+        return result.outcome() == Outcome.FINISHED;
+    }
+
+    /** These plans change no setting but the protocol version, so they hold no secret. */
+    private void save(WayToKafka4 way, UpgradePlan plan) {
+        try (JournalSession session = coordinator.openJournal(plan.clusterId())) {
+            RunJournal journal = new RunJournal(session, coordinator.time());
+            if (journal.isSettled()) {
+                journal.intend(
+                        Action.MIGRATION,
+                        PART,
+                        Map.of(PART, way.part().name(), "target", way.target().toString(), "plan", toJson(plan)));
+            }
+        }
+    }
+
+    private static String toJson(UpgradePlan plan) {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        try {
+            UpgradePlanJson.write(plan, out);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return out.toString(StandardCharsets.UTF_8);
+    }
+
+    private static UpgradePlan fromJson(String json) {
+        try {
+            return UpgradePlanJson.read(new ByteArrayInputStream(json.getBytes(StandardCharsets.UTF_8)));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

@@ -1,0 +1,83 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.upgrade.internal;
+
+import java.util.List;
+/**
+ * The broker settings that KRaft controllers read from their own files. The lists follow what {@code ControllerServer},
+ * {@code ControllerApis}, {@code ControllerConfigurationValidator} and {@code ConfigurationControlManager} of Kafka 3.9.2 read.
+ */
+public final class ControllerConfigs {
+    /** They change what the cluster does, so the brokers must agree on them. */
+    public static final List<String> BEHAVIOR = List.of(
+            "auto.leader.rebalance.enable",
+            "controller.quota.window.num",
+            "controller.quota.window.size.seconds",
+            "default.replication.factor",
+            "delegation.token.expiry.check.interval.ms",
+            "delegation.token.expiry.time.ms",
+            "delegation.token.max.lifetime.ms",
+            "delete.topic.enable",
+            "leader.imbalance.check.interval.seconds",
+            "min.insync.replicas",
+            "num.partitions",
+            "password.encoder.cipher.algorithm",
+            "password.encoder.iterations",
+            "password.encoder.key.length",
+            "password.encoder.keyfactory.algorithm",
+            "remote.log.storage.system.enable",
+            "unclean.leader.election.enable");
+
+    /** Each broker still applies its own value. Controllers validate topic configs against these, and report them for a new topic. */
+    public static final List<String> TOPIC_DEFAULTS = List.of(
+            "compression.gzip.level",
+            "compression.lz4.level",
+            "compression.type",
+            "compression.zstd.level",
+            "log.cleaner.delete.retention.ms",
+            "log.cleaner.max.compaction.lag.ms",
+            "log.cleaner.min.cleanable.ratio",
+            "log.cleaner.min.compaction.lag.ms",
+            "log.cleanup.policy",
+            "log.flush.interval.messages",
+            "log.flush.interval.ms",
+            "log.index.interval.bytes",
+            "log.index.size.max.bytes",
+            "log.local.retention.bytes",
+            "log.local.retention.ms",
+            "log.message.timestamp.after.max.ms",
+            "log.message.timestamp.before.max.ms",
+            "log.message.timestamp.type",
+            "log.preallocate",
+            "log.retention.bytes",
+            "log.retention.hours",
+            "log.retention.minutes",
+            "log.retention.ms",
+            "log.roll.hours",
+            "log.roll.jitter.hours",
+            "log.roll.jitter.ms",
+            "log.roll.ms",
+            "log.segment.bytes",
+            "log.segment.delete.delay.ms",
+            "message.max.bytes");
+
+    /** Never copied: the class must be installed on the controllers, and usually has settings of its own. */
+    public static final List<String> PLUGINS = List.of(
+            "alter.config.policy.class.name",
+            "client.quota.callback.class",
+            "create.topic.policy.class.name",
+            "principal.builder.class");
+
+    /** Brokers report only that these are set. */
+    public static final List<String> UNREADABLE = List.of(
+            "allow.everyone.if.no.acl.found",
+            "delegation.token.master.key",
+            "delegation.token.secret.key",
+            "super.users");
+
+    private ControllerConfigs() {}
+
+    /** Whether the brokers' value is copied to the controllers. None of these is a secret. */
+    public static boolean isCopied(String key) {
+        return BEHAVIOR.contains(key) || TOPIC_DEFAULTS.contains(key);
+    }
+}

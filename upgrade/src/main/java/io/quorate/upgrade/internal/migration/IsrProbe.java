@@ -1,0 +1,55 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.upgrade.internal.migration;
+
+import java.util.TreeSet;
+import io.quorate.upgrade.internal.run.RequiredReads;
+import io.quorate.cluster.Topic;
+import io.quorate.upgrade.internal.run.ControllerProbe;
+import java.util.regex.Matcher;
+import java.util.Set;
+import io.quorate.upgrade.internal.run.RunContext;
+import org.apache.kafka.common.TopicPartition;
+import java.util.regex.Pattern;
+import java.time.Duration;
+/**
+ * Finds the brokers whose AlterPartition requests do not succeed after a failback. A broker has one such request in flight, for all its
+ * partitions, without a timeout. Kafka 3.9.2 resends it unchanged while the controller rejects the epoch of any one partition, and
+ * forgets it if the connection is replaced when the controller changes between KRaft and ZooKeeper. Nothing shows either state until
+ * a restarted follower fails to rejoin. So the follower is taken out of the ISR of each probe partition, and the leader must add it again.
+ */
+final class IsrProbe {
+    /** A follower with nothing to fetch rejoins within a second or two. Too short only changes the order of the restarts. */
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+    private static final Pattern LEADER = Pattern.compile("\"leader\"\\s*:\\s*(\\d+)");
+
+    private IsrProbe() {}
+
+    /** The state of a probe partition with only its leader in the ISR. That of any other partition is returned as it is. */
+    static String shrink(TopicPartition partition, String json) {
+        Matcher leader = LEADER.matcher(json);
+        return partition.topic().equals(ControllerProbe.TOPIC) && leader.find()
+                ? json.replaceFirst("(\"isr\"\\s*:\\s*)\\[[^]]*]", "$1[" + leader.group(1) + "]")
+                : json;
+    }
+
+    static Set<Integer> stuckLeaders(RunContext context) {
+        return context.poller()
+                .timeout(TIMEOUT)
+                .until("every leader to expand an ISR", () -> leadersOfShrunkIsrs(context), Set::isEmpty)
+                .last();
+    }
+
+    private static Set<Integer> leadersOfShrunkIsrs(RunContext context) {
+        Topic probe = new RequiredReads(context)
+                .read("the topics", () -> context.gateway().observeReplicas().topics())
+                .get(ControllerProbe.TOPIC);
+        Set<Integer> leaders = new TreeSet<>();
+        for (int index = 0; probe != null && index < probe.partitionCount(); index++) {
+            if (probe.replicationFactor(index) > 1 && !probe.isInSync(index, probe.replica(index, 1))) {
+                leaders.add(probe.replica(index, 0));
+            }
+        }
+        return leaders;
+    }
+}

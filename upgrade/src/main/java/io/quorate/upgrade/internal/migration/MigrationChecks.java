@@ -1,0 +1,150 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.upgrade.internal.migration;
+
+import io.quorate.upgrade.internal.run.RunStoppedException;
+import io.quorate.upgrade.internal.ControllerConfigs;
+import io.quorate.cluster.Observed;
+import io.quorate.upgrade.migration.state.ZooKeeperTexts;
+import io.quorate.upgrade.plan.PreflightFinding;
+import io.quorate.upgrade.migration.plan.MigrationPlan;
+import java.util.Optional;
+import io.quorate.upgrade.internal.zookeeper.ZooKeeperIdentity;
+import java.util.function.Supplier;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import io.quorate.upgrade.lifecycle.ZooKeeperNodes;
+import io.quorate.upgrade.internal.run.RunContext;
+import io.quorate.upgrade.plan.PreflightCheck;
+import java.util.Set;
+import io.quorate.upgrade.progress.UpgradeResult.Outcome;
+import io.quorate.upgrade.lifecycle.ZooKeeperNodes.Place;
+
+/** The checks before the first change. The plan's own are not enough: it may be old, or be run with other clients. */
+final class MigrationChecks {
+    /** The preflight checks that neither the gate nor another check of the run repeats. */
+    private static final Set<PreflightCheck> REPEATED = Set.of(PreflightCheck.VERSIONS, PreflightCheck.CONFIGS);
+
+    private final MigrationAccess access;
+    private final RunContext context;
+    private final ZooKeeperNodes zooKeeper;
+
+    MigrationChecks(MigrationAccess access, RunContext context) {
+        this.access = access;
+        this.context = context;
+        this.zooKeeper = new RetryingZooKeeper(access.zooKeeper(), context);
+    }
+
+    /** The controllers' client and hosts belong to the plan's cluster. A rollback wipes those hosts. */
+    void requireOwnControllers(MigrationScope scope) {
+        scope.requireLifecycle(context);
+        String clusterId = scope.plan().clusterId();
+        List<String> mismatches = new ArrayList<>();
+        access.details().otherQuorum().ifPresent(mismatches::add);
+        for (int node : scope.controllers()) {
+            context.lifecycle()
+                    .clusterId(node)
+                    .value()
+                    .filter(found -> !found.equals(clusterId))
+                    .ifPresent(found -> mismatches.add("the storage of controller " + node + " belongs to cluster "
+                            + found + ", but the plan is for cluster " + clusterId + ". Check the lifecycle's hosts"));
+        }
+        refuse(mismatches);
+    }
+
+    void requireOwnZooKeeper(MigrationScope scope) {
+        Supplier<Set<Integer>> candidates = () -> access.details()
+                .survey()
+                .map(survey -> ZooKeeperIdentity.candidates(survey, scope.controllers()))
+                .filter(nodes -> nodes.size() == 1)
+                .orElseGet(() -> {
+                    Set<Integer> nodes = scope.current(context).nodes();
+                    nodes.addAll(scope.nodes());
+                    return nodes;
+                });
+        refuse(ZooKeeperIdentity.mismatch(zooKeeper, scope.plan().clusterId(), candidates).stream()
+                .toList());
+    }
+
+    /** Plans again before the copy, so that the controllers get the settings that the brokers have now. */
+    MigrationScope replan(MigrationScope scope) {
+        Optional<MigrationPlan> fresh = access.details()
+                .survey()
+                .map(survey -> MigrationPlan.of(survey, scope.plan().request()));
+        if (fresh.isEmpty()) {
+            return scope;
+        }
+        refuse(fresh.get().preflight().blocking().stream()
+                .filter(finding -> REPEATED.contains(finding.check()))
+                .map(PreflightFinding::describe)
+                .toList());
+        return new MigrationScope(fresh.get(), scope.brokers(), fresh.get().settings().zooKeeper());
+    }
+
+    /** Before the copy, {@code /migration} must not say that there has been one. */
+    void requireNoEarlierCopy(MigrationScope scope, MigrationSteps steps) {
+        // In this order: the quorum claims /controller before it copies, so a copy that has just ended is not refused.
+        if (ZooKeeperTexts.copiedUpTo(zooKeeper.read(Place.MIGRATION).orElse("")).isEmpty()) {
+            return;
+        }
+        if (!steps.failback().isQuorumInCharge()) {
+            refuse(List.of("/migration in ZooKeeper says that an earlier attempt has copied everything, and a quorum"
+                    + " would overwrite or delete the topics in ZooKeeper. Call rollBack, which removes that attempt,"
+                    + " then start again"));
+        }
+        List<Integer> stopped = steps.controllers().stopped();
+        if (!stopped.isEmpty()) {
+            refuse(List.of("the metadata is already copied, and controllers " + stopped + " of " + scope.controllers()
+                    + " are down. Start them with their storage as it is and repeat the call, or call rollBack"));
+        }
+    }
+
+    /** Controllers that were started by hand, or from an earlier plan, may lack the brokers' settings. */
+    void requireInheritedSettings(MigrationScope scope, Controllers controllers) {
+        if (scope.plan().request().overrides().containsKey(PreflightCheck.CONFIGS)) {
+            return;
+        }
+        List<String> problems = new ArrayList<>();
+        for (int node : scope.controllers()) {
+            Observed<Map<String, String>> config = access.details().controllerConfig(node);
+            if (!controllers.isConfigured(node)) {
+                config.gaps().forEach(gap -> problems.add("could not read " + gap.describe()));
+            }
+            problems.addAll(differences(scope, node, config.orElse(Map.of())));
+        }
+        if (!problems.isEmpty()) {
+            problems.add("stop the controllers and repeat the call, which starts them with the settings of the plan");
+        }
+        refuse(problems);
+    }
+
+    /** After the copy the difference is already in effect, so it is only reported. */
+    void warnOfInheritedSettings(MigrationScope scope) {
+        for (int node : scope.controllers()) {
+            differences(scope, node, access.details().controllerConfig(node).orElse(Map.of()))
+                    .forEach(difference -> context.tracker()
+                            .warn("Check the controllers' settings: " + difference + ", as on the brokers."));
+        }
+    }
+
+    private static List<String> differences(MigrationScope scope, int node, Map<String, String> actual) {
+        List<String> differences = new ArrayList<>();
+        scope.plan().settings().controller(node).set().forEach((key, wanted) -> {
+            if (ControllerConfigs.BEHAVIOR.contains(key)
+                    && !actual.getOrDefault(key, wanted.strip()).equalsIgnoreCase(wanted.strip())) {
+                differences.add("controller " + node + " has " + key + "=" + actual.get(key) + ", expected " + wanted);
+            }
+        });
+        return differences;
+    }
+
+    static void refuse(List<String> problems) {
+        if (!problems.isEmpty()) {
+            throw new RunStoppedException(
+                    Outcome.BLOCKED,
+                    problems.stream()
+                            .map(problem -> "Refused to continue: " + problem + (problem.endsWith(".") ? "" : "."))
+                            .toList());
+        }
+    }
+}

@@ -1,0 +1,111 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.upgrade.internal.migration;
+
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import java.util.TreeSet;
+import io.quorate.upgrade.lifecycle.NodeStatus;
+import io.quorate.upgrade.migration.plan.MigrationPlan;
+import java.util.Set;
+import io.quorate.upgrade.plan.Roll;
+import java.util.Optional;
+import io.quorate.upgrade.migration.plan.MigrationStep;
+import io.quorate.upgrade.internal.run.RunJournal;
+import io.quorate.upgrade.internal.run.RunJournal.Action;
+
+/** What the journal records about a migration. The phase is not among it: that is observed. */
+public record MigrationJournal(RunJournal journal) {
+    /** A value of RUN_BEGUN: the brokers when the run began, separated by commas. */
+    public static final String BROKERS = "brokers";
+
+    /** A value of RUN_BEGUN: the id of an abandoned run whose saved configs this run uses. */
+    public static final String SAVED_BY = "savedBy";
+
+    /** The intent that precedes every change of a migration. */
+    public static final String FIRST_CHANGE = Action.MIGRATION + "/step";
+
+    static final String STEP = "step";
+    static final String EPOCH = "controller epoch";
+
+    /** The roll that a step consists of. */
+    static Optional<Roll.Purpose> purpose(MigrationStep step) {
+        return switch (step) {
+            case ENTER_MIGRATION -> Optional.of(Roll.Purpose.MIGRATION_MODE);
+            case ENTER_KRAFT -> Optional.of(Roll.Purpose.KRAFT_MODE);
+            case FINALIZE -> Optional.of(Roll.Purpose.WITHOUT_ZOOKEEPER);
+            case BACK_TO_MIGRATION -> Optional.of(Roll.Purpose.BACK_TO_MIGRATION_MODE);
+            case BACK_TO_ZOOKEEPER -> Optional.of(Roll.Purpose.BACK_TO_ZOOKEEPER_MODE);
+            case START_CONTROLLERS, AWAIT_COPY, HAND_OVER, REMOVE_CONTROLLERS -> Optional.empty();
+        };
+    }
+
+    private Optional<MigrationStep> lastStep() {
+        return journal.intent(Action.MIGRATION, STEP)
+                .map(values -> MigrationStep.valueOf(values.getOrDefault("name", "")));
+    }
+
+    Optional<MigrationStep> interruptedStep() {
+        return lastStep().filter(step -> !journal.isDone(Action.MIGRATION, STEP));
+    }
+
+    /** The nodes whose restart in the interrupted step was begun and not completed. */
+    Set<Integer> interruptedNodes() {
+        Set<Integer> nodes = new TreeSet<>();
+        interruptedStep().flatMap(MigrationJournal::purpose).ifPresent(purpose -> journal.touched().stream()
+                .filter(node -> isIntended(Action.STOP, purpose, node) && !isDone(Action.TURN, purpose, node))
+                .forEach(nodes::add));
+        return nodes;
+    }
+
+    /** Whether the controllers may have been stopped for a failback that is not complete. */
+    public boolean isInFailback() {
+        return interruptedStep().equals(Optional.of(MigrationStep.HAND_OVER))
+                && journal.isIntended(Action.MIGRATION, EPOCH);
+    }
+
+    /** Whether a rollback has begun to remove the quorum, after which it can only be completed. */
+    public boolean isRollbackCommitted() {
+        return journal.isIntended(Action.MIGRATION, EPOCH)
+                || lastStep()
+                        .filter(step ->
+                                step == MigrationStep.BACK_TO_ZOOKEEPER || step == MigrationStep.REMOVE_CONTROLLERS)
+                        .isPresent();
+    }
+
+    /** Whether a controller may have lost its flag. One that could not start without it, and was reverted, does not count. */
+    public boolean isFinalizationCommitted() {
+        Roll.Purpose purpose = Roll.Purpose.WITHOUT_ZOOKEEPER;
+        return journal.touched().stream()
+                .filter(node -> isIntended(Action.STOP, purpose, node))
+                .anyMatch(node -> isDone(Action.TURN, purpose, node) || !isIntended(Action.BACK_OUT, purpose, node));
+    }
+
+    /** Part of the name of each saved config, so that a later attempt does not restore what an earlier one saved. */
+    public String savedBy() {
+        return journal.begun(SAVED_BY).isEmpty() ? journal.runId() : journal.begun(SAVED_BY);
+    }
+
+    /** Journals of earlier releases do not record the brokers; the plan's stand in for them. */
+    Set<Integer> initialBrokers(MigrationPlan plan) {
+        String recorded = journal.begun(BROKERS);
+        return recorded.isEmpty()
+                ? plan.brokerIds()
+                : Stream.of(recorded.split(",")).map(Integer::valueOf).collect(Collectors.toSet());
+    }
+
+    boolean isIntended(Action action, Roll.Purpose purpose, int nodeId) {
+        return journal.isIntended(action, RunJournal.restartKey(purpose.name(), nodeId));
+    }
+
+    boolean isDone(Action action, Roll.Purpose purpose, int nodeId) {
+        return journal.isDone(action, RunJournal.restartKey(purpose.name(), nodeId));
+    }
+
+    /** Makes a roll restart this node, whatever is recorded about an earlier restart. A stopped node is started first. */
+    void intendRestart(Roll.Purpose purpose, NodeStatus status) {
+        String key = RunJournal.restartKey(purpose.name(), status.nodeId());
+        journal.intend(Action.TURN, key, Map.of());
+        journal.intend(Action.STOP, key, Map.of("startId", status.startId().orElse("")));
+    }
+}

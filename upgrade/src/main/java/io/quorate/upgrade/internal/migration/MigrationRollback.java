@@ -1,0 +1,167 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.upgrade.internal.migration;
+
+import java.util.Map;
+import java.util.List;
+import io.quorate.upgrade.migration.state.BrokerMode;
+import java.util.Set;
+import java.util.Optional;
+import io.quorate.upgrade.migration.plan.MigrationStep;
+import io.quorate.upgrade.migration.state.MigrationSigns;
+import io.quorate.upgrade.internal.roll.Verifier;
+import io.quorate.upgrade.internal.run.RunContext;
+import io.quorate.upgrade.progress.UpgradeResult.Outcome;
+import io.quorate.upgrade.internal.run.RunJournal.Action;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * Rolls a migration back, and never takes a forward step. It does not need the phase, which is unknown while the controllers are down:
+ * the brokers' modes and {@code /controller} in ZooKeeper determine the next step.
+ */
+final class MigrationRollback {
+    private static final String RESTARTED = "controllers restarted";
+
+    private final MigrationAccess access;
+    private final RunContext context;
+    private final Verifier verifier;
+    private final MigrationJournal journal;
+    private final RollbackChecks checks;
+    private MigrationScope scope;
+    private boolean isChecked;
+
+    MigrationRollback(MigrationScope scope, MigrationAccess access, RunContext context, Verifier verifier) {
+        this.scope = scope;
+        this.access = access;
+        this.context = context;
+        this.verifier = verifier;
+        this.journal = new MigrationJournal(context.journal());
+        this.checks = new RollbackChecks(access, context);
+    }
+
+    private MigrationSteps steps() {
+        return new MigrationSteps(scope, access, context, verifier);
+    }
+
+    void run() {
+        MigrationChecks identity = new MigrationChecks(access, context);
+        identity.requireOwnControllers(scope);
+        identity.requireOwnZooKeeper(scope);
+        recover();
+        StepHistory history = new StepHistory();
+        while (true) {
+            scope = scope.current(context);
+            scope.requireLifecycle(context);
+            MigrationSigns signs = awaitBrokers();
+            MigrationStep next = next(signs);
+            history.add(next, signs);
+            steps().take(next);
+            if (next == MigrationStep.REMOVE_CONTROLLERS) {
+                return;
+            }
+        }
+    }
+
+    /** First gives the cluster a controller, and starts the broker that an earlier run left down. */
+    private void recover() {
+        if (journal.isInFailback() && !steps().controllers().hasRunningMajority() && !steps().failback().isDone()) {
+            steps().failback().elect();
+        }
+        if (journal.interruptedNodes().isEmpty()) {
+            return;
+        }
+        boolean isQuorumInCharge = steps().failback().isQuorumInCharge();
+        if (isQuorumInCharge && !steps().controllers().hasRunningMajority()) {
+            steps().controllers().restart();
+            steps().controllers().awaitLeader();
+        }
+        scope = checks.withZooKeeperConnect(scope);
+        switch (journal.interruptedStep().orElseThrow()) {
+            case ENTER_MIGRATION -> {
+                // Once the quorum is the controller, only a broker in migration mode can rejoin.
+                if (!isQuorumInCharge) {
+                    steps().undoInterrupted(MigrationStep.BACK_TO_ZOOKEEPER);
+                }
+                if (journal.interruptedStep().equals(Optional.of(MigrationStep.ENTER_MIGRATION))
+                        && steps().failback().isQuorumInCharge()) {
+                    steps().controllers().restart();
+                    steps().completeInterrupted();
+                }
+            }
+            case ENTER_KRAFT -> steps().undoInterrupted(MigrationStep.BACK_TO_MIGRATION);
+            case BACK_TO_MIGRATION, BACK_TO_ZOOKEEPER -> steps().completeInterrupted();
+            default -> {}
+        }
+    }
+
+    private MigrationSigns awaitBrokers() {
+        MigrationSigns signs = access.awaitSigns(scope, context, found -> scope.brokers().stream()
+                .filter(node -> !found.brokers().containsKey(node))
+                .map(node -> "broker " + node + " does not report its mode")
+                .toList());
+        RollbackChecks.requireNotFinalized(signs);
+        return signs;
+    }
+
+    private MigrationStep next(MigrationSigns signs) {
+        Set<Integer> kraft = signs.in(BrokerMode.KRAFT);
+        if (isBrokerInCharge()) {
+            if (!kraft.isEmpty()) {
+                MigrationChecks.refuse(List.of("a broker is the ZooKeeper controller, but brokers " + kraft
+                        + " run in KRaft mode. Stop the controllers, restart these brokers with their ZooKeeper"
+                        + " settings, then repeat the call"));
+            }
+            if (journal.isInFailback()) {
+                return MigrationStep.HAND_OVER;
+            }
+            return signs.in(BrokerMode.MIGRATION).isEmpty()
+                    ? MigrationStep.REMOVE_CONTROLLERS
+                    : MigrationStep.BACK_TO_ZOOKEEPER;
+        }
+        boolean hasQuorum = restoreQuorum(signs);
+        if (!kraft.isEmpty()) {
+            if (!hasQuorum) {
+                MigrationChecks.refuse(List.of("the phase is unknown, because no majority of the controllers runs or"
+                        + " can be started. Brokers " + kraft + " are in KRaft mode and cannot be restarted safely"
+                        + " without a controller. Repair the controllers and repeat the call. If their storage is lost,"
+                        + " do not format it: see 'If the controllers are lost' in docs/zookeeper-to-kraft.md"));
+            }
+            scope = checks.withZooKeeperConnect(scope);
+            checks.requireReversibleBrokers(scope, signs);
+            // Also proves that the migration is not finalized, whatever flag the controllers have.
+            steps().failback().awaitZooKeeperHasAll();
+        }
+        if (!isChecked) {
+            checks.requirePartitionStates(steps());
+            isChecked = true;
+        }
+        return kraft.isEmpty() ? MigrationStep.HAND_OVER : MigrationStep.BACK_TO_MIGRATION;
+    }
+
+    /** {@code /controller} is missing during an election. */
+    private boolean isBrokerInCharge() {
+        AtomicInteger active = new AtomicInteger();
+        context.await("a controller to be elected", context.settings().timeouts().node(), () -> {
+            active.set(steps().failback().activeController().orElse(-1));
+            return active.get() < 0 ? List.of("ZooKeeper has no /controller") : List.of();
+        });
+        return !scope.controllers().contains(active.get());
+    }
+
+    /** A running quorum writes its last changes to ZooKeeper, so it is worth one attempt even if no broker needs it. */
+    private boolean restoreQuorum(MigrationSigns signs) {
+        Controllers controllers = steps().controllers();
+        if (controllers.hasRunningMajority()) {
+            return controllers.awaitLeader();
+        }
+        if (signs.in(BrokerMode.KRAFT).isEmpty() && context.journal().isIntended(Action.MIGRATION, RESTARTED)) {
+            return false;
+        }
+        context.journal().intend(Action.MIGRATION, RESTARTED, Map.of());
+        controllers.restart();
+        if (!controllers.awaitLeader()) {
+            return false;
+        }
+        awaitBrokers();
+        return true;
+    }
+}

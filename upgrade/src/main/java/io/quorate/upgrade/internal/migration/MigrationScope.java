@@ -1,0 +1,84 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.upgrade.internal.migration;
+
+import io.quorate.upgrade.internal.run.RunStoppedException;
+import java.util.List;
+import io.quorate.upgrade.migration.plan.MigrationSurvey;
+import io.quorate.cluster.Gap;
+import java.util.stream.Stream;
+import io.quorate.cluster.Observed;
+import io.quorate.upgrade.internal.run.ClusterIdCheck;
+import io.quorate.upgrade.internal.run.RequiredReads;
+import io.quorate.cluster.ClusterState;
+import java.util.TreeSet;
+import io.quorate.upgrade.lifecycle.NodeStatus;
+import java.util.Optional;
+import io.quorate.upgrade.internal.run.RunContext;
+import java.util.Set;
+import io.quorate.upgrade.migration.plan.MigrationPlan;
+import io.quorate.upgrade.progress.UpgradeResult.Outcome;
+
+/**
+ * The nodes that a step works on. A cluster may stay in dual write for weeks, so the brokers are read again before each step.
+ * {@code zooKeeperConnect} is empty if it is not known.
+ */
+record MigrationScope(MigrationPlan plan, Set<Integer> brokers, String zooKeeperConnect) {
+    /** Reads nothing from Kafka, so it serves while a node is down. */
+    static MigrationScope planned(MigrationPlan plan, RunContext context) {
+        Set<Integer> brokers = new TreeSet<>(new MigrationJournal(context.journal()).interruptedNodes());
+        brokers.removeAll(plan.request().controllers().keySet());
+        // A broker of the plan may have been removed since. If it still has replicas, current() finds it.
+        plan.brokerIds().stream()
+                .filter(node -> status(context, node).filter(status -> !status.isStopped()).isPresent())
+                .forEach(brokers::add);
+        return new MigrationScope(plan, brokers, plan.settings().zooKeeper());
+    }
+
+    /** The brokers that are registered, have a replica, or are known to run. */
+    MigrationScope current(RunContext context) {
+        ClusterState state = new RequiredReads(context).read("the brokers", () -> {
+            ClusterState seen = context.gateway().observeReplicas();
+            ClusterIdCheck.haltIfOther(context.plan(), seen);
+            return Observed.of(
+                    seen,
+                    Stream.concat(seen.brokers().gaps().stream(), seen.topics().gaps().stream())
+                            .filter(gap -> gap.kind() != Gap.Kind.VANISHED)
+                            .toList());
+        });
+        Set<Integer> found = MigrationSurvey.brokerIds(state);
+        brokers.stream()
+                .filter(node -> !found.contains(node))
+                .filter(node -> status(context, node).filter(NodeStatus::isRunning).isPresent())
+                .forEach(found::add);
+        return new MigrationScope(plan, found, zooKeeperConnect);
+    }
+
+    /** Empty if the lifecycle does not know the node. */
+    static Optional<NodeStatus> status(RunContext context, int nodeId) {
+        try {
+            return Optional.of(context.lifecycle().status(nodeId));
+        } catch (IllegalArgumentException e) {
+            return Optional.empty();
+        }
+    }
+
+    void requireLifecycle(RunContext context) {
+        List<Integer> unknown =
+                nodes().stream().filter(node -> status(context, node).isEmpty()).toList();
+        if (!unknown.isEmpty()) {
+            throw new RunStoppedException(
+                    Outcome.BLOCKED,
+                    "The lifecycle does not know nodes " + unknown + ". Add them to it, then repeat the call.");
+        }
+    }
+
+    Set<Integer> controllers() {
+        return plan.request().controllers().keySet();
+    }
+
+    Set<Integer> nodes() {
+        Set<Integer> nodes = new TreeSet<>(brokers);
+        nodes.addAll(controllers());
+        return nodes;
+    }
+}

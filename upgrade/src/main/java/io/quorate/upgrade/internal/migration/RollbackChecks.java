@@ -1,0 +1,95 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.upgrade.internal.migration;
+
+import io.quorate.upgrade.plan.Roll;
+import java.util.ArrayList;
+import java.util.Map;
+import io.quorate.upgrade.migration.plan.MigrationSettings;
+import io.quorate.upgrade.migration.state.BrokerMode;
+import java.util.List;
+import java.util.Optional;
+import io.quorate.upgrade.migration.state.MigrationPhase;
+import java.util.OptionalInt;
+import io.quorate.upgrade.migration.state.MigrationSigns;
+import io.quorate.upgrade.internal.run.RunContext;
+import io.quorate.upgrade.internal.run.RunJournal.Action;
+
+/** Everything that a rollback needs later is checked before it stops the first node. */
+final class RollbackChecks {
+    static final String NO_CONNECT = "its former settings were not saved, and zookeeper.connect is neither in the plan"
+            + " nor readable from a controller. Add it to the request with controllerSetting, and roll back a new plan.";
+
+    private static final int FINALIZED = 3;
+
+    private final MigrationAccess access;
+    private final RunContext context;
+    private final MigrationJournal journal;
+
+    RollbackChecks(MigrationAccess access, RunContext context) {
+        this.access = access;
+        this.context = context;
+        this.journal = new MigrationJournal(context.journal());
+    }
+
+    /** One controller without the flag is enough: it finalizes the migration as soon as it is elected. */
+    static void requireNotFinalized(MigrationSigns signs) {
+        if (signs.state().equals(OptionalInt.of(FINALIZED))
+                || signs.phase().equals(Optional.of(MigrationPhase.FINALIZED))) {
+            MigrationChecks.refuse(List.of("the migration is finalized, and cannot be rolled back"));
+        }
+        if (!signs.in(BrokerMode.KRAFT).isEmpty() && !signs.controllersWithoutFlag().isEmpty()) {
+            MigrationChecks.refuse(List.of("controllers " + signs.controllersWithoutFlag() + " run without "
+                    + MigrationSettings.FLAG + ", so the migration may be finalized. Call finalizeMigration; or, if none"
+                    + " of them has been active, restart them with their migration settings and repeat the call"));
+        }
+    }
+
+    /** After the brokers have left ZooKeeper, only the controllers know where it is. */
+    MigrationScope withZooKeeperConnect(MigrationScope scope) {
+        if (!scope.zooKeeperConnect().isEmpty()) {
+            return scope;
+        }
+        for (int node : scope.controllers()) {
+            if (context.lifecycle().status(node).isRunning()) {
+                String found = access.details().controllerConfig(node).orElse(Map.of()).getOrDefault("zookeeper.connect", "");
+                if (!found.isEmpty()) {
+                    return new MigrationScope(scope.plan(), scope.brokers(), found);
+                }
+            }
+        }
+        return scope;
+    }
+
+    void requireReversibleBrokers(MigrationScope scope, MigrationSigns signs) {
+        List<String> problems = new ArrayList<>();
+        for (int node : signs.in(BrokerMode.KRAFT)) {
+            if (journal.isDone(Action.SWAP, Roll.Purpose.KRAFT_MODE, node)) {
+                continue;
+            }
+            if (!journal.initialBrokers(scope.plan()).contains(node)) {
+                // KafkaServer requires version 0 of meta.properties unless it is in migration mode.
+                problems.add("broker " + node + " was added in KRaft mode, and a ZooKeeper broker does not start on"
+                        + " storage that was formatted for KRaft. Move its replicas to other brokers, stop it and repeat"
+                        + " the call; add it again with empty storage afterwards");
+            } else if (scope.zooKeeperConnect().isEmpty()) {
+                problems.add("broker " + node + " cannot be rolled back: " + NO_CONNECT);
+            }
+        }
+        MigrationChecks.refuse(problems);
+    }
+
+    /** An implementation that predates these methods must keep working, so it only gets a warning. */
+    void requirePartitionStates(MigrationSteps steps) {
+        if (steps.partitionEpochs().isAccessible()) {
+            return;
+        }
+        if (new RetryingZooKeeper(access.zooKeeper(), context).readClusterId().isPresent()) {
+            MigrationChecks.refuse(List.of("no partition state could be read from ZooKeeper, so the partition epochs"
+                    + " cannot be aligned. Let the ZooKeeper shell read its standard input (docker exec and kubectl exec"
+                    + " need -i), or implement readPartitionStates and writePartitionStates, then repeat the call"));
+        }
+        context.tracker()
+                .warn("This ZooKeeperNodes does not implement readPartitionStates, so partitions may be unavailable during"
+                        + " the rollback. To avoid that, abort and roll back with CommandZooKeeper.");
+    }
+}
