@@ -59,6 +59,13 @@ final class MigrationOpening {
         if (isFinalized && mode != Mode.FINALIZE) {
             reasons.add("The migration is finalized, and cannot be rolled back.");
         }
+        if (mode == Mode.ROLL_BACK
+                && isSamePlan()
+                && migration.isFinalizationCommitted()
+                && plan.survey().signs().phase().isEmpty()) {
+            reasons.add("Run " + journal.runId() + " began the finalization, and the phase is unknown. Start the nodes"
+                    + " that are down, and plan again.");
+        }
         if (!reasons.isEmpty()) {
             throw new UpgradeRefusedException(describe(mode), reasons);
         }

@@ -56,7 +56,7 @@ class MigrationRunTest {
 
     @ParameterizedTest
     @EnumSource
-    void getsToTheSameEndWhereverItIsKilledOnTheWay(KillingJournal.Moment moment) {
+    void getsToTheSameEndWhereverItIsKilledInTheMigration(KillingJournal.Moment moment) {
         killEverywhere(List.of(), Mode.ROLL, moment);
     }
 
@@ -68,7 +68,7 @@ class MigrationRunTest {
 
     @ParameterizedTest
     @EnumSource
-    void getsToTheSameEndWhereverItIsKilledOnTheWayBack(KillingJournal.Moment moment) {
+    void getsToTheSameEndWhereverItIsKilledInTheRollback(KillingJournal.Moment moment) {
         killEverywhere(List.of(Mode.ROLL), Mode.ROLL_BACK, moment);
     }
 
@@ -159,7 +159,7 @@ class MigrationRunTest {
     private static void assertIn(SimulatedMigration migration, BrokerMode mode, String when) {
         assertThat(migration.simulation.cluster().violations)
                 .as(when)
-                // On the way back every controller goes, and is meant to.
+                // A rollback stops every controller on purpose.
                 .filteredOn(what -> mode != BrokerMode.ZOOKEEPER || !what.contains("other voters caught up"))
                 .isEmpty();
         for (int broker = 1; broker <= 3; broker++) {

@@ -33,14 +33,17 @@ import org.apache.kafka.common.TopicPartition;
 final class SimulatedMigration implements ZooKeeperNodes, SimulatedCluster.Weather {
     private static final List<Integer> BROKERS = List.of(1, 2, 3);
     private static final List<Integer> CONTROLLERS = List.of(4, 5, 6);
-    private static final int NOBODY = -1;
+    private static final int NONE = -1;
 
     final Simulation simulation;
 
     /** How far KRaft's epoch of the first partition runs ahead of its znode version. */
     int epochGap = 2;
 
-    private int decides = 1;
+    String clusterId = SimulatedCluster.ID;
+    boolean showsPartitionStates = true;
+
+    private int controller = 1;
     private long epoch = 4;
     /** Up to which offset everything was copied; -1: nothing was. */
     private long copied = -1;
@@ -56,7 +59,7 @@ final class SimulatedMigration implements ZooKeeperNodes, SimulatedCluster.Weath
         cluster.nodes.values().forEach(node -> node.loaded.putAll(node.files));
         cluster.addPartition(List.of(1, 2, 3));
         cluster.addPartition(List.of(2, 3, 1));
-        cluster.epoch = 27; // elections that nobody needed
+        cluster.epoch = 27; // after many elections
         cluster.settle();
         simulation = new Simulation(
                 cluster,
@@ -79,36 +82,36 @@ final class SimulatedMigration implements ZooKeeperNodes, SimulatedCluster.Weath
         return cluster().node(node).isOnline(cluster().nanos());
     }
 
-    private boolean hasFlag(int controller) {
-        return cluster().node(controller).loaded.containsKey(MigrationSettings.FLAG);
+    private boolean hasFlag(int node) {
+        return cluster().node(node).loaded.containsKey(MigrationSettings.FLAG);
     }
 
     @Override
     public void blow(SimulatedCluster cluster) {
         List<Integer> up = CONTROLLERS.stream().filter(this::isUp).toList();
         boolean isQuorum = up.size() > CONTROLLERS.size() / 2;
-        boolean allLetGo = BROKERS.stream().allMatch(node -> isUp(node) && mode(node) != BrokerMode.ZOOKEEPER);
+        boolean allMigrating = BROKERS.stream().allMatch(node -> isUp(node) && mode(node) != BrokerMode.ZOOKEEPER);
         if (isQuorum && !hasFlag(up.get(0)) && !ended) {
             ended = true;
             if (!BROKERS.stream().allMatch(node -> mode(node) == BrokerMode.KRAFT)) {
                 cluster.violations.add("the migration was finalized with a broker in ZooKeeper mode");
             }
-        } else if (isQuorum && !ended && decides <= BROKERS.size() && allLetGo) {
+        } else if (isQuorum && !ended && controller <= BROKERS.size() && allMigrating) {
             if (copied >= 0) {
                 cluster.violations.add("a second quorum deleted every topic from ZooKeeper");
             }
-            decides = up.get(0);
+            controller = up.get(0);
             cluster.partitions.get(0).epochs.changeInKraft(epochGap + 1);
         }
-        if (isQuorum && decides > BROKERS.size() && !ended) {
+        if (isQuorum && controller > BROKERS.size() && !ended) {
             copied = cluster.logEnd;
         }
-        if (decides == NOBODY) {
+        if (controller == NONE) {
             BROKERS.stream()
                     .filter(node -> isUp(node) && mode(node) != BrokerMode.KRAFT)
                     .findFirst()
                     .ifPresent(node -> {
-                        decides = node;
+                        controller = node;
                         epoch++;
                         cluster.partitions.forEach(partition -> partition.epochs.announce());
                         if (epoch <= cluster.epoch) {
@@ -117,28 +120,28 @@ final class SimulatedMigration implements ZooKeeperNodes, SimulatedCluster.Weath
                         }
                     });
         }
-        if (decides <= BROKERS.size()
+        if (controller <= BROKERS.size()
                 && BROKERS.stream().anyMatch(node -> !isUp(node))
                 && !cluster.partitions.stream().allMatch(partition -> partition.epochs.isAligned())) {
             cluster.violations.add("a broker is down while a partition epoch differs from its znode version");
         }
-        if (!isQuorum && decides > BROKERS.size() && BROKERS.stream().anyMatch(node -> !isUp(node))) {
-            cluster.violations.add("a broker is down while nobody decides");
+        if (!isQuorum && controller > BROKERS.size() && BROKERS.stream().anyMatch(node -> !isUp(node))) {
+            cluster.violations.add("a broker is down while there is no controller");
         }
     }
 
     @Override
     public Optional<String> read(Place place) {
         return switch (place) {
-            case CONTROLLER -> decides == NOBODY ? Optional.empty() : Optional.of("{\"brokerid\":" + decides + "}");
+            case CONTROLLER -> controller == NONE ? Optional.empty() : Optional.of("{\"brokerid\":" + controller + "}");
             case CONTROLLER_EPOCH -> Optional.of(String.valueOf(epoch));
-            case MIGRATION -> copied < 0 ? Optional.empty() : Optional.of("{\"kraft_metadata_offset\":" + copied + "}");
+            case MIGRATION -> copied < 0 ? Optional.empty() : Optional.of("{\"kraft_metadata_offset\":" + copied + ",\"kraft_controller_epoch\":" + cluster().epoch + "}");
         };
     }
 
     @Override
     public Optional<String> readClusterId() {
-        return Optional.of(SimulatedCluster.ID);
+        return Optional.of(clusterId);
     }
 
     @Override
@@ -149,7 +152,7 @@ final class SimulatedMigration implements ZooKeeperNodes, SimulatedCluster.Weath
     @Override
     public void delete(Place place) {
         if (place == Place.CONTROLLER) {
-            decides = NOBODY;
+            controller = NONE;
         } else {
             copied = -1;
         }
@@ -159,7 +162,7 @@ final class SimulatedMigration implements ZooKeeperNodes, SimulatedCluster.Weath
     public Map<TopicPartition, PartitionState> readPartitionStates(Set<TopicPartition> partitions) {
         Map<TopicPartition, PartitionState> states = new HashMap<>();
         cluster().epochs(partitions).forEach((partition, epochs) -> states.put(partition, epochs.znode()));
-        return states;
+        return showsPartitionStates ? states : Map.of();
     }
 
     @Override
@@ -194,7 +197,7 @@ final class SimulatedMigration implements ZooKeeperNodes, SimulatedCluster.Weath
             }
         }
         return new MigrationSigns(
-                modes, controllers, OptionalInt.empty(), Optional.of(decides > BROKERS.size()), unseen);
+                modes, controllers, OptionalInt.empty(), Optional.of(controller > BROKERS.size()), unseen);
     }
 
     MigrationAccess access() {
@@ -206,13 +209,32 @@ final class SimulatedMigration implements ZooKeeperNodes, SimulatedCluster.Weath
         return new MigrationAccess(this::signs, () -> cluster().observe().quorum(), zooKeeper);
     }
 
-    MigrationPlan plan() {
+    /** Also plans again at the start, and reads the controllers' settings. */
+    MigrationAccess accessWithDetails() {
+        return new MigrationAccess(this::signs, () -> cluster().observe().quorum(), this, new MigrationAccess.Details() {
+            @Override
+            public Optional<MigrationSurvey> survey() {
+                return Optional.of(plan().survey());
+            }
+
+            @Override
+            public Observed<Map<String, String>> controllerConfig(int nodeId) {
+                return Observed.present(Map.copyOf(cluster().node(nodeId).loaded));
+            }
+        });
+    }
+
+    MigrationRequest.Builder request() {
         Map<Integer, Endpoint> endpoints = new TreeMap<>();
         CONTROLLERS.forEach(node -> endpoints.put(node, new Endpoint("c" + node, 9093)));
         MigrationRequest.Builder request = MigrationRequest.to(endpoints);
         for (PreflightCheck check : PreflightCheck.values()) {
             request.override(check, "simulated");
         }
+        return request;
+    }
+
+    MigrationPlan plan() {
         Map<Integer, NodeSettings> settings = new HashMap<>();
         BROKERS.forEach(node -> settings.put(
                 node,
@@ -225,6 +247,6 @@ final class SimulatedMigration implements ZooKeeperNodes, SimulatedCluster.Weath
                         settings,
                         Optional.empty(),
                         Observed.present(read(Place.MIGRATION))),
-                request.build());
+                request().build());
     }
 }

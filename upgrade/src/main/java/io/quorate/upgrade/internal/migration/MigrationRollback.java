@@ -69,6 +69,11 @@ final class MigrationRollback {
         if (journal.interruptedNodes().isEmpty()) {
             return;
         }
+        if (journal.interruptedStep().equals(Optional.of(MigrationStep.FINALIZE))
+                && !steps().controllers().stopped().isEmpty()) {
+            MigrationChecks.refuse(List.of("a controller was stopped for the finalization, and its start could complete"
+                    + " it. Call finalizeMigration"));
+        }
         boolean isQuorumInCharge = steps().failback().isQuorumInCharge();
         if (isQuorumInCharge && !steps().controllers().hasRunningMajority()) {
             steps().controllers().restart();

@@ -39,10 +39,12 @@ record MigrationScope(MigrationPlan plan, Set<Integer> brokers, String zooKeeper
         ClusterState state = new RequiredReads(context).read("the brokers", () -> {
             ClusterState seen = context.gateway().observeReplicas();
             ClusterIdCheck.haltIfOther(context.plan(), seen);
+            // Kafka 3.9 does not list fenced brokers; those that matter have replicas.
             return Observed.of(
                     seen,
-                    Stream.concat(seen.brokers().gaps().stream(), seen.topics().gaps().stream())
-                            .filter(gap -> gap.kind() != Gap.Kind.VANISHED)
+                    Stream.concat(
+                                    seen.brokers().gaps().stream().filter(gap -> gap.kind() != Gap.Kind.UNSUPPORTED),
+                                    seen.topics().gaps().stream().filter(gap -> gap.kind() != Gap.Kind.VANISHED))
                             .toList());
         });
         Set<Integer> found = MigrationSurvey.brokerIds(state);

@@ -52,6 +52,11 @@ final class MigrationSteps {
     void take(MigrationStep step) {
         context.signals().safePoint(context.tracker());
         begin(step);
+        // Recorded, so that a coordinator that resumes the run asks for the approval however it was built.
+        if (context.settings().pauses().approval() == RunSettings.Approval.NEEDED
+                && !context.journal().isIntended(Action.MIGRATION, COPY)) {
+            context.journal().intend(Action.MIGRATION, COPY, Map.of("approval", "needed"));
+        }
         switch (step) {
             case START_CONTROLLERS -> startControllers();
             case ENTER_MIGRATION -> {
@@ -216,8 +221,7 @@ final class MigrationSteps {
     }
 
     private boolean needsApproval() {
-        return context.settings().pauses().approval() == RunSettings.Approval.NEEDED
-                && !context.journal().isApproved(COPY);
+        return context.journal().isIntended(Action.MIGRATION, COPY) && !context.journal().isApproved(COPY);
     }
 
     private void awaitApproval(String trigger) {

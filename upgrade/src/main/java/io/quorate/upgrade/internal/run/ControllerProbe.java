@@ -20,6 +20,9 @@ import org.apache.kafka.common.Uuid;
 public final class ControllerProbe {
     public static final String TOPIC = "quorate-roll-call";
 
+    /** If the topic cannot be deleted, it must not keep a broker from being stopped. */
+    private static final Map<String, String> NO_MINIMUM = Map.of("min.insync.replicas", "1");
+
     private final AdminCalls calls;
 
     public ControllerProbe(AdminCalls calls) {
@@ -66,7 +69,7 @@ public final class ControllerProbe {
                             .toList());
         }
         KafkaException error = calls.topics()
-                .create(List.of(new NewTopic(TOPIC, assignment)), WriteMode.APPLY)
+                .create(List.of(new NewTopic(TOPIC, assignment).configs(NO_MINIMUM)), WriteMode.APPLY)
                 .get(TOPIC);
         if (error != null && AdminErrors.classify(error) != AdminErrors.Kind.ALREADY_DONE) {
             throw error;

@@ -134,7 +134,7 @@ public final class MigrationObserver {
         return settings.request;
     }
 
-    /** What would only be noticed when the first controllers run. */
+    /** Problems that would otherwise show only when the first controllers run. */
     private Optional<String> obstacle() {
         if (settings.lifecycle.isEmpty()) {
             return Optional.of("no lifecycle was given, so no node can be stopped and started");

@@ -23,7 +23,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** What must hold before a migration continues: all that a restart of every broker needs, and what the copy needs beside. */
+/** What must hold before a migration continues: all that a restart of every broker needs, and what the copy needs in addition. */
 final class MigrationPreflight {
     static final ReleaseLine BRIDGE = new ReleaseLine(3, 9);
     static final KafkaVersion BEST = new KafkaVersion(3, 9, 2);
@@ -156,7 +156,7 @@ final class MigrationPreflight {
                 .ifPresent(protocol -> bad.add("broker " + node + " speaks inter.broker.protocol.version=" + protocol
                         + ", and the controllers " + BRIDGE + ": finalize the upgrade first"));
         if (!bad.isEmpty()) {
-            failed(PreflightCheck.CONFIGS, bad, "A broker that restarts with it does not start, or is not let in.");
+            failed(PreflightCheck.CONFIGS, bad, "A broker that restarts with it does not start, or cannot register.");
         }
     }
 

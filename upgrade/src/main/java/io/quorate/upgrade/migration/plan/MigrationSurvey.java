@@ -13,7 +13,7 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Everything that a migration is decided on.
+ * The observations that a migration is planned from.
  *
  * @param cluster the cluster as brokers show it
  * @param signs what each node says of the migration

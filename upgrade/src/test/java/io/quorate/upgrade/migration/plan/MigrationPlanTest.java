@@ -118,6 +118,40 @@ class MigrationPlanTest {
     }
 
     @Test
+    void givesTheControllersTheSettingsThatTheyApplyAfterTheMigration() {
+        files.values().forEach(file -> file.putAll(Map.of(
+                "default.replication.factor", "3", "delete.topic.enable", "false", "num.partitions", "6", "log.dirs", "/data")));
+        file(1).put("log.retention.hours", "1");
+        request.controllerSetting("num.partitions", "12");
+
+        MigrationPlan plan = plan();
+
+        assertThat(plan.isExecutable()).as(plan.describe()).isTrue();
+        assertThat(plan.describe()).contains("default.replication.factor=3");
+        assertThat(plan.settings().controller(11).set())
+                .containsEntry("default.replication.factor", "3")
+                .containsEntry("delete.topic.enable", "false")
+                .containsEntry("num.partitions", "12")
+                .doesNotContainKeys("log.dirs", "log.retention.hours");
+    }
+
+    @Test
+    void blocksOnSettingsThatItCannotCopy() {
+        file(1).put("unclean.leader.election.enable", "true");
+        file(2).put("create.topic.policy.class.name", "com.example.Policy");
+        file(3).put("delegation.token.secret.key", "hunter2");
+
+        assertThat(blocking())
+                .contains("the brokers disagree: {1=true", "com.example.Policy", "delegation.token.secret.key")
+                .doesNotContain("hunter2");
+        request.controllerSetting("unclean.leader.election.enable", "false")
+                .controllerSetting("create.topic.policy.class.name", "com.example.Policy")
+                .controllerSetting("delegation.token.secret.key", "hunter2");
+        assertThat(plan().isExecutable()).isTrue();
+        assertThat(plan().describe() + request.build()).doesNotContain("hunter2");
+    }
+
+    @Test
     void plansTheWholeWayInThreeParts() {
         KafkaVersion target = KafkaVersion.of("4.4.0");
         release = "2.8.2";

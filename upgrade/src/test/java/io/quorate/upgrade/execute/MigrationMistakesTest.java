@@ -1,0 +1,170 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.upgrade.execute;
+
+import io.quorate.upgrade.progress.UpgradeListener;
+import java.time.Duration;
+import java.util.Optional;
+import io.quorate.upgrade.migration.state.MigrationPhase;
+import io.quorate.upgrade.migration.plan.WayToKafka4;
+import java.util.function.Function;
+import io.quorate.upgrade.journal.UpgradeJournal;
+import io.quorate.upgrade.migration.state.BrokerMode;
+import io.quorate.upgrade.state.RunControl;
+import io.quorate.upgrade.progress.UpgradeEvent;
+import io.quorate.upgrade.migration.plan.MigrationSettings;
+import io.quorate.upgrade.migration.plan.MigrationRequest;
+import io.quorate.upgrade.version.KafkaVersion;
+import static org.assertj.core.api.Assertions.assertThat;
+import io.quorate.upgrade.migration.plan.MigrationPlan;
+import io.quorate.upgrade.internal.run.RunJournal;
+import io.quorate.upgrade.journal.JournalSession;
+import io.quorate.upgrade.lifecycle.CommandZooKeeper;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.ParameterizedTest;
+import io.quorate.upgrade.progress.UpgradeResult;
+import java.util.List;
+import static org.assertj.core.api.Assertions.catchThrowable;
+import io.quorate.upgrade.progress.UpgradeResult.Outcome;
+import io.quorate.upgrade.internal.run.RunJournal.Mode;
+import io.quorate.upgrade.lifecycle.ZooKeeperNodes.Place;
+
+/** Wrong clients, old plans, bad settings and crashes on the way to KRaft. */
+class MigrationMistakesTest {
+    private final MigrationOperator operator = new MigrationOperator();
+    private final SimulatedCluster cluster = operator.cluster;
+
+    @ParameterizedTest
+    @EnumSource
+    void theZooKeeperOfAnotherClusterChangesNothing(Mode mode) {
+        if (mode != Mode.ROLL) {
+            operator.run(Mode.ROLL, Outcome.ROLLED);
+        }
+        operator.migration.clusterId = "staging";
+
+        assertThat(operator.run(mode, Outcome.BLOCKED).describe()).contains("/cluster/id in ZooKeeper is staging");
+        assertThat(operator.calls).isEmpty();
+    }
+
+    @Test
+    void anEmptyChrootIsRecognizedWithoutTheClusterIdAndBlocksNoLaterRun() {
+        operator.access = operator.migration.access(CommandZooKeeper.of("sh", "-c", "echo 'Node does not exist'; exit 1"));
+
+        assertThat(operator.run(Mode.ROLL, Outcome.BLOCKED).describe()).contains("including its chroot");
+
+        assertThat(operator.calls).isEmpty();
+        try (JournalSession session = operator.journal.open(SimulatedCluster.ID)) {
+            assertThat(new RunJournal(session, cluster).isSettled()).isTrue();
+        }
+    }
+
+    @Test
+    void theControllersGetTheSettingsThatTheBrokersHaveAtTheStart() {
+        operator.access = operator.migration.accessWithDetails();
+        MigrationPlan plan = operator.migration.plan();
+        List.of(1, 2, 3).forEach(node -> cluster.node(node).loaded.put("num.partitions", "6"));
+
+        operator.run(plan, Mode.ROLL, Outcome.ROLLED);
+
+        assertThat(cluster.node(5).loaded).containsEntry("num.partitions", "6");
+    }
+
+    @Test
+    void aReleaseThatChangedAfterThePlanIsRefused() {
+        operator.access = operator.migration.accessWithDetails();
+        MigrationPlan plan = operator.migration.plan();
+        cluster.node(2).runs = KafkaVersion.of("3.8.1");
+
+        assertThat(operator.run(plan, Mode.ROLL, Outcome.BLOCKED).describe()).contains("node 2 runs 3.8.1");
+        assertThat(operator.calls).isEmpty();
+    }
+
+    @Test
+    void aControllerSettingThatFailsCanBeRemoved() {
+        operator.breakStart(5, settings -> settings.containsKey("typo"));
+        MigrationPlan good = operator.migration.plan();
+        MigrationRequest bad = operator.migration.request().controllerSetting("typo", "hunter2").build();
+        MigrationPlan plan = MigrationPlan.of(good.survey(), bad);
+
+        UpgradeResult failed = operator.run(plan, Mode.ROLL, Outcome.BLOCKED);
+
+        assertThat(failed.describe() + plan.describe() + plan).contains("Controller 5 exited").doesNotContain("hunter2");
+        operator.run(good, Mode.ROLL, Outcome.ROLLED);
+    }
+
+    @Test
+    void aControllerThatCannotStartWithoutZooKeeperIsRevertedAndTheRollbackRemainsPossible() {
+        operator.run(Mode.ROLL, Outcome.ROLLED);
+        operator.breakStart(5, settings -> !settings.containsKey(MigrationSettings.FLAG));
+
+        operator.run(Mode.FINALIZE, Outcome.BLOCKED);
+
+        assertThat(cluster.node(5).running).isTrue();
+        operator.run(Mode.ROLL_BACK, Outcome.ROLLED_BACK);
+    }
+
+    @Test
+    void theCopyIsApprovedEvenIfTheLastBrokerOfThePlanHasAlreadyRestarted() {
+        cluster.node(3).loaded.put(MigrationSettings.FLAG, "true");
+        UpgradeListener abortsAtTheCopy = event -> {
+            if (event instanceof UpgradeEvent.Holding holding && holding.why().matches("the (copy|first) .*")) {
+                if (event.describe().contains("the copy")) {
+                    operator.execution.join().abort();
+                } else {
+                    operator.execution.join().approve();
+                }
+            }
+        };
+        operator.settings = builder -> builder.awaitApproval().listener(abortsAtTheCopy);
+
+        operator.run(Mode.ROLL, Outcome.ABORTED);
+
+        // A coordinator that was built without awaitApproval() asks too.
+        operator.settings = builder -> builder.listener(abortsAtTheCopy);
+        operator.run(Mode.ROLL, Outcome.ABORTED);
+
+        assertThat(operator.migration.mode(2)).isEqualTo(BrokerMode.ZOOKEEPER);
+        assertThat(operator.migration.read(Place.MIGRATION)).isEmpty();
+    }
+
+    @Test
+    void theUpgradeToKafka4ContinuesWhereverItIsKilled() {
+        for (int record = 1; record < 500; record += 7) {
+            MigrationOperator killed = new MigrationOperator();
+            UpgradeJournal journal = killed.journal;
+            KillingJournal killing = new KillingJournal(journal, record, KillingJournal.Moment.AFTER);
+            killed.journal = killing;
+            Throwable failure = catchThrowable(() -> upgradeToKafka4(killed));
+            killed.journal = journal;
+
+            List<UpgradeResult> results = upgradeToKafka4(killed);
+
+            results.forEach(UpgradeResult::throwIfFailed);
+            assertThat(killed.cluster.nodes.values())
+                    .as("killed at record " + record)
+                    .allMatch(node -> node.running && node.runs.equals(Simulation.NEW));
+            assertThat(killed.cluster.features).containsEntry("metadata.version", 30);
+            assertThat(killed.cluster.violations).isEmpty();
+            if (killing.hasSurvived()) {
+                assertThat(failure).isNull();
+                assertThat(results).isEmpty();
+                return;
+            }
+        }
+        throw new AssertionError("The upgrade has more than 500 records");
+    }
+
+    /** Like the real planner, it takes a cluster whose phase is unknown to be in the migration. */
+    private static List<UpgradeResult> upgradeToKafka4(MigrationOperator operator) {
+        RollingUpgradeCoordinator coordinator = operator.coordinator();
+        Function<KafkaVersion, WayToKafka4> planner = target -> {
+            MigrationPlan plan = operator.migration.plan();
+            return plan.survey().signs().phase().equals(Optional.of(MigrationPhase.FINALIZED))
+                    ? new WayToKafka4(target, WayToKafka4.Part.UPGRADE, Optional.of(operator.migration.simulation.plan()), plan)
+                    : new WayToKafka4(target, WayToKafka4.Part.MIGRATION, Optional.empty(), plan);
+        };
+        return new UpgradeToKafka4(
+                        coordinator, planner, (plan, mode) -> ZooKeeperMigration.begin(coordinator, plan, mode, operator.access))
+                .run(Simulation.NEW, way -> true, Duration.ofMinutes(1));
+    }
+}

@@ -1,0 +1,123 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.upgrade.execute;
+
+import java.util.Set;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import java.util.Collections;
+import java.time.Duration;
+import java.util.Objects;
+import io.quorate.upgrade.lifecycle.Fence;
+import java.util.ArrayList;
+import io.quorate.upgrade.migration.state.BrokerMode;
+import java.util.Map;
+import java.util.function.Predicate;
+import io.quorate.upgrade.progress.UpgradeResult;
+import io.quorate.upgrade.migration.plan.MigrationPlan;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
+import java.util.function.Consumer;
+import io.quorate.upgrade.lifecycle.BrokerLifecycle;
+import io.quorate.upgrade.journal.UpgradeJournal;
+import io.quorate.upgrade.internal.migration.MigrationAccess;
+import java.util.List;
+import io.quorate.upgrade.progress.UpgradeResult.Outcome;
+import io.quorate.upgrade.internal.run.RunJournal.Mode;
+import io.quorate.upgrade.lifecycle.ZooKeeperNodes.Place;
+import java.lang.reflect.Proxy;
+import java.lang.reflect.InvocationTargetException;
+
+/** Runs a {@link SimulatedMigration}, and lets a test intervene after each call of the lifecycle. */
+final class MigrationOperator {
+    final SimulatedMigration migration = new SimulatedMigration();
+    final SimulatedCluster cluster = migration.simulation.cluster();
+
+    /** The calls that changed a node, such as "stop 2". */
+    final List<String> calls = new ArrayList<>();
+
+    MigrationAccess access = migration.access();
+    UpgradeJournal journal = migration.simulation.journal();
+    BrokerLifecycle lifecycle = migration.simulation.lifecycle();
+    Consumer<String> afterCall = call -> {};
+    UnaryOperator<RollingUpgradeCoordinator.Builder> settings = builder -> builder;
+
+    /** The current run, for an intervention that aborts or approves it. */
+    CompletableFuture<UpgradeExecution> execution = new CompletableFuture<>();
+
+    RollingUpgradeCoordinator coordinator() {
+        BrokerLifecycle watched = (BrokerLifecycle) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {BrokerLifecycle.class}, (self, method, arguments) -> {
+                    try {
+                        Object result = method.invoke(lifecycle, arguments);
+                        if (arguments != null && arguments[0] instanceof Fence) {
+                            calls.add(method.getName() + " " + arguments[1]);
+                            afterCall.accept(method.getName() + " " + arguments[1]);
+                        }
+                        return result;
+                    } catch (InvocationTargetException e) {
+                        throw Objects.requireNonNull(e.getCause());
+                    }
+                });
+        return settings.apply(RollingUpgradeCoordinator.builder(cluster, watched, journal)
+                        .time(cluster)
+                        .looks(Duration.ofSeconds(4), 2)
+                        .canarySoak(Duration.ZERO)
+                        .nodeTimeout(Duration.ofMinutes(1))
+                        .gateTimeout(Duration.ofMinutes(1))
+                        .runner(tasks -> tasks.forEach(Runnable::run)))
+                .build();
+    }
+
+    UpgradeResult run(MigrationPlan plan, Mode mode) {
+        execution = new CompletableFuture<>();
+        UpgradeExecution started = ZooKeeperMigration.begin(coordinator(), plan, mode, access);
+        execution.complete(started);
+        return started.await(Duration.ofMinutes(1));
+    }
+
+    UpgradeResult run(Mode mode, Outcome expected) {
+        return run(migration.plan(), mode, expected);
+    }
+
+    UpgradeResult run(MigrationPlan plan, Mode mode, Outcome expected) {
+        calls.clear();
+        UpgradeResult result = run(plan, mode);
+        assertThat(result.outcome()).as(result.describe()).isEqualTo(expected);
+        return result;
+    }
+
+    /** Runs until the coordinator dies after the given occurrence of a call. */
+    void crash(Mode mode, String call, int occurrence) {
+        calls.clear();
+        afterCall = made -> {
+            if (Collections.frequency(calls, call) == occurrence) {
+                throw new KillingJournal.Killed();
+            }
+        };
+        assertThatThrownBy(() -> run(migration.plan(), mode)).hasCauseInstanceOf(KillingJournal.Killed.class);
+        afterCall = made -> {};
+    }
+
+    /** From now on, the node exits after its start if its settings match. */
+    void breakStart(int nodeId, Predicate<Map<String, String>> isBad) {
+        afterCall = call -> {
+            if (call.equals("start " + nodeId) && isBad.test(cluster.node(nodeId).loaded)) {
+                cluster.node(nodeId).running = false;
+            }
+        };
+    }
+
+    void stopControllers() {
+        List.of(4, 5, 6).forEach(node -> cluster.node(node).running = false);
+    }
+
+    List<String> stops() {
+        return calls.stream().filter(call -> call.startsWith("stop")).toList();
+    }
+
+    /** Stopping every controller is part of a rollback, so that is not counted as a violation. */
+    void assertBrokersRunIn(BrokerMode mode) {
+        assertThat(cluster.violations).allMatch(what -> what.contains("other voters caught up"));
+        assertThat(migration.signs(Set.of(1, 2, 3)).in(mode)).containsExactly(1, 2, 3);
+    }
+}

@@ -1,0 +1,180 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.upgrade.execute;
+
+import io.quorate.upgrade.journal.MemoryUpgradeJournal;
+import java.util.Optional;
+import io.quorate.upgrade.plan.NodeRole;
+import io.quorate.upgrade.migration.plan.MigrationPlan;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.assertThat;
+import java.time.Duration;
+import java.util.stream.Stream;
+import io.quorate.upgrade.migration.state.BrokerMode;
+import io.quorate.upgrade.progress.UpgradeResult;
+import org.junit.jupiter.api.Test;
+import io.quorate.upgrade.progress.UpgradeResult.Outcome;
+import io.quorate.upgrade.internal.run.RunJournal.Mode;
+import io.quorate.upgrade.lifecycle.ZooKeeperNodes.Place;
+
+/** A rollback in the situations in which it is needed most. */
+class MigrationRollbackTest {
+    private final MigrationOperator operator = new MigrationOperator();
+    private final SimulatedCluster cluster = operator.cluster;
+
+    @Test
+    void restartsOnlyTheBrokerThatWasBeingRestarted() {
+        operator.crash(Mode.ROLL, "stop 1", 1);
+
+        UpgradeResult back = operator.run(Mode.ROLL_BACK, Outcome.ROLLED_BACK);
+
+        assertThat(operator.stops()).containsOnly("stop 4", "stop 5", "stop 6");
+        assertThat(back.warnings()).isEmpty();
+        operator.assertBrokersRunIn(BrokerMode.ZOOKEEPER);
+    }
+
+    @Test
+    void takesNoFurtherBrokerIntoKraftMode() {
+        operator.crash(Mode.ROLL, "applyConfig 1", 2);
+        operator.afterCall = call -> assertThat(Stream.of(1, 2, 3).map(operator.migration::mode))
+                .doesNotContain(BrokerMode.KRAFT);
+
+        operator.run(Mode.ROLL_BACK, Outcome.ROLLED_BACK);
+
+        operator.assertBrokersRunIn(BrokerMode.ZOOKEEPER);
+    }
+
+    @Test
+    void restartsABrokerThatHangsInItsNewMode() {
+        operator.afterCall = call -> {
+            if (call.equals("start 2") && operator.migration.mode(2) == BrokerMode.KRAFT) {
+                cluster.node(2).startedAt = Long.MAX_VALUE / 2;
+            }
+        };
+        operator.run(Mode.ROLL, Outcome.BLOCKED);
+
+        operator.run(Mode.ROLL_BACK, Outcome.ROLLED_BACK);
+
+        operator.assertBrokersRunIn(BrokerMode.ZOOKEEPER);
+    }
+
+    @Test
+    void stoppedControllersAreNotFinalizedAndAreStartedForTheRollback() {
+        operator.run(Mode.ROLL, Outcome.ROLLED);
+        operator.stopControllers();
+
+        operator.run(Mode.FINALIZE, Outcome.BLOCKED);
+        operator.run(Mode.ROLL_BACK, Outcome.ROLLED_BACK);
+
+        operator.assertBrokersRunIn(BrokerMode.ZOOKEEPER);
+    }
+
+    @Test
+    void noKraftBrokerIsStoppedWithoutAQuorum() {
+        operator.run(Mode.ROLL, Outcome.ROLLED);
+        operator.stopControllers();
+        operator.afterCall = call -> operator.stopControllers();
+
+        assertThat(operator.run(Mode.ROLL_BACK, Outcome.BLOCKED).describe()).contains("the phase is unknown");
+        assertThat(operator.stops()).isEmpty();
+    }
+
+    @Test
+    void brokersInMigrationModeFailBackWithoutAQuorum() {
+        operator.crash(Mode.ROLL, "start 3", 1);
+        cluster.sleep(Duration.ofMinutes(1));
+        operator.stopControllers();
+        operator.afterCall = call -> operator.stopControllers();
+
+        UpgradeResult back = operator.run(Mode.ROLL_BACK, Outcome.ROLLED_BACK);
+
+        assertThat(back.describe()).contains("The quorum is down");
+        operator.assertBrokersRunIn(BrokerMode.ZOOKEEPER);
+    }
+
+    @Test
+    void anAbortWaitsUntilABrokerIsTheController() {
+        operator.run(Mode.ROLL, Outcome.ROLLED);
+        operator.afterCall = call -> {
+            if (call.equals("stop 4")) {
+                operator.execution.join().abort();
+            }
+        };
+
+        operator.run(Mode.ROLL_BACK, Outcome.ABORTED);
+
+        assertThat(operator.migration.read(Place.CONTROLLER)).contains("{\"brokerid\":1}");
+        assertThat(cluster.partitions).allMatch(partition -> partition.epochs.isAligned());
+        assertThatThrownBy(() -> operator.run(Mode.ROLL, Outcome.ROLLED)).hasMessageContaining("Call rollBack");
+        operator.run(Mode.ROLL_BACK, Outcome.ROLLED_BACK);
+    }
+
+    @Test
+    void aBrokerAddedInKraftModeIsRefusedUntilItIsRemoved() {
+        MigrationPlan plan = operator.migration.plan();
+        operator.run(plan, Mode.ROLL, Outcome.ROLLED);
+        cluster.add(NodeRole.BROKER, Optional.empty(), Simulation.OLD).loaded.put("process.roles", "broker");
+
+        assertThat(operator.run(plan, Mode.ROLL_BACK, Outcome.BLOCKED).describe())
+                .contains("broker 7 was added in KRaft mode");
+        assertThat(operator.calls).isEmpty();
+
+        cluster.nodes.remove(7);
+        operator.run(plan, Mode.ROLL_BACK, Outcome.ROLLED_BACK);
+    }
+
+    @Test
+    void aBrokerAddedAfterThePlanIsMigratedAndRolledBack() {
+        MigrationPlan plan = operator.migration.plan();
+        cluster.add(NodeRole.BROKER, Optional.empty(), Simulation.OLD);
+
+        operator.run(plan, Mode.ROLL, Outcome.ROLLED);
+        assertThat(operator.migration.mode(7)).isEqualTo(BrokerMode.KRAFT);
+        operator.run(plan, Mode.ROLL_BACK, Outcome.ROLLED_BACK);
+        assertThat(operator.migration.mode(7)).isEqualTo(BrokerMode.ZOOKEEPER);
+    }
+
+    @Test
+    void withoutSavedFilesZooKeeperConnectComesFromAControllerOrNothingIsStopped() {
+        operator.run(Mode.ROLL, Outcome.ROLLED);
+        operator.journal = new MemoryUpgradeJournal();
+
+        assertThat(operator.run(Mode.ROLL_BACK, Outcome.BLOCKED).describe()).contains("zookeeper.connect");
+        assertThat(operator.calls).isEmpty();
+
+        operator.access = operator.migration.accessWithDetails();
+        operator.run(Mode.ROLL_BACK, Outcome.ROLLED_BACK);
+        assertThat(cluster.node(1).loaded).containsEntry("zookeeper.connect", "zk");
+    }
+
+    @Test
+    void unreadablePartitionStatesAreRefusedBeforeTheFirstStopAndTheMigrationCanStillBeFinalized() {
+        operator.run(Mode.ROLL, Outcome.ROLLED);
+        operator.migration.showsPartitionStates = false;
+
+        assertThat(operator.run(Mode.ROLL_BACK, Outcome.BLOCKED).describe()).contains("need -i");
+        assertThat(operator.calls).isEmpty();
+        operator.run(Mode.FINALIZE, Outcome.FINISHED);
+    }
+
+    @Test
+    void aBrokerThatCannotStartInMigrationModeReturnsToKraftMode() {
+        operator.run(Mode.ROLL, Outcome.ROLLED);
+        operator.breakStart(2, settings -> settings.containsKey("zookeeper.connect"));
+
+        operator.run(Mode.ROLL_BACK, Outcome.BLOCKED);
+
+        assertThat(cluster.node(2).running).isTrue();
+        operator.run(Mode.ROLL, Outcome.ROLLED);
+        operator.assertBrokersRunIn(BrokerMode.KRAFT);
+    }
+
+    @Test
+    void anOldPlanDoesNotRollBackAFinalizedMigration() {
+        MigrationPlan plan = operator.migration.plan();
+        operator.run(plan, Mode.ROLL, Outcome.ROLLED);
+        operator.run(plan, Mode.FINALIZE, Outcome.FINISHED);
+
+        assertThat(operator.run(plan, Mode.ROLL_BACK, Outcome.BLOCKED).describe()).contains("is finalized");
+        assertThat(operator.calls).isEmpty();
+    }
+}
