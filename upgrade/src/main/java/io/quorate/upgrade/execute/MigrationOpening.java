@@ -1,20 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.execute;
 
-import io.quorate.upgrade.migration.state.BrokerMode;
-import java.util.stream.Collectors;
-import java.util.UUID;
-import java.util.TreeMap;
-import java.util.Map;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Optional;
-import io.quorate.upgrade.migration.state.MigrationPhase;
 import io.quorate.upgrade.internal.migration.MigrationJournal;
 import io.quorate.upgrade.internal.run.RunJournal;
-import io.quorate.upgrade.migration.plan.MigrationPlan;
 import io.quorate.upgrade.internal.run.RunJournal.Mode;
+import io.quorate.upgrade.migration.plan.MigrationPlan;
+import io.quorate.upgrade.migration.state.BrokerMode;
+import io.quorate.upgrade.migration.state.MigrationPhase;
 import io.quorate.upgrade.progress.UpgradeResult.Outcome;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.stream.Collectors;
 
 /** Decides from the journal whether a part of a migration may begin now, and records that it does. */
 final class MigrationOpening {
@@ -85,13 +85,15 @@ final class MigrationOpening {
         if (mode != Mode.ROLL_BACK && migration.isRollbackCommitted()) {
             throw new UpgradeRefusedException(
                     describe(mode),
-                    List.of("Run " + journal.runId() + " has begun to remove the controllers. Call rollBack to complete it."));
+                    List.of("Run " + journal.runId()
+                            + " has begun to remove the controllers. Call rollBack to complete it."));
         }
         if (mode != Mode.FINALIZE && migration.isFinalizationCommitted()) {
             throw new UpgradeRefusedException(
                     describe(mode),
-                    List.of("Run " + journal.runId()
-                            + " has begun to restart the controllers without ZooKeeper. Call finalizeMigration to complete it."));
+                    List.of(
+                            "Run " + journal.runId()
+                                    + " has begun to restart the controllers without ZooKeeper. Call finalizeMigration to complete it."));
         }
     }
 
@@ -113,7 +115,8 @@ final class MigrationOpening {
 
     /** The configs that an abandoned run saved are current, unless the migration begins again from ZooKeeper mode. */
     private boolean continuesAbandonedRun(Mode mode) {
-        boolean isFromScratch = mode == Mode.ROLL && plan.survey().signs().in(BrokerMode.ZOOKEEPER).equals(plan.brokerIds());
+        boolean isFromScratch = mode == Mode.ROLL
+                && plan.survey().signs().in(BrokerMode.ZOOKEEPER).equals(plan.brokerIds());
         return isSamePlan() && !journal.outcome().equals(Optional.of(Outcome.ROLLED_BACK)) && !isFromScratch;
     }
 

@@ -1,34 +1,34 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.execute;
 
-import java.nio.charset.StandardCharsets;
-import java.io.IOException;
-import io.quorate.upgrade.json.UpgradePlanJson;
-import java.util.Map;
 import io.quorate.upgrade.internal.migration.MigrationJournal;
 import io.quorate.upgrade.internal.run.RunJournal;
-import io.quorate.upgrade.journal.JournalSession;
-import java.util.ArrayList;
-import io.quorate.upgrade.plan.UpgradePlan;
-import io.quorate.upgrade.journal.UpgradeRecord;
-import java.util.Optional;
-import io.quorate.upgrade.progress.UpgradeResult;
-import java.util.List;
-import java.time.Duration;
-import java.util.function.Predicate;
-import io.quorate.upgrade.migration.plan.MigrationPlan;
-import java.util.function.BiFunction;
-import io.quorate.upgrade.migration.plan.WayToKafka4;
-import io.quorate.upgrade.version.KafkaVersion;
-import java.util.function.Function;
-import io.quorate.upgrade.internal.run.RunJournal.Mode;
-import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import io.quorate.upgrade.internal.run.RunJournal.Action;
+import io.quorate.upgrade.internal.run.RunJournal.Mode;
+import io.quorate.upgrade.journal.JournalSession;
+import io.quorate.upgrade.journal.UpgradeRecord;
 import io.quorate.upgrade.journal.UpgradeRecord.Kind;
+import io.quorate.upgrade.json.UpgradePlanJson;
+import io.quorate.upgrade.migration.plan.MigrationPlan;
+import io.quorate.upgrade.migration.plan.WayToKafka4;
 import io.quorate.upgrade.migration.plan.WayToKafka4.Part;
+import io.quorate.upgrade.plan.UpgradePlan;
+import io.quorate.upgrade.progress.UpgradeResult;
+import io.quorate.upgrade.progress.UpgradeResult.Outcome;
+import io.quorate.upgrade.version.KafkaVersion;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * Runs the three parts from ZooKeeper to Kafka 4. Each part is recorded with its plan before it starts: a cluster with a node down, or
@@ -77,24 +77,29 @@ final class UpgradeToKafka4 {
 
     /** The part that the journal shows in progress, or else the planned one. Empty if the last part has finished. */
     private Optional<Next> next(WayToKafka4 planned) {
-        try (JournalSession session = coordinator.openJournal(planned.migration().clusterId())) {
+        try (JournalSession session =
+                coordinator.openJournal(planned.migration().clusterId())) {
             RunJournal journal = new RunJournal(session, coordinator.time());
             Optional<UpgradeRecord> saved = savedPart(session.read())
                     .filter(record -> !record.value(PART).equals(Part.UPGRADE.name())
                             || record.value("target").equals(planned.target().toString()));
             if (journal.isSettled()) {
                 boolean isThere = journal.outcome().equals(Optional.of(Outcome.FINISHED))
-                        && saved.filter(record -> record.value(PART).equals(Part.UPGRADE.name())).isPresent()
+                        && saved.filter(record -> record.value(PART).equals(Part.UPGRADE.name()))
+                                .isPresent()
                         && planned.migration().survey().cluster().versions().values().stream()
-                                .allMatch(version -> version.line().equals(Optional.of(planned.target().line())));
+                                .allMatch(version -> version.line()
+                                        .equals(Optional.of(planned.target().line())));
                 return isThere ? Optional.empty() : Optional.of(new Next(planned, Mode.ROLL));
             }
             // An unfinished rollback is not continued here: the start of the part is refused, and says what to call.
             Mode mode = journal.mode().filter(Mode.FINALIZE::equals).orElse(Mode.ROLL);
             if (new MigrationOpening(planned.migration(), journal).isSamePlan()) {
-                WayToKafka4 way = new WayToKafka4(planned.target(), Part.MIGRATION, Optional.empty(), planned.migration());
+                WayToKafka4 way =
+                        new WayToKafka4(planned.target(), Part.MIGRATION, Optional.empty(), planned.migration());
                 // A finalization that was blocked before its first restart may still need the forward steps.
-                return Optional.of(new Next(way, new MigrationJournal(journal).isFinalizationCommitted() ? Mode.FINALIZE : Mode.ROLL));
+                return Optional.of(new Next(
+                        way, new MigrationJournal(journal).isFinalizationCommitted() ? Mode.FINALIZE : Mode.ROLL));
             }
             return Optional.of(new Next(
                     saved.map(record -> new WayToKafka4(
@@ -112,7 +117,8 @@ final class UpgradeToKafka4 {
         for (int index = records.size() - 1; index > 0; index--) {
             if (records.get(index).kind() == Kind.RUN_BEGUN) {
                 return Optional.of(records.get(index - 1))
-                        .filter(record -> record.kind() == Kind.INTENT && record.value("of").equals(PART));
+                        .filter(record -> record.kind() == Kind.INTENT
+                                && record.value("of").equals(PART));
             }
         }
         return Optional.empty();

@@ -1,20 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.execute;
 
-import io.quorate.upgrade.internal.migration.MigrationJournal;
-import java.util.Map;
 import io.quorate.cluster.Observed;
-import io.quorate.upgrade.migration.plan.MigrationSurvey;
 import io.quorate.upgrade.internal.QuorumClient;
 import io.quorate.upgrade.internal.migration.MigrationAccess;
+import io.quorate.upgrade.internal.migration.MigrationJournal;
 import io.quorate.upgrade.internal.migration.MigrationRolls;
 import io.quorate.upgrade.internal.migration.MigrationRun;
 import io.quorate.upgrade.internal.run.RunJournal.Mode;
 import io.quorate.upgrade.lifecycle.ZooKeeperNodes;
 import io.quorate.upgrade.migration.observe.MigrationObserver;
 import io.quorate.upgrade.migration.plan.MigrationPlan;
+import io.quorate.upgrade.migration.plan.MigrationSurvey;
 import io.quorate.upgrade.migration.plan.WayToKafka4;
-import io.quorate.upgrade.migration.plan.WayToKafka4.Part;
 import io.quorate.upgrade.plan.Roll;
 import io.quorate.upgrade.plan.UpgradePlan;
 import io.quorate.upgrade.progress.UpgradeResult;
@@ -22,8 +20,8 @@ import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import io.quorate.upgrade.version.Era;
 import io.quorate.upgrade.version.KafkaVersion;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -156,7 +154,8 @@ public final class ZooKeeperMigration {
      * @throws StillRunningException if a run takes longer; it continues
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted; a run continues
      */
-    public List<UpgradeResult> upgradeAndFinalize(KafkaVersion target, Predicate<WayToKafka4> proceed, Duration timeout) {
+    public List<UpgradeResult> upgradeAndFinalize(
+            KafkaVersion target, Predicate<WayToKafka4> proceed, Duration timeout) {
         return new UpgradeToKafka4(coordinator, observer::planTo, this::begin).run(target, proceed, timeout);
     }
 

@@ -2,6 +2,7 @@
 package io.quorate.upgrade.internal;
 
 import java.util.List;
+
 /**
  * The broker settings that KRaft controllers read from their own files. The lists follow what {@code ControllerServer},
  * {@code ControllerApis}, {@code ControllerConfigurationValidator} and {@code ConfigurationControlManager} of Kafka 3.9.2 read.

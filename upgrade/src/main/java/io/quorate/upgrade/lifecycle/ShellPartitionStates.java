@@ -125,7 +125,8 @@ final class ShellPartitionStates {
 
     private ZooKeeperException incomplete(String verb, Finished finished) {
         List<String> errors = finished.lines().stream()
-                .filter(line -> !line.contains(" INFO ") && !line.matches(".*Picked up .*|at .*|\\{.*|[a-z]\\w+ = \\w.*"))
+                .filter(line ->
+                        !line.contains(" INFO ") && !line.matches(".*Picked up .*|at .*|\\{.*|[a-z]\\w+ = \\w.*"))
                 .toList();
         return new ZooKeeperException(
                 "Did not " + verb + " every partition state in ZooKeeper: " + shell.get(0) + " ended with exit code "

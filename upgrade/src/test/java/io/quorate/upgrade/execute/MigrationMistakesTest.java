@@ -1,33 +1,33 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.execute;
 
-import io.quorate.upgrade.progress.UpgradeListener;
-import java.time.Duration;
-import java.util.Optional;
-import io.quorate.upgrade.migration.state.MigrationPhase;
-import io.quorate.upgrade.migration.plan.WayToKafka4;
-import java.util.function.Function;
-import io.quorate.upgrade.journal.UpgradeJournal;
-import io.quorate.upgrade.migration.state.BrokerMode;
-import io.quorate.upgrade.state.RunControl;
-import io.quorate.upgrade.progress.UpgradeEvent;
-import io.quorate.upgrade.migration.plan.MigrationSettings;
-import io.quorate.upgrade.migration.plan.MigrationRequest;
-import io.quorate.upgrade.version.KafkaVersion;
 import static org.assertj.core.api.Assertions.assertThat;
-import io.quorate.upgrade.migration.plan.MigrationPlan;
-import io.quorate.upgrade.internal.run.RunJournal;
-import io.quorate.upgrade.journal.JournalSession;
-import io.quorate.upgrade.lifecycle.CommandZooKeeper;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import io.quorate.upgrade.progress.UpgradeResult;
-import java.util.List;
 import static org.assertj.core.api.Assertions.catchThrowable;
-import io.quorate.upgrade.progress.UpgradeResult.Outcome;
+
+import io.quorate.upgrade.internal.run.RunJournal;
 import io.quorate.upgrade.internal.run.RunJournal.Mode;
+import io.quorate.upgrade.journal.JournalSession;
+import io.quorate.upgrade.journal.UpgradeJournal;
+import io.quorate.upgrade.lifecycle.CommandZooKeeper;
 import io.quorate.upgrade.lifecycle.ZooKeeperNodes.Place;
+import io.quorate.upgrade.migration.plan.MigrationPlan;
+import io.quorate.upgrade.migration.plan.MigrationRequest;
+import io.quorate.upgrade.migration.plan.MigrationSettings;
+import io.quorate.upgrade.migration.plan.WayToKafka4;
+import io.quorate.upgrade.migration.state.BrokerMode;
+import io.quorate.upgrade.migration.state.MigrationPhase;
+import io.quorate.upgrade.progress.UpgradeEvent;
+import io.quorate.upgrade.progress.UpgradeListener;
+import io.quorate.upgrade.progress.UpgradeResult;
+import io.quorate.upgrade.progress.UpgradeResult.Outcome;
+import io.quorate.upgrade.version.KafkaVersion;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Wrong clients, old plans, bad settings and crashes on the way to KRaft. */
 class MigrationMistakesTest {
@@ -48,7 +48,8 @@ class MigrationMistakesTest {
 
     @Test
     void anEmptyChrootIsRecognizedWithoutTheClusterIdAndBlocksNoLaterRun() {
-        operator.access = operator.migration.access(CommandZooKeeper.of("sh", "-c", "echo 'Node does not exist'; exit 1"));
+        operator.access =
+                operator.migration.access(CommandZooKeeper.of("sh", "-c", "echo 'Node does not exist'; exit 1"));
 
         assertThat(operator.run(Mode.ROLL, Outcome.BLOCKED).describe()).contains("including its chroot");
 
@@ -83,12 +84,17 @@ class MigrationMistakesTest {
     void aControllerSettingThatFailsCanBeRemoved() {
         operator.breakStart(5, settings -> settings.containsKey("typo"));
         MigrationPlan good = operator.migration.plan();
-        MigrationRequest bad = operator.migration.request().controllerSetting("typo", "hunter2").build();
+        MigrationRequest bad = operator.migration
+                .request()
+                .controllerSetting("typo", "hunter2")
+                .build();
         MigrationPlan plan = MigrationPlan.of(good.survey(), bad);
 
         UpgradeResult failed = operator.run(plan, Mode.ROLL, Outcome.BLOCKED);
 
-        assertThat(failed.describe() + plan.describe() + plan).contains("Controller 5 exited").doesNotContain("hunter2");
+        assertThat(failed.describe() + plan.describe() + plan)
+                .contains("Controller 5 exited")
+                .doesNotContain("hunter2");
         operator.run(good, Mode.ROLL, Outcome.ROLLED);
     }
 
@@ -160,11 +166,14 @@ class MigrationMistakesTest {
         Function<KafkaVersion, WayToKafka4> planner = target -> {
             MigrationPlan plan = operator.migration.plan();
             return plan.survey().signs().phase().equals(Optional.of(MigrationPhase.FINALIZED))
-                    ? new WayToKafka4(target, WayToKafka4.Part.UPGRADE, Optional.of(operator.migration.simulation.plan()), plan)
+                    ? new WayToKafka4(
+                            target, WayToKafka4.Part.UPGRADE, Optional.of(operator.migration.simulation.plan()), plan)
                     : new WayToKafka4(target, WayToKafka4.Part.MIGRATION, Optional.empty(), plan);
         };
         return new UpgradeToKafka4(
-                        coordinator, planner, (plan, mode) -> ZooKeeperMigration.begin(coordinator, plan, mode, operator.access))
+                        coordinator,
+                        planner,
+                        (plan, mode) -> ZooKeeperMigration.begin(coordinator, plan, mode, operator.access))
                 .run(Simulation.NEW, way -> true, Duration.ofMinutes(1));
     }
 }

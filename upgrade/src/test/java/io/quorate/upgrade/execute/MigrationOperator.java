@@ -1,31 +1,31 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.execute;
 
-import java.util.Set;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import java.util.Collections;
-import java.time.Duration;
-import java.util.Objects;
-import io.quorate.upgrade.lifecycle.Fence;
-import java.util.ArrayList;
-import io.quorate.upgrade.migration.state.BrokerMode;
-import java.util.Map;
-import java.util.function.Predicate;
-import io.quorate.upgrade.progress.UpgradeResult;
-import io.quorate.upgrade.migration.plan.MigrationPlan;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.UnaryOperator;
-import java.util.function.Consumer;
-import io.quorate.upgrade.lifecycle.BrokerLifecycle;
-import io.quorate.upgrade.journal.UpgradeJournal;
+
 import io.quorate.upgrade.internal.migration.MigrationAccess;
-import java.util.List;
-import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import io.quorate.upgrade.internal.run.RunJournal.Mode;
-import io.quorate.upgrade.lifecycle.ZooKeeperNodes.Place;
-import java.lang.reflect.Proxy;
+import io.quorate.upgrade.journal.UpgradeJournal;
+import io.quorate.upgrade.lifecycle.BrokerLifecycle;
+import io.quorate.upgrade.lifecycle.Fence;
+import io.quorate.upgrade.migration.plan.MigrationPlan;
+import io.quorate.upgrade.migration.state.BrokerMode;
+import io.quorate.upgrade.progress.UpgradeResult;
+import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 
 /** Runs a {@link SimulatedMigration}, and lets a test intervene after each call of the lifecycle. */
 final class MigrationOperator {

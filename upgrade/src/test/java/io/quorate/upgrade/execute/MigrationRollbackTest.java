@@ -1,20 +1,28 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.execute;
 
-import io.quorate.upgrade.journal.MemoryUpgradeJournal;
-import java.util.Optional;
-import io.quorate.upgrade.plan.NodeRole;
-import io.quorate.upgrade.migration.plan.MigrationPlan;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import java.util.Map;
+import io.quorate.cluster.Observed;
+import java.util.List;
+import io.quorate.cluster.Partition;
+import io.quorate.upgrade.internal.run.ControllerProbe;
+import io.quorate.cluster.Topic;
+import io.quorate.cluster.ClusterState;
 import static org.assertj.core.api.Assertions.assertThat;
-import java.time.Duration;
-import java.util.stream.Stream;
-import io.quorate.upgrade.migration.state.BrokerMode;
-import io.quorate.upgrade.progress.UpgradeResult;
-import org.junit.jupiter.api.Test;
-import io.quorate.upgrade.progress.UpgradeResult.Outcome;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import io.quorate.upgrade.internal.run.RunJournal.Mode;
+import io.quorate.upgrade.journal.MemoryUpgradeJournal;
 import io.quorate.upgrade.lifecycle.ZooKeeperNodes.Place;
+import io.quorate.upgrade.migration.plan.MigrationPlan;
+import io.quorate.upgrade.migration.state.BrokerMode;
+import io.quorate.upgrade.plan.NodeRole;
+import io.quorate.upgrade.progress.UpgradeResult;
+import io.quorate.upgrade.progress.UpgradeResult.Outcome;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 
 /** A rollback in the situations in which it is needed most. */
 class MigrationRollbackTest {
@@ -35,8 +43,8 @@ class MigrationRollbackTest {
     @Test
     void takesNoFurtherBrokerIntoKraftMode() {
         operator.crash(Mode.ROLL, "applyConfig 1", 2);
-        operator.afterCall = call -> assertThat(Stream.of(1, 2, 3).map(operator.migration::mode))
-                .doesNotContain(BrokerMode.KRAFT);
+        operator.afterCall = call ->
+                assertThat(Stream.of(1, 2, 3).map(operator.migration::mode)).doesNotContain(BrokerMode.KRAFT);
 
         operator.run(Mode.ROLL_BACK, Outcome.ROLLED_BACK);
 
@@ -109,6 +117,26 @@ class MigrationRollbackTest {
     }
 
     @Test
+    void aBrokerThatCannotExpandAnIsrRestartsFirst() {
+        operator.run(Mode.ROLL, Outcome.ROLLED);
+        ClusterState healthy = cluster.observe();
+        Topic probe = Topic.builder(ControllerProbe.TOPIC)
+                .partition(Partition.builder(0).leader(3).replicas(List.of(3, 1)).isr(List.of(3)).build())
+                .build();
+        operator.settings = builder -> builder.listener(event -> {
+            if (event.describe().contains("has accepted the partition epoch")) {
+                cluster.stale = Optional.of(healthy.toBuilder().topics(Observed.present(Map.of(probe.name(), probe))).build());
+            } else if (event.describe().contains("restart first")) {
+                cluster.stale = Optional.empty();
+            }
+        });
+
+        operator.run(Mode.ROLL_BACK, Outcome.ROLLED_BACK);
+
+        assertThat(operator.stops()).endsWith("stop 3", "stop 2", "stop 1");
+    }
+
+    @Test
     void aBrokerAddedInKraftModeIsRefusedUntilItIsRemoved() {
         MigrationPlan plan = operator.migration.plan();
         operator.run(plan, Mode.ROLL, Outcome.ROLLED);
@@ -174,7 +202,8 @@ class MigrationRollbackTest {
         operator.run(plan, Mode.ROLL, Outcome.ROLLED);
         operator.run(plan, Mode.FINALIZE, Outcome.FINISHED);
 
-        assertThat(operator.run(plan, Mode.ROLL_BACK, Outcome.BLOCKED).describe()).contains("is finalized");
+        assertThat(operator.run(plan, Mode.ROLL_BACK, Outcome.BLOCKED).describe())
+                .contains("is finalized");
         assertThat(operator.calls).isEmpty();
     }
 }

@@ -135,7 +135,11 @@ final class SimulatedMigration implements ZooKeeperNodes, SimulatedCluster.Weath
         return switch (place) {
             case CONTROLLER -> controller == NONE ? Optional.empty() : Optional.of("{\"brokerid\":" + controller + "}");
             case CONTROLLER_EPOCH -> Optional.of(String.valueOf(epoch));
-            case MIGRATION -> copied < 0 ? Optional.empty() : Optional.of("{\"kraft_metadata_offset\":" + copied + ",\"kraft_controller_epoch\":" + cluster().epoch + "}");
+            case MIGRATION ->
+                copied < 0
+                        ? Optional.empty()
+                        : Optional.of("{\"kraft_metadata_offset\":" + copied + ",\"kraft_controller_epoch\":"
+                                + cluster().epoch + "}");
         };
     }
 
@@ -211,17 +215,18 @@ final class SimulatedMigration implements ZooKeeperNodes, SimulatedCluster.Weath
 
     /** Also plans again at the start, and reads the controllers' settings. */
     MigrationAccess accessWithDetails() {
-        return new MigrationAccess(this::signs, () -> cluster().observe().quorum(), this, new MigrationAccess.Details() {
-            @Override
-            public Optional<MigrationSurvey> survey() {
-                return Optional.of(plan().survey());
-            }
+        return new MigrationAccess(
+                this::signs, () -> cluster().observe().quorum(), this, new MigrationAccess.Details() {
+                    @Override
+                    public Optional<MigrationSurvey> survey() {
+                        return Optional.of(plan().survey());
+                    }
 
-            @Override
-            public Observed<Map<String, String>> controllerConfig(int nodeId) {
-                return Observed.present(Map.copyOf(cluster().node(nodeId).loaded));
-            }
-        });
+                    @Override
+                    public Observed<Map<String, String>> controllerConfig(int nodeId) {
+                        return Observed.present(Map.copyOf(cluster().node(nodeId).loaded));
+                    }
+                });
     }
 
     MigrationRequest.Builder request() {

@@ -32,9 +32,12 @@ class CommandZooKeeperTest {
 
     @Test
     void readsTheClusterId() {
-        assertThat(printing(HELLO + "{\"version\":\"1\",\"id\":\"a-B_c\"}", 0).readClusterId()).contains("a-B_c");
-        assertThat(printing(HELLO + "Node does not exist: /cluster/id", 1).readClusterId()).isEmpty();
-        assertThatExceptionOfType(ZooKeeperException.class).isThrownBy(() -> printing(HELLO, 0).readClusterId());
+        assertThat(printing(HELLO + "{\"version\":\"1\",\"id\":\"a-B_c\"}", 0).readClusterId())
+                .contains("a-B_c");
+        assertThat(printing(HELLO + "Node does not exist: /cluster/id", 1).readClusterId())
+                .isEmpty();
+        assertThatExceptionOfType(ZooKeeperException.class)
+                .isThrownBy(() -> printing(HELLO, 0).readClusterId());
     }
 
     @Test
@@ -43,7 +46,8 @@ class CommandZooKeeperTest {
                 .isThrownBy(() -> CommandZooKeeper.of("shell", "-Dpassword=hunter2", "zk:"))
                 .withMessageNotContaining("hunter2");
         assertThatExceptionOfType(ZooKeeperException.class)
-                .isThrownBy(() -> CommandZooKeeper.of("/no/such/shell", "-Dpassword=hunter2").read(Place.MIGRATION))
+                .isThrownBy(() -> CommandZooKeeper.of("/no/such/shell", "-Dpassword=hunter2")
+                        .read(Place.MIGRATION))
                 .withMessageContaining("/no/such/shell")
                 .satisfies(e -> assertThat(e.getMessage() + e.getCause()).doesNotContain("hunter2"));
     }

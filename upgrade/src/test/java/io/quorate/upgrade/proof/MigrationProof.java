@@ -1,14 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.proof;
 
-import io.quorate.testkit.cluster.NodeSpec;
-import io.quorate.upgrade.lifecycle.BrokerLifecycle;
 import io.quorate.testkit.cluster.Layout;
+import io.quorate.testkit.cluster.NodeSpec;
 import io.quorate.testkit.cluster.TestCluster;
+import io.quorate.testkit.cluster.TestClusterBuilder;
 import io.quorate.testkit.cluster.Timeouts;
 import io.quorate.testkit.security.Security;
 import io.quorate.upgrade.execute.UpgradeExecution;
 import io.quorate.upgrade.execute.ZooKeeperMigration;
+import io.quorate.upgrade.lifecycle.BrokerLifecycle;
 import io.quorate.upgrade.migration.plan.MigrationPlan;
 import io.quorate.upgrade.progress.UpgradeResult;
 import io.quorate.upgrade.progress.UpgradeResult.Outcome;
@@ -16,7 +17,6 @@ import io.quorate.upgrade.testcluster.TestClusterLifecycle;
 import io.quorate.upgrade.testcluster.TestClusterMigration;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
-import io.quorate.testkit.cluster.TestClusterBuilder;
 import java.util.Map;
 import java.util.function.BiFunction;
 
@@ -61,7 +61,9 @@ record MigrationProof(TestCluster cluster, Proof proof, TestClusterMigration mig
     }
 
     UpgradeResult end(
-            MigrationPlan plan, BiFunction<ZooKeeperMigration, MigrationPlan, UpgradeExecution> part, Outcome expected) {
+            MigrationPlan plan,
+            BiFunction<ZooKeeperMigration, MigrationPlan, UpgradeExecution> part,
+            Outcome expected) {
         try {
             return proof.end(part.apply(coordinator(), plan), expected);
         } catch (RuntimeException | AssertionError e) {

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.proof;
 
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import io.quorate.upgrade.migration.plan.MigrationPlan;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.testkit.load.WorkloadReport;
 import io.quorate.upgrade.execute.ZooKeeperMigration;
+import io.quorate.upgrade.migration.plan.MigrationPlan;
 import io.quorate.upgrade.migration.state.MigrationPhase;
 import io.quorate.upgrade.plan.PreflightCheck;
 import io.quorate.upgrade.plan.PreflightFinding;
@@ -62,7 +62,8 @@ class ZooKeeperMigrationIT {
     private static void migrateAndFinalizeAcrossACrash(MigrationProof migration) {
         MigrationPlan plan = migration.coordinator().plan();
         migration.end(plan, ZooKeeperMigration::start, Outcome.ROLLED);
-        assertThatThrownBy(() -> migration.dyingAfterAStop().finalizeMigration(plan).await(Proof.ENOUGH))
+        assertThatThrownBy(() ->
+                        migration.dyingAfterAStop().finalizeMigration(plan).await(Proof.ENOUGH))
                 .hasRootCauseMessage("The coordinator dies");
         assertThat(migration.proof().lifecycle().status(101).isStopped()).isTrue();
         migration.end(plan, ZooKeeperMigration::finalizeMigration, Outcome.FINISHED);

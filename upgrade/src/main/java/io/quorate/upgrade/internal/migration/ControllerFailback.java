@@ -1,27 +1,26 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.internal.migration;
 
-import java.util.stream.Collectors;
-import java.util.ArrayList;
-import io.quorate.upgrade.internal.run.RunStoppedException;
-import java.util.regex.Matcher;
-import java.util.Set;
-import java.util.regex.Pattern;
 import io.quorate.cluster.MetadataQuorum;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.upgrade.internal.run.ControllerProbe;
 import io.quorate.upgrade.internal.run.RequiredReads;
 import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.internal.run.RunJournal.Action;
+import io.quorate.upgrade.internal.run.RunStoppedException;
 import io.quorate.upgrade.internal.run.VisibilityGuard;
 import io.quorate.upgrade.lifecycle.ZooKeeperNodes;
 import io.quorate.upgrade.lifecycle.ZooKeeperNodes.Place;
-import io.quorate.upgrade.migration.plan.MigrationPlan;
 import io.quorate.upgrade.migration.state.ZooKeeperTexts;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.KafkaException;
 
 /**
@@ -81,7 +80,8 @@ final class ControllerFailback {
         new VisibilityGuard(context).require();
         partitionEpochs.prepare();
         // If the copy has not ended, the quorum has changed nothing yet.
-        if (ZooKeeperTexts.copiedUpTo(zooKeeper.read(Place.MIGRATION).orElse("")).isPresent()) {
+        if (ZooKeeperTexts.copiedUpTo(zooKeeper.read(Place.MIGRATION).orElse(""))
+                .isPresent()) {
             awaitZooKeeperHasAll();
         }
         recordEpoch(String.valueOf(quorum().leadership().epoch()));
@@ -131,10 +131,12 @@ final class ControllerFailback {
             deleteProbeTopic();
         }
         if (!stuck.isEmpty()) {
-            context.tracker().warn("Brokers " + stuck + " did not expand the ISR of a probe partition, so they restart first.");
+            context.tracker()
+                    .warn("Brokers " + stuck + " did not expand the ISR of a probe partition, so they restart first.");
             stuck.forEach(node -> context.journal().intend(Action.MIGRATION, STUCK + "/" + node, Map.of()));
         }
-        activeController().ifPresent(broker -> context.tracker().note("Broker " + broker + " is the ZooKeeper controller"));
+        activeController()
+                .ifPresent(broker -> context.tracker().note("Broker " + broker + " is the ZooKeeper controller"));
         context.signals().allowAbortAndPause();
     }
 
@@ -171,9 +173,8 @@ final class ControllerFailback {
 
         } catch (KafkaException e) {
             context.tracker()
-                    .warn(
-                            "Could not check whether every broker follows the new controller; the first stop may take a"
-                                    + " minute: " + AdminErrors.reason(e));
+                    .warn("Could not check whether every broker follows the new controller; the first stop may take a"
+                            + " minute: " + AdminErrors.reason(e));
         }
     }
 
@@ -210,7 +211,9 @@ final class ControllerFailback {
     void awaitZooKeeperHasAll() {
         long end = quorum().leadership().highWatermark();
         context.await(
-                "the quorum to write its changes to ZooKeeper", context.settings().timeouts().gate(), () -> lacking(end));
+                "the quorum to write its changes to ZooKeeper",
+                context.settings().timeouts().gate(),
+                () -> lacking(end));
     }
 
     private List<String> lacking(long end) {

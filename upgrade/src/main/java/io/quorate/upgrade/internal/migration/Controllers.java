@@ -1,30 +1,26 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.internal.migration;
 
-import io.quorate.upgrade.lifecycle.LifecycleException;
-import io.quorate.upgrade.lifecycle.FencedException;
-import io.quorate.cluster.Gap;
-import io.quorate.upgrade.lifecycle.ConfigChange;
-import java.util.TreeSet;
-import java.util.Map;
-import io.quorate.cluster.Observed;
-import io.quorate.upgrade.lifecycle.ProcessState;
 import io.quorate.availability.QuorumImpact;
-import io.quorate.cluster.ClusterState;
+import io.quorate.cluster.Gap;
 import io.quorate.cluster.MetadataQuorum;
+import io.quorate.cluster.Observed;
 import io.quorate.upgrade.internal.run.RunContext;
+import io.quorate.upgrade.internal.run.RunJournal.Action;
 import io.quorate.upgrade.internal.run.RunStoppedException;
-import io.quorate.upgrade.lifecycle.BrokerLifecycle;
-import io.quorate.upgrade.lifecycle.Fence;
+import io.quorate.upgrade.lifecycle.ConfigChange;
+import io.quorate.upgrade.lifecycle.FencedException;
+import io.quorate.upgrade.lifecycle.LifecycleException;
 import io.quorate.upgrade.lifecycle.NodeStatus;
+import io.quorate.upgrade.lifecycle.ProcessState;
 import io.quorate.upgrade.lifecycle.StopMode;
 import io.quorate.upgrade.lifecycle.StopRequest;
-import io.quorate.upgrade.migration.plan.MigrationPlan;
 import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
-import io.quorate.upgrade.internal.run.RunJournal.Action;
+import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /** Starts the KRaft controllers, and removes them again. */
@@ -68,13 +64,15 @@ final class Controllers {
         if (!unknown.isEmpty()) {
             throw new RunStoppedException(
                     Outcome.BLOCKED,
-                    "No controller was started: " + context.lifecycle().status(unknown.get(0)).describe()
+                    "No controller was started: "
+                            + context.lifecycle().status(unknown.get(0)).describe()
                             + ". Fix that, then repeat the call.");
         }
         List<Integer> down = stopped();
         for (int node : down) {
             configure(node);
-            context.lifecycle().formatStorage(context.journal().fence(), node, scope.plan().clusterId());
+            context.lifecycle()
+                    .formatStorage(context.journal().fence(), node, scope.plan().clusterId());
         }
         down.forEach(this::launch);
         context.await(
@@ -95,7 +93,8 @@ final class Controllers {
         Set<String> written = new TreeSet<>(wanted.keySet());
         context.journal()
                 .intent(Action.MIGRATION, SETTINGS + node)
-                .ifPresent(values -> written.addAll(List.of(values.getOrDefault("keys", "").split(","))));
+                .ifPresent(values ->
+                        written.addAll(List.of(values.getOrDefault("keys", "").split(","))));
         context.journal().intend(Action.MIGRATION, SETTINGS + node, Map.of("keys", String.join(",", written)));
         written.removeAll(wanted.keySet());
         context.lifecycle().applyConfig(context.journal().fence(), node, ConfigChange.of(wanted, written));
@@ -109,7 +108,8 @@ final class Controllers {
     private void refuseExited(int node) {
         throw new RunStoppedException(
                 Outcome.BLOCKED,
-                "Controller " + node + " exited after its start: " + context.lifecycle().status(node).describe()
+                "Controller " + node + " exited after its start: "
+                        + context.lifecycle().status(node).describe()
                         + ". Check its log, correct the request's controller settings and start a new plan, or roll back.");
     }
 
@@ -134,7 +134,8 @@ final class Controllers {
     /** Starts the stopped controllers as they are. Never one with empty storage: an empty quorum deletes every topic from ZooKeeper. */
     void restart() {
         for (int node : stopped()) {
-            if (context.lifecycle().clusterId(node).gaps().stream().allMatch(gap -> gap.kind() == Gap.Kind.UNSUPPORTED)) {
+            if (context.lifecycle().clusterId(node).gaps().stream()
+                    .allMatch(gap -> gap.kind() == Gap.Kind.UNSUPPORTED)) {
                 try {
                     launch(node);
                 } catch (FencedException e) {
@@ -154,7 +155,9 @@ final class Controllers {
                 context.settings().timeouts().node(),
                 () -> {
                     running.set(hasRunningMajority());
-                    return running.get() ? noLeader(context.gateway().observeReplicas().quorum()) : List.of();
+                    return running.get()
+                            ? noLeader(context.gateway().observeReplicas().quorum())
+                            : List.of();
                 });
         return running.get();
     }

@@ -1,16 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.internal.migration;
 
-import java.util.TreeSet;
-import io.quorate.upgrade.internal.run.RequiredReads;
 import io.quorate.cluster.Topic;
 import io.quorate.upgrade.internal.run.ControllerProbe;
-import java.util.regex.Matcher;
-import java.util.Set;
+import io.quorate.upgrade.internal.run.RequiredReads;
 import io.quorate.upgrade.internal.run.RunContext;
-import org.apache.kafka.common.TopicPartition;
-import java.util.regex.Pattern;
 import java.time.Duration;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.apache.kafka.common.TopicPartition;
+
 /**
  * Finds the brokers whose AlterPartition requests do not succeed after a failback. A broker has one such request in flight, for all its
  * partitions, without a timeout. Kafka 3.9.2 resends it unchanged while the controller rejects the epoch of any one partition, and

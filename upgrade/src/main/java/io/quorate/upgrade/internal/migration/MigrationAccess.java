@@ -1,24 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.internal.migration;
 
-import io.quorate.upgrade.internal.run.RunStoppedException;
 import io.quorate.cluster.Gap;
-import java.util.Objects;
-import java.util.Map;
-import io.quorate.upgrade.migration.plan.MigrationSurvey;
-import java.util.Optional;
-import java.util.List;
-import io.quorate.upgrade.internal.run.RunContext;
-import io.quorate.upgrade.lifecycle.BrokerLifecycle;
-import io.quorate.upgrade.lifecycle.ZooKeeperNodes;
 import io.quorate.cluster.MetadataQuorum;
 import io.quorate.cluster.Observed;
-import java.util.function.Supplier;
+import io.quorate.upgrade.internal.run.RunContext;
+import io.quorate.upgrade.internal.run.RunStoppedException;
+import io.quorate.upgrade.lifecycle.BrokerLifecycle;
+import io.quorate.upgrade.lifecycle.ZooKeeperNodes;
+import io.quorate.upgrade.migration.plan.MigrationSurvey;
 import io.quorate.upgrade.migration.state.MigrationSigns;
-import java.util.Set;
-import java.util.function.Function;
 import io.quorate.upgrade.progress.UpgradeResult.Outcome;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** What a migration reads beyond an upgrade: the signs of the given brokers, the quorum from the controllers, and ZooKeeper. */
 public record MigrationAccess(

@@ -1,24 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.internal.migration;
 
-import io.quorate.upgrade.internal.run.RunStoppedException;
-import io.quorate.upgrade.internal.ControllerConfigs;
 import io.quorate.cluster.Observed;
-import io.quorate.upgrade.migration.state.ZooKeeperTexts;
-import io.quorate.upgrade.plan.PreflightFinding;
-import io.quorate.upgrade.migration.plan.MigrationPlan;
-import java.util.Optional;
+import io.quorate.upgrade.internal.ControllerConfigs;
+import io.quorate.upgrade.internal.run.RunContext;
+import io.quorate.upgrade.internal.run.RunStoppedException;
 import io.quorate.upgrade.internal.zookeeper.ZooKeeperIdentity;
-import java.util.function.Supplier;
+import io.quorate.upgrade.lifecycle.ZooKeeperNodes;
+import io.quorate.upgrade.lifecycle.ZooKeeperNodes.Place;
+import io.quorate.upgrade.migration.plan.MigrationPlan;
+import io.quorate.upgrade.migration.state.ZooKeeperTexts;
+import io.quorate.upgrade.plan.PreflightCheck;
+import io.quorate.upgrade.plan.PreflightFinding;
+import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import io.quorate.upgrade.lifecycle.ZooKeeperNodes;
-import io.quorate.upgrade.internal.run.RunContext;
-import io.quorate.upgrade.plan.PreflightCheck;
+import java.util.Optional;
 import java.util.Set;
-import io.quorate.upgrade.progress.UpgradeResult.Outcome;
-import io.quorate.upgrade.lifecycle.ZooKeeperNodes.Place;
+import java.util.function.Supplier;
 
 /** The checks before the first change. The plan's own are not enough: it may be old, or be run with other clients. */
 final class MigrationChecks {
@@ -78,13 +78,15 @@ final class MigrationChecks {
                 .filter(finding -> REPEATED.contains(finding.check()))
                 .map(PreflightFinding::describe)
                 .toList());
-        return new MigrationScope(fresh.get(), scope.brokers(), fresh.get().settings().zooKeeper());
+        return new MigrationScope(
+                fresh.get(), scope.brokers(), fresh.get().settings().zooKeeper());
     }
 
     /** Before the copy, {@code /migration} must not say that there has been one. */
     void requireNoEarlierCopy(MigrationScope scope, MigrationSteps steps) {
         // In this order: the quorum claims /controller before it copies, so a copy that has just ended is not refused.
-        if (ZooKeeperTexts.copiedUpTo(zooKeeper.read(Place.MIGRATION).orElse("")).isEmpty()) {
+        if (ZooKeeperTexts.copiedUpTo(zooKeeper.read(Place.MIGRATION).orElse(""))
+                .isEmpty()) {
             return;
         }
         if (!steps.failback().isQuorumInCharge()) {

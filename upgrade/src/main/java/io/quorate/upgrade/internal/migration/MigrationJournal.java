@@ -1,18 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.internal.migration;
 
-import java.util.Map;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
-import java.util.TreeSet;
-import io.quorate.upgrade.lifecycle.NodeStatus;
-import io.quorate.upgrade.migration.plan.MigrationPlan;
-import java.util.Set;
-import io.quorate.upgrade.plan.Roll;
-import java.util.Optional;
-import io.quorate.upgrade.migration.plan.MigrationStep;
 import io.quorate.upgrade.internal.run.RunJournal;
 import io.quorate.upgrade.internal.run.RunJournal.Action;
+import io.quorate.upgrade.lifecycle.NodeStatus;
+import io.quorate.upgrade.migration.plan.MigrationPlan;
+import io.quorate.upgrade.migration.plan.MigrationStep;
+import io.quorate.upgrade.plan.Roll;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** What the journal records about a migration. The phase is not among it: that is observed. */
 public record MigrationJournal(RunJournal journal) {

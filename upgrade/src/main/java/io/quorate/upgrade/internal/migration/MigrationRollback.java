@@ -1,17 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.internal.migration;
 
-import java.util.Map;
-import java.util.List;
-import io.quorate.upgrade.migration.state.BrokerMode;
-import java.util.Set;
-import java.util.Optional;
-import io.quorate.upgrade.migration.plan.MigrationStep;
-import io.quorate.upgrade.migration.state.MigrationSigns;
 import io.quorate.upgrade.internal.roll.Verifier;
 import io.quorate.upgrade.internal.run.RunContext;
-import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import io.quorate.upgrade.internal.run.RunJournal.Action;
+import io.quorate.upgrade.migration.plan.MigrationStep;
+import io.quorate.upgrade.migration.state.BrokerMode;
+import io.quorate.upgrade.migration.state.MigrationSigns;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
@@ -63,7 +62,9 @@ final class MigrationRollback {
 
     /** First gives the cluster a controller, and starts the broker that an earlier run left down. */
     private void recover() {
-        if (journal.isInFailback() && !steps().controllers().hasRunningMajority() && !steps().failback().isDone()) {
+        if (journal.isInFailback()
+                && !steps().controllers().hasRunningMajority()
+                && !steps().failback().isDone()) {
             steps().failback().elect();
         }
         if (journal.interruptedNodes().isEmpty()) {
@@ -145,10 +146,11 @@ final class MigrationRollback {
     /** {@code /controller} is missing during an election. */
     private boolean isBrokerInCharge() {
         AtomicInteger active = new AtomicInteger();
-        context.await("a controller to be elected", context.settings().timeouts().node(), () -> {
-            active.set(steps().failback().activeController().orElse(-1));
-            return active.get() < 0 ? List.of("ZooKeeper has no /controller") : List.of();
-        });
+        context.await(
+                "a controller to be elected", context.settings().timeouts().node(), () -> {
+                    active.set(steps().failback().activeController().orElse(-1));
+                    return active.get() < 0 ? List.of("ZooKeeper has no /controller") : List.of();
+                });
         return !scope.controllers().contains(active.get());
     }
 

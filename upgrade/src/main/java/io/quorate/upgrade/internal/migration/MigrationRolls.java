@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.internal.migration;
 
-import java.util.Comparator;
-import java.util.TreeSet;
 import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.migration.plan.MigrationPlan;
 import io.quorate.upgrade.plan.NodeRole;
@@ -18,12 +16,14 @@ import io.quorate.upgrade.version.DetectedVersion;
 import io.quorate.upgrade.version.Era;
 import io.quorate.upgrade.version.UpgradePath;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /** The rolls of a migration: always one node at a time, because each restart may change the active controller. */
 public final class MigrationRolls {
@@ -78,7 +78,7 @@ public final class MigrationRolls {
     /** What gates and checks ask a plan for: nodes, era and policy. */
     public UpgradePlan frame(Era era, Roll roll) {
         Map<Integer, DetectedVersion> nodes = new TreeMap<>();
-        
+
         brokers.forEach(node -> nodes.put(node, version(node)));
         plan.request().controllers().keySet().forEach(node -> nodes.put(node, version(node)));
         Rollback back = new Rollback.Refused(List.of("Use ZooKeeperMigration.rollBack."));

@@ -1,20 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.internal.migration;
 
-import io.quorate.upgrade.migration.plan.MigrationStep;
-import java.util.Optional;
-import io.quorate.upgrade.migration.state.MigrationPhase;
-import java.util.List;
-import io.quorate.upgrade.lifecycle.ZooKeeperException;
-import io.quorate.upgrade.lifecycle.LifecycleException;
-import io.quorate.upgrade.internal.run.RunStoppedException;
-import io.quorate.upgrade.lifecycle.FencedException;
-import io.quorate.upgrade.migration.state.MigrationSigns;
-import io.quorate.upgrade.internal.run.RunJournal;
-import io.quorate.upgrade.migration.plan.MigrationPlan;
 import io.quorate.upgrade.internal.roll.Verifier;
 import io.quorate.upgrade.internal.run.RunContext;
+import io.quorate.upgrade.internal.run.RunJournal;
+import io.quorate.upgrade.internal.run.RunStoppedException;
+import io.quorate.upgrade.lifecycle.FencedException;
+import io.quorate.upgrade.lifecycle.LifecycleException;
+import io.quorate.upgrade.lifecycle.ZooKeeperException;
+import io.quorate.upgrade.migration.plan.MigrationPlan;
+import io.quorate.upgrade.migration.plan.MigrationStep;
+import io.quorate.upgrade.migration.state.MigrationPhase;
+import io.quorate.upgrade.migration.state.MigrationSigns;
 import io.quorate.upgrade.progress.UpgradeResult.Outcome;
+import java.util.List;
+import java.util.Optional;
 
 /**
  * Observes the phase, takes the next step, and observes again. Only the step in progress is recorded, because a node that is down does

@@ -1,22 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.internal.migration;
 
-import io.quorate.upgrade.internal.run.RunStoppedException;
-import java.util.List;
-import io.quorate.upgrade.migration.plan.MigrationSurvey;
+import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Gap;
-import java.util.stream.Stream;
 import io.quorate.cluster.Observed;
 import io.quorate.upgrade.internal.run.ClusterIdCheck;
 import io.quorate.upgrade.internal.run.RequiredReads;
-import io.quorate.cluster.ClusterState;
-import java.util.TreeSet;
-import io.quorate.upgrade.lifecycle.NodeStatus;
-import java.util.Optional;
 import io.quorate.upgrade.internal.run.RunContext;
-import java.util.Set;
+import io.quorate.upgrade.internal.run.RunStoppedException;
+import io.quorate.upgrade.lifecycle.NodeStatus;
 import io.quorate.upgrade.migration.plan.MigrationPlan;
+import io.quorate.upgrade.migration.plan.MigrationSurvey;
 import io.quorate.upgrade.progress.UpgradeResult.Outcome;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * The nodes that a step works on. A cluster may stay in dual write for weeks, so the brokers are read again before each step.
@@ -29,7 +29,9 @@ record MigrationScope(MigrationPlan plan, Set<Integer> brokers, String zooKeeper
         brokers.removeAll(plan.request().controllers().keySet());
         // A broker of the plan may have been removed since. If it still has replicas, current() finds it.
         plan.brokerIds().stream()
-                .filter(node -> status(context, node).filter(status -> !status.isStopped()).isPresent())
+                .filter(node -> status(context, node)
+                        .filter(status -> !status.isStopped())
+                        .isPresent())
                 .forEach(brokers::add);
         return new MigrationScope(plan, brokers, plan.settings().zooKeeper());
     }
@@ -50,7 +52,8 @@ record MigrationScope(MigrationPlan plan, Set<Integer> brokers, String zooKeeper
         Set<Integer> found = MigrationSurvey.brokerIds(state);
         brokers.stream()
                 .filter(node -> !found.contains(node))
-                .filter(node -> status(context, node).filter(NodeStatus::isRunning).isPresent())
+                .filter(node ->
+                        status(context, node).filter(NodeStatus::isRunning).isPresent())
                 .forEach(found::add);
         return new MigrationScope(plan, found, zooKeeperConnect);
     }

@@ -1,31 +1,30 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.internal.migration;
 
-import io.quorate.upgrade.lifecycle.NodeStatus;
-import io.quorate.upgrade.migration.state.MigrationPhase;
-import io.quorate.upgrade.internal.run.RunSettings;
-import java.util.ArrayList;
-import io.quorate.upgrade.plan.Wave;
-import java.util.List;
-import io.quorate.upgrade.internal.run.ClusterGateway;
-import io.quorate.upgrade.migration.state.BrokerMode;
 import io.quorate.upgrade.internal.roll.NodeRoller;
+import io.quorate.upgrade.internal.roll.Verifier;
+import io.quorate.upgrade.internal.run.ClusterGateway;
+import io.quorate.upgrade.internal.run.RunContext;
+import io.quorate.upgrade.internal.run.RunJournal.Action;
+import io.quorate.upgrade.internal.run.RunSettings;
+import io.quorate.upgrade.lifecycle.NodeStatus;
+import io.quorate.upgrade.lifecycle.ZooKeeperNodes;
+import io.quorate.upgrade.lifecycle.ZooKeeperNodes.Place;
+import io.quorate.upgrade.migration.plan.MigrationStep;
+import io.quorate.upgrade.migration.state.BrokerMode;
+import io.quorate.upgrade.migration.state.MigrationPhase;
+import io.quorate.upgrade.migration.state.MigrationSigns;
 import io.quorate.upgrade.plan.NodeStep;
-import java.util.TreeSet;
+import io.quorate.upgrade.plan.Roll;
+import io.quorate.upgrade.plan.Wave;
 import io.quorate.upgrade.state.RunPhase;
+import io.quorate.upgrade.version.Era;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import io.quorate.upgrade.version.Era;
-import io.quorate.upgrade.migration.state.MigrationSigns;
 import java.util.Set;
-import io.quorate.upgrade.plan.Roll;
-import io.quorate.upgrade.migration.plan.MigrationStep;
-import io.quorate.upgrade.lifecycle.ZooKeeperNodes;
-import io.quorate.upgrade.internal.roll.Verifier;
-import io.quorate.upgrade.internal.run.RunContext;
-import io.quorate.upgrade.progress.UpgradeResult.Outcome;
-import io.quorate.upgrade.internal.run.RunJournal.Action;
-import io.quorate.upgrade.lifecycle.ZooKeeperNodes.Place;
+import java.util.TreeSet;
 
 /** Takes one step of a migration. Each can be repeated after a crash in the middle of it. */
 final class MigrationSteps {
@@ -130,7 +129,10 @@ final class MigrationSteps {
         if (!nodes.isEmpty()) {
             Roll roll = purpose == Roll.Purpose.WITHOUT_ZOOKEEPER ? rolls.controllers() : rolls.brokers(purpose);
             Set<Integer> others = new TreeSet<>();
-            roll.steps().stream().map(NodeStep::nodeId).filter(node -> !nodes.contains(node)).forEach(others::add);
+            roll.steps().stream()
+                    .map(NodeStep::nodeId)
+                    .filter(node -> !nodes.contains(node))
+                    .forEach(others::add);
             new NodeRoller(in(roll), roll, verifier).run(others);
         }
     }
@@ -166,7 +168,8 @@ final class MigrationSteps {
     private RunContext in(Era era, Roll roll) {
         ClusterGateway gateway =
                 era == Era.KRAFT ? new MigrationGateway(context.gateway(), access.quorum()) : context.gateway();
-        return context.with(rolls.frame(era, roll), gateway, new MigrationUpdate(scope, roll.purpose(), this::notFinal));
+        return context.with(
+                rolls.frame(era, roll), gateway, new MigrationUpdate(scope, roll.purpose(), this::notFinal));
     }
 
     /** Why no controller may run without the flag: it would end the migration, and leave these brokers behind. */
@@ -221,7 +224,8 @@ final class MigrationSteps {
     }
 
     private boolean needsApproval() {
-        return context.journal().isIntended(Action.MIGRATION, COPY) && !context.journal().isApproved(COPY);
+        return context.journal().isIntended(Action.MIGRATION, COPY)
+                && !context.journal().isApproved(COPY);
     }
 
     private void awaitApproval(String trigger) {

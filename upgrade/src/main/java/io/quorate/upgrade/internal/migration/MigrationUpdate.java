@@ -1,17 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.internal.migration;
 
-import io.quorate.upgrade.lifecycle.LifecycleException;
-import io.quorate.upgrade.migration.plan.MigrationSettings;
-import io.quorate.upgrade.lifecycle.Fence;
+import io.quorate.upgrade.internal.run.NodeUpdate;
+import io.quorate.upgrade.internal.run.RunContext;
+import io.quorate.upgrade.internal.run.RunJournal.Action;
 import io.quorate.upgrade.lifecycle.BrokerLifecycle;
 import io.quorate.upgrade.lifecycle.ConfigChange;
-import io.quorate.upgrade.internal.run.RunContext;
+import io.quorate.upgrade.lifecycle.Fence;
+import io.quorate.upgrade.lifecycle.LifecycleException;
+import io.quorate.upgrade.migration.plan.MigrationSettings;
+import io.quorate.upgrade.plan.Roll;
 import java.util.Optional;
 import java.util.function.Supplier;
-import io.quorate.upgrade.plan.Roll;
-import io.quorate.upgrade.internal.run.NodeUpdate;
-import io.quorate.upgrade.internal.run.RunJournal.Action;
 
 /** Gives a node the settings of its next phase. Its previous config is saved on the node first, for a revert or a rollback. */
 final class MigrationUpdate implements NodeUpdate {
@@ -44,8 +44,13 @@ final class MigrationUpdate implements NodeUpdate {
             case MIGRATION_MODE -> lifecycle.applyConfig(fence, nodeId, settings.intoMigration(nodeId, protocol));
             case KRAFT_MODE -> lifecycle.applyConfig(fence, nodeId, settings.intoKraft(nodeId));
             case BACK_TO_MIGRATION_MODE ->
-                undo(context, nodeId, Roll.Purpose.KRAFT_MODE, () -> settings.backToMigration(nodeId, protocol, connect(nodeId)));
-            case BACK_TO_ZOOKEEPER_MODE -> undo(context, nodeId, Roll.Purpose.MIGRATION_MODE, settings::backToZooKeeper);
+                undo(
+                        context,
+                        nodeId,
+                        Roll.Purpose.KRAFT_MODE,
+                        () -> settings.backToMigration(nodeId, protocol, connect(nodeId)));
+            case BACK_TO_ZOOKEEPER_MODE ->
+                undo(context, nodeId, Roll.Purpose.MIGRATION_MODE, settings::backToZooKeeper);
             case WITHOUT_ZOOKEEPER -> {
                 notFinal.get().ifPresent(why -> {
                     throw new LifecycleException(

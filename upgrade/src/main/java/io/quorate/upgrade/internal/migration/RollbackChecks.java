@@ -1,18 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.internal.migration;
 
-import io.quorate.upgrade.plan.Roll;
-import java.util.ArrayList;
-import java.util.Map;
-import io.quorate.upgrade.migration.plan.MigrationSettings;
-import io.quorate.upgrade.migration.state.BrokerMode;
-import java.util.List;
-import java.util.Optional;
-import io.quorate.upgrade.migration.state.MigrationPhase;
-import java.util.OptionalInt;
-import io.quorate.upgrade.migration.state.MigrationSigns;
 import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.internal.run.RunJournal.Action;
+import io.quorate.upgrade.migration.plan.MigrationSettings;
+import io.quorate.upgrade.migration.state.BrokerMode;
+import io.quorate.upgrade.migration.state.MigrationPhase;
+import io.quorate.upgrade.migration.state.MigrationSigns;
+import io.quorate.upgrade.plan.Roll;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
 
 /** Everything that a rollback needs later is checked before it stops the first node. */
 final class RollbackChecks {
@@ -37,9 +37,11 @@ final class RollbackChecks {
                 || signs.phase().equals(Optional.of(MigrationPhase.FINALIZED))) {
             MigrationChecks.refuse(List.of("the migration is finalized, and cannot be rolled back"));
         }
-        if (!signs.in(BrokerMode.KRAFT).isEmpty() && !signs.controllersWithoutFlag().isEmpty()) {
+        if (!signs.in(BrokerMode.KRAFT).isEmpty()
+                && !signs.controllersWithoutFlag().isEmpty()) {
             MigrationChecks.refuse(List.of("controllers " + signs.controllersWithoutFlag() + " run without "
-                    + MigrationSettings.FLAG + ", so the migration may be finalized. Call finalizeMigration; or, if none"
+                    + MigrationSettings.FLAG
+                    + ", so the migration may be finalized. Call finalizeMigration; or, if none"
                     + " of them has been active, restart them with their migration settings and repeat the call"));
         }
     }
@@ -51,7 +53,8 @@ final class RollbackChecks {
         }
         for (int node : scope.controllers()) {
             if (context.lifecycle().status(node).isRunning()) {
-                String found = access.details().controllerConfig(node).orElse(Map.of()).getOrDefault("zookeeper.connect", "");
+                String found =
+                        access.details().controllerConfig(node).orElse(Map.of()).getOrDefault("zookeeper.connect", "");
                 if (!found.isEmpty()) {
                     return new MigrationScope(scope.plan(), scope.brokers(), found);
                 }
@@ -89,7 +92,8 @@ final class RollbackChecks {
                     + " need -i), or implement readPartitionStates and writePartitionStates, then repeat the call"));
         }
         context.tracker()
-                .warn("This ZooKeeperNodes does not implement readPartitionStates, so partitions may be unavailable during"
-                        + " the rollback. To avoid that, abort and roll back with CommandZooKeeper.");
+                .warn(
+                        "This ZooKeeperNodes does not implement readPartitionStates, so partitions may be unavailable during"
+                                + " the rollback. To avoid that, abort and roll back with CommandZooKeeper.");
     }
 }

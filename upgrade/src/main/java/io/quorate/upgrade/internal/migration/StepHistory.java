@@ -2,10 +2,10 @@
 package io.quorate.upgrade.internal.migration;
 
 import io.quorate.upgrade.internal.run.RunStoppedException;
-import io.quorate.upgrade.migration.state.MigrationSigns;
 import io.quorate.upgrade.migration.plan.MigrationStep;
-import java.util.List;
+import io.quorate.upgrade.migration.state.MigrationSigns;
 import io.quorate.upgrade.progress.UpgradeResult.Outcome;
+import java.util.List;
 
 /** Ends a run whose steps have no effect, which would otherwise restart the same nodes for ever. */
 final class StepHistory {

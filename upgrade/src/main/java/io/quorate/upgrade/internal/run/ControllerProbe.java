@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.internal.run;
 
-import java.util.stream.Stream;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.Recheck;
@@ -11,6 +10,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.LogDirDescription;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.KafkaException;
@@ -37,7 +37,8 @@ public final class ControllerProbe {
         }
         return calls.replicas().logDirs(brokers, ControllerProbe::hasTopic).all().entrySet().stream()
                 .filter(broker -> !broker.getValue())
-                .map(broker -> "broker " + broker.getKey() + " has not received the probe topic from the new controller")
+                .map(broker ->
+                        "broker " + broker.getKey() + " has not received the probe topic from the new controller")
                 .toList();
     }
 

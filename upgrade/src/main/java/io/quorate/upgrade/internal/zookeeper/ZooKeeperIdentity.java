@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.internal.zookeeper;
 
-import io.quorate.upgrade.migration.state.ZooKeeperTexts;
-import java.util.TreeSet;
-import io.quorate.upgrade.migration.state.BrokerMode;
-import java.util.OptionalInt;
-import io.quorate.upgrade.migration.plan.MigrationSurvey;
-import java.util.Optional;
-import java.util.Set;
-import java.util.function.Supplier;
 import io.quorate.upgrade.lifecycle.ZooKeeperNodes;
 import io.quorate.upgrade.lifecycle.ZooKeeperNodes.Place;
+import io.quorate.upgrade.migration.plan.MigrationSurvey;
+import io.quorate.upgrade.migration.state.BrokerMode;
+import io.quorate.upgrade.migration.state.ZooKeeperTexts;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Supplier;
 
 /** Recognizes a ZooKeeper, or a chroot, that is not the cluster's. In a wrong chroot every znode is missing, which looks clean. */
 public final class ZooKeeperIdentity {
@@ -53,7 +53,8 @@ public final class ZooKeeperIdentity {
         Set<Integer> expected = candidates.get();
         return ZooKeeperTexts.controller(zooKeeper.read(Place.CONTROLLER).orElse("")).stream()
                 .filter(node -> !expected.contains(node))
-                .mapToObj(node -> "/controller in ZooKeeper names node " + node + ", expected one of " + expected + REMEDY)
+                .mapToObj(node ->
+                        "/controller in ZooKeeper names node " + node + ", expected one of " + expected + REMEDY)
                 .findFirst();
     }
 }

@@ -1,13 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.migration.observe;
 
-import io.quorate.internal.admin.AdminCalls;
-import io.quorate.upgrade.internal.zookeeper.ZooKeeperIdentity;
-import io.quorate.upgrade.migration.state.MigrationPhase;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.internal.Durations;
+import io.quorate.internal.admin.AdminCalls;
 import io.quorate.upgrade.internal.QuorumClient;
+import io.quorate.upgrade.internal.zookeeper.ZooKeeperIdentity;
 import io.quorate.upgrade.lifecycle.BrokerLifecycle;
 import io.quorate.upgrade.lifecycle.ZooKeeperException;
 import io.quorate.upgrade.lifecycle.ZooKeeperNodes;
@@ -15,6 +14,7 @@ import io.quorate.upgrade.migration.plan.MigrationRequest;
 import io.quorate.upgrade.migration.plan.MigrationSurvey;
 import io.quorate.upgrade.migration.plan.NodeSettings;
 import io.quorate.upgrade.migration.plan.WayToKafka4;
+import io.quorate.upgrade.migration.state.MigrationPhase;
 import io.quorate.upgrade.migration.state.MigrationSigns;
 import io.quorate.upgrade.observe.UpgradeObserver;
 import io.quorate.upgrade.plan.UpgradeSurvey;
@@ -103,7 +103,8 @@ public final class MigrationObserver {
         if (!survey.note().isComplete()) {
             return Optional.empty(); // reported as a gap
         }
-        Set<Integer> candidates = ZooKeeperIdentity.candidates(survey, settings.request.controllers().keySet());
+        Set<Integer> candidates = ZooKeeperIdentity.candidates(
+                survey, settings.request.controllers().keySet());
         try {
             return ZooKeeperIdentity.mismatch(
                     settings.zooKeeper.orElseThrow(),

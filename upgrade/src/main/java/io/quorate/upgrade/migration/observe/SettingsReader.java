@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.migration.observe;
 
-import io.quorate.upgrade.internal.ControllerConfigs;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.ConfigCalls;
 import io.quorate.internal.admin.Reply;
+import io.quorate.upgrade.internal.ControllerConfigs;
 import io.quorate.upgrade.migration.plan.NodeSettings;
 import java.time.Duration;
 import java.util.ArrayList;

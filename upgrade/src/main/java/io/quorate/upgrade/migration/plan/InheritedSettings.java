@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.migration.plan;
 
-import java.util.Set;
-import java.util.ArrayList;
 import io.quorate.upgrade.internal.ControllerConfigs;
-import java.util.TreeMap;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+
 /** Gives the controllers the broker settings that they apply after the migration, and names those that cannot be copied. */
 final class InheritedSettings {
     private static final String DEFAULT_PRINCIPAL_BUILDER =
@@ -34,7 +35,8 @@ final class InheritedSettings {
         List<String> problems = new ArrayList<>();
         for (String key : ControllerConfigs.BEHAVIOR) {
             if (!isGiven(key) && !isUniform(key)) {
-                problems.add(key + ": controllers apply it after the migration, and the brokers disagree: " + byBroker(key));
+                problems.add(
+                        key + ": controllers apply it after the migration, and the brokers disagree: " + byBroker(key));
             }
         }
         for (String key : ControllerConfigs.PLUGINS) {
@@ -46,7 +48,9 @@ final class InheritedSettings {
                             + ", which must be installed and configured on the controllers too"));
         }
         for (String key : ControllerConfigs.UNREADABLE) {
-            if (!isGiven(key) && brokers.values().stream().anyMatch(broker -> broker.inFile().contains(key))) {
+            if (!isGiven(key)
+                    && brokers.values().stream()
+                            .anyMatch(broker -> broker.inFile().contains(key))) {
                 problems.add(key + ": controllers need the brokers' value, which Kafka does not disclose");
             }
         }

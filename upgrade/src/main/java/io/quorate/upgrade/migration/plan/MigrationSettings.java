@@ -139,7 +139,10 @@ public final class MigrationSettings {
         });
         set.put(CONNECT, zooKeeper);
         // The plan may have been made before or after the authorizer was replaced.
-        if (of(nodeId).value(AUTHORIZER).filter(Set.of(OLD_AUTHORIZER, NEW_AUTHORIZER)::contains).isPresent()) {
+        if (of(nodeId)
+                .value(AUTHORIZER)
+                .filter(Set.of(OLD_AUTHORIZER, NEW_AUTHORIZER)::contains)
+                .isPresent()) {
             set.put(AUTHORIZER, OLD_AUTHORIZER);
         }
         return ConfigChange.of(set, Set.of("process.roles", "node.id"));

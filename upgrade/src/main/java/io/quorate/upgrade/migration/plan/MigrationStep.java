@@ -68,8 +68,7 @@ public enum MigrationStep {
             // Also a cluster whose controllers are stopped already, and that has not elected a broker yet.
             case ENTERING -> brokerDecides ? BACK_TO_ZOOKEEPER : HAND_OVER;
             case CONTROLLERS_UP, ZOOKEEPER -> REMOVE_CONTROLLERS;
-            case FINALIZED ->
-                throw new IllegalArgumentException("A finalized migration cannot be rolled back.");
+            case FINALIZED -> throw new IllegalArgumentException("A finalized migration cannot be rolled back.");
         };
     }
 

@@ -119,8 +119,16 @@ class MigrationPlanTest {
 
     @Test
     void givesTheControllersTheSettingsThatTheyApplyAfterTheMigration() {
-        files.values().forEach(file -> file.putAll(Map.of(
-                "default.replication.factor", "3", "delete.topic.enable", "false", "num.partitions", "6", "log.dirs", "/data")));
+        files.values()
+                .forEach(file -> file.putAll(Map.of(
+                        "default.replication.factor",
+                        "3",
+                        "delete.topic.enable",
+                        "false",
+                        "num.partitions",
+                        "6",
+                        "log.dirs",
+                        "/data")));
         file(1).put("log.retention.hours", "1");
         request.controllerSetting("num.partitions", "12");
 
