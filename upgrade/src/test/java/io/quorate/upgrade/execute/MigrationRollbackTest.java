@@ -1,16 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.execute;
 
-import java.util.Map;
-import io.quorate.cluster.Observed;
-import java.util.List;
-import io.quorate.cluster.Partition;
-import io.quorate.upgrade.internal.run.ControllerProbe;
-import io.quorate.cluster.Topic;
-import io.quorate.cluster.ClusterState;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.cluster.ClusterState;
+import io.quorate.cluster.Observed;
+import io.quorate.cluster.Partition;
+import io.quorate.cluster.Topic;
+import io.quorate.upgrade.internal.run.ControllerProbe;
 import io.quorate.upgrade.internal.run.RunJournal.Mode;
 import io.quorate.upgrade.journal.MemoryUpgradeJournal;
 import io.quorate.upgrade.lifecycle.ZooKeeperNodes.Place;
@@ -20,6 +18,8 @@ import io.quorate.upgrade.plan.NodeRole;
 import io.quorate.upgrade.progress.UpgradeResult;
 import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -121,11 +121,17 @@ class MigrationRollbackTest {
         operator.run(Mode.ROLL, Outcome.ROLLED);
         ClusterState healthy = cluster.observe();
         Topic probe = Topic.builder(ControllerProbe.TOPIC)
-                .partition(Partition.builder(0).leader(3).replicas(List.of(3, 1)).isr(List.of(3)).build())
+                .partition(Partition.builder(0)
+                        .leader(3)
+                        .replicas(List.of(3, 1))
+                        .isr(List.of(3))
+                        .build())
                 .build();
         operator.settings = builder -> builder.listener(event -> {
             if (event.describe().contains("has accepted the partition epoch")) {
-                cluster.stale = Optional.of(healthy.toBuilder().topics(Observed.present(Map.of(probe.name(), probe))).build());
+                cluster.stale = Optional.of(healthy.toBuilder()
+                        .topics(Observed.present(Map.of(probe.name(), probe)))
+                        .build());
             } else if (event.describe().contains("restart first")) {
                 cluster.stale = Optional.empty();
             }
