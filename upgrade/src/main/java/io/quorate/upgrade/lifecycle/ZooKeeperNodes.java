@@ -41,7 +41,7 @@ public interface ZooKeeperNodes {
      *
      * @param place which
      * @return its text, or nothing if it does not exist
-     * @throws ZooKeeperException if that cannot be told
+     * @throws ZooKeeperException if it cannot be read
      */
     Optional<String> read(Place place);
 
@@ -57,7 +57,7 @@ public interface ZooKeeperNodes {
      * Deletes {@link Place#CONTROLLER} or {@link Place#MIGRATION}. Does nothing if it does not exist.
      *
      * @param place which
-     * @throws ZooKeeperException if it is still there, or that cannot be told
+     * @throws ZooKeeperException if it may still exist
      */
     void delete(Place place);
 

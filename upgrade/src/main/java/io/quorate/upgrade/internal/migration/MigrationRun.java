@@ -108,7 +108,9 @@ public final class MigrationRun {
             return;
         }
         // Once a controller has lost its flag it may be the active one, and ZooKeeper is no longer written to.
-        if (phase == MigrationPhase.DUAL_WRITE && signs.controllersWithoutFlag().isEmpty()) {
+        if (phase == MigrationPhase.DUAL_WRITE
+                && signs.controllersWithoutFlag().isEmpty()
+                && !checks.isZooKeeperGivenUp(scope)) {
             checks.requireOwnZooKeeper(scope);
             checks.warnOfInheritedSettings(scope);
             steps().failback().awaitZooKeeperHasAll();
