@@ -155,14 +155,14 @@ public final class RollingUpgradeCoordinator {
     }
 
     private UpgradeExecution begin(UpgradePlan plan, Mode mode) {
-        return launch(plan, context -> {
+        return launcher.launch(plan, context -> {
             new RunOpening(context).open(mode);
             return verifier -> UpgradeRun.work(context, mode, verifier);
         });
     }
 
-    UpgradeExecution launch(UpgradePlan plan, Function<RunContext, Function<Verifier, Outcome>> opening) {
-        return launcher.launch(plan, opening);
+    RunLauncher launcher() {
+        return launcher;
     }
 
     /** Builds a {@link RollingUpgradeCoordinator}. Not thread-safe. */

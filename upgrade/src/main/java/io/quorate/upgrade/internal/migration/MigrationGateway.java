@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.internal.migration;
 
+import java.util.OptionalLong;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.MetadataQuorum;
 import io.quorate.cluster.Observed;
@@ -16,7 +17,7 @@ import java.util.function.Supplier;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 
-/** Brokers tell of brokers and topics; of the quorum only controllers tell, as long as some brokers use ZooKeeper. */
+/** Reads the quorum from the controllers, because brokers that use ZooKeeper cannot describe it. */
 final class MigrationGateway implements ClusterGateway {
     private final ClusterGateway brokers;
     private final Supplier<Observed<MetadataQuorum>> quorum;
@@ -44,6 +45,11 @@ final class MigrationGateway implements ClusterGateway {
     @Override
     public ClusterState observeVisibility() {
         return brokers.observeVisibility();
+    }
+
+    @Override
+    public OptionalLong bytesBehind(int brokerId, ClusterState state) {
+        return brokers.bytesBehind(brokerId, state);
     }
 
     @Override

@@ -72,10 +72,6 @@ record Preconditions(RunContext context) {
             violations.add("Nodes " + added + " are not in the plan.");
         }
         for (int node : plan.nodeIds()) {
-            NodeStatus status = context.status(node);
-            if (status.state() == ProcessState.UNKNOWN) {
-                violations.add("The lifecycle cannot read the status of " + status.describe() + ".");
-            }
             otherRelease(plan.versions().get(node), survey.versions().get(node)).ifPresent(violations::add);
         }
         UpgradePlanner.targeting(plan.request()).plan(survey).preflight().blocking().stream()

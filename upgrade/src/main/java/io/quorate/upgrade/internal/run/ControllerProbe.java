@@ -10,14 +10,18 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.LogDirDescription;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.Uuid;
 
-/** Finds out which brokers obey the controller: each is given a partition of a topic that is there for nothing else. */
+/** Finds out which brokers accept requests from the controller, by giving each a partition of a temporary topic. */
 public final class ControllerProbe {
     public static final String TOPIC = "quorate-roll-call";
+
+    /** If the topic cannot be deleted, it must not keep a broker from being stopped. */
+    private static final Map<String, String> NO_MINIMUM = Map.of("min.insync.replicas", "1");
 
     private final AdminCalls calls;
 
@@ -33,7 +37,8 @@ public final class ControllerProbe {
         }
         return calls.replicas().logDirs(brokers, ControllerProbe::hasTopic).all().entrySet().stream()
                 .filter(broker -> !broker.getValue())
-                .map(broker -> "broker " + broker.getKey() + " has not heard of the new controller")
+                .map(broker ->
+                        "broker " + broker.getKey() + " has not received the probe topic from the new controller")
                 .toList();
     }
 
@@ -55,9 +60,17 @@ public final class ControllerProbe {
 
     private void create(Set<Integer> brokers) {
         Map<Integer, List<Integer>> assignment = new TreeMap<>();
-        brokers.forEach(broker -> assignment.put(assignment.size(), List.of(broker)));
+        List<Integer> ring = List.copyOf(brokers);
+        // Each broker leads one partition, and has a follower so that it can be made to change the ISR.
+        for (int index = 0; index < ring.size(); index++) {
+            assignment.put(
+                    index,
+                    Stream.of(ring.get(index), ring.get((index + 1) % ring.size()))
+                            .distinct()
+                            .toList());
+        }
         KafkaException error = calls.topics()
-                .create(List.of(new NewTopic(TOPIC, assignment)), WriteMode.APPLY)
+                .create(List.of(new NewTopic(TOPIC, assignment).configs(NO_MINIMUM)), WriteMode.APPLY)
                 .get(TOPIC);
         if (error != null && AdminErrors.classify(error) != AdminErrors.Kind.ALREADY_DONE) {
             throw error;

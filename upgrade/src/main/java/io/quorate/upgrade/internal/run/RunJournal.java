@@ -52,6 +52,9 @@ public final class RunJournal {
         PAUSES
     }
 
+    /** A value of RUN_BEGUN: the intent that precedes the run's first change. Without that intent the run blocks no other. */
+    public static final String FIRST_CHANGE = "firstChange";
+
     private static final int CHUNK = 1000;
     private static final List<Roll.Purpose> FORWARD = List.of(Roll.Purpose.BINARIES, Roll.Purpose.RESTART);
 
@@ -168,6 +171,7 @@ public final class RunJournal {
     public synchronized boolean isSettled() {
         return !isBegun()
                 || isAbandoned()
+                || (begun.containsKey(FIRST_CHANGE) && !intents.containsKey(begun.get(FIRST_CHANGE)))
                 || outcome.equals(Optional.of(Outcome.FINISHED))
                 || outcome.equals(Optional.of(Outcome.ROLLED_BACK));
     }
