@@ -121,7 +121,7 @@ class DefaultPaceTest {
         UpgradeResult result = roll(simulation);
 
         assertThat(result.outcome()).isEqualTo(Outcome.BLOCKED);
-        assertThat(result.describe()).contains("changes between looks");
+        assertThat(result.describe()).contains("changes between polls");
         assertThat(cluster.rounds).hasSize(1);
     }
 

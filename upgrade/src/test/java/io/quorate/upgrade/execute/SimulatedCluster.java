@@ -170,7 +170,8 @@ final class SimulatedCluster implements ClusterGateway, Time {
     // What the judge sees
 
     void stopped(int nodeId) {
-        partitions.forEach(partition -> partition.objectionToStop(nodeId, minIsr).ifPresent(violations::add));
+        partitions.forEach(
+                partition -> partition.objectionToStop(nodeId, minIsr).ifPresent(violations::add));
         if (node(nodeId).role.isController()) {
             long left = voters().stream()
                     .filter(voter -> voter.nodeId != nodeId && voter.isCaughtUp(now))

@@ -1,17 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.internal.run;
 
+import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Observed;
-import java.util.HashSet;
-import java.util.Set;
 import io.quorate.cluster.Topic;
+import io.quorate.internal.admin.AdminCalls;
 import java.util.HashMap;
-import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.clients.admin.LogDirDescription;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.OptionalLong;
-import io.quorate.cluster.ClusterState;
-import io.quorate.internal.admin.AdminCalls;
+import java.util.Set;
+import org.apache.kafka.clients.admin.LogDirDescription;
+import org.apache.kafka.common.TopicPartition;
+
 /** Compares log sizes. The lag that a follower reports is useless here: Kafka computes it from the follower's own high watermark. */
 record ReplicaLag(AdminCalls calls) {
     OptionalLong bytesBehind(int brokerId, ClusterState state) {
