@@ -119,7 +119,7 @@ public final class Upgrades {
 
     private Upgrades with(UnaryOperator<RollingUpgradeCoordinator.Builder> setting) {
         Supplier<RollingUpgradeCoordinator.Builder> changed = () -> setting.apply(builder.get());
-        changed.get(); // rejects an invalid value now
+        var unused = changed.get(); // rejects an invalid value now
         return new Upgrades(quorate, lifecycle, changed);
     }
 

@@ -71,7 +71,9 @@ class OperatorMistakesIT {
                             .describeConfigs(List.of(broker))
                             .all()
                             .get(1, TimeUnit.MINUTES)
-                            .get(broker)
+                            .values()
+                            .iterator()
+                            .next()
                             .get(SELECTOR)
                             .value())
                     .isEqualTo(CLASS);

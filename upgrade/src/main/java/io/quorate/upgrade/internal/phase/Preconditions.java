@@ -91,10 +91,10 @@ record Preconditions(RunContext context) {
     }
 
     private static boolean differ(DetectedVersion one, DetectedVersion other) {
-        return one.exact().isPresent() && other.exact().isPresent()
+        return (one.exact().isPresent() && other.exact().isPresent())
                 ? !one.exact().equals(other.exact())
-                : one.line().isPresent()
+                : (one.line().isPresent()
                         && other.line().isPresent()
-                        && !one.line().equals(other.line());
+                        && !one.line().equals(other.line()));
     }
 }
