@@ -66,15 +66,15 @@ public record MigrationAccess(
         return unlessDenied(signs.apply(scope.brokers()));
     }
 
-    /** Polls until {@code missing} finds nothing in the signs. */
+    /** Polls until {@code missing} finds nothing. The scope is read for each poll, because a broker may be removed meanwhile. */
     MigrationSigns awaitSigns(
-            MigrationScope scope, RunContext context, Function<MigrationSigns, List<String>> missing) {
+            Supplier<MigrationScope> scope, RunContext context, Function<MigrationSigns, List<String>> missing) {
         AtomicReference<MigrationSigns> last = new AtomicReference<>();
         context.await(
                 "every node to report its part in the migration (start those that are down)",
                 context.settings().timeouts().node(),
                 () -> {
-                    MigrationSigns found = pollSigns(scope);
+                    MigrationSigns found = pollSigns(scope.get());
                     last.set(found);
                     return missing.apply(found);
                 });

@@ -48,8 +48,6 @@ final class MigrationRollback {
         recover();
         StepHistory history = new StepHistory();
         while (true) {
-            scope = scope.current(context);
-            scope.requireLifecycle(context);
             MigrationSigns signs = awaitBrokers();
             MigrationStep next = next(signs);
             history.add(next, signs);
@@ -99,10 +97,17 @@ final class MigrationRollback {
         }
     }
 
+    private MigrationScope refreshScope() {
+        scope = scope.current(context);
+        scope.requireLifecycle(context);
+        return scope;
+    }
+
     private MigrationSigns awaitBrokers() {
-        MigrationSigns signs = access.awaitSigns(scope, context, found -> scope.brokers().stream()
+        MigrationSigns signs = access.awaitSigns(this::refreshScope, context, found -> scope.brokers().stream()
                 .filter(node -> !found.brokers().containsKey(node))
-                .map(node -> "broker " + node + " does not report its mode")
+                // The quorum announces every registered broker to those in migration mode, even a fenced one.
+                .map(node -> "broker " + node + " does not report its mode; if it was removed, unregister it")
                 .toList());
         RollbackChecks.requireNotFinalized(signs);
         return signs;

@@ -125,8 +125,12 @@ public final class MigrationRun {
 
     /** Reads the brokers again, and waits until every node responds and none contradicts another. */
     private MigrationSigns awaitPhase() {
+        return access.awaitSigns(this::refreshScope, context, MigrationSigns::doubts);
+    }
+
+    private MigrationScope refreshScope() {
         scope = scope.current(context);
         scope.requireLifecycle(context);
-        return access.awaitSigns(scope, context, MigrationSigns::doubts);
+        return scope;
     }
 }

@@ -71,9 +71,10 @@ final class RollbackChecks {
             }
             if (!journal.initialBrokers(scope.plan()).contains(node)) {
                 // KafkaServer requires version 0 of meta.properties unless it is in migration mode.
-                problems.add("broker " + node + " was added in KRaft mode, and a ZooKeeper broker does not start on"
-                        + " storage that was formatted for KRaft. Move its replicas to other brokers, stop it and repeat"
-                        + " the call; add it again with empty storage afterwards");
+                problems.add(
+                        "broker " + node + " was added in KRaft mode, and a ZooKeeper broker does not start on"
+                                + " storage that was formatted for KRaft. Move its replicas to other brokers, stop it, unregister"
+                                + " it (Admin.unregisterBroker) and repeat the call; add it again with empty storage afterwards");
             } else if (scope.zooKeeperConnect().isEmpty()) {
                 problems.add("broker " + node + " cannot be rolled back: " + NO_CONNECT);
             }
