@@ -60,21 +60,6 @@ class MigrationMistakesTest {
     }
 
     @Test
-    void aLostZooKeeperBlocksTheFinalizationUnlessThatIsOverridden() {
-        operator.run(Mode.ROLL, Outcome.ROLLED);
-        operator.access = operator.migration.access(CommandZooKeeper.of("sh", "-c", "echo ConnectionLoss; exit 1"));
-        MigrationPlan overridden = operator.migration.plan();
-        MigrationRequest strict =
-                MigrationRequest.to(overridden.request().controllers()).build();
-
-        UpgradeResult blocked =
-                operator.run(MigrationPlan.of(overridden.survey(), strict), Mode.FINALIZE, Outcome.BLOCKED);
-
-        assertThat(blocked.describe()).contains("override PreflightCheck.MIGRATION");
-        operator.run(overridden, Mode.FINALIZE, Outcome.FINISHED);
-    }
-
-    @Test
     void theControllersGetTheSettingsThatTheBrokersHaveAtTheStart() {
         operator.access = operator.migration.accessWithDetails();
         MigrationPlan plan = operator.migration.plan();

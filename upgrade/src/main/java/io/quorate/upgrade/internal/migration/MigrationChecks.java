@@ -6,7 +6,6 @@ import io.quorate.upgrade.internal.ControllerConfigs;
 import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.internal.run.RunStoppedException;
 import io.quorate.upgrade.internal.zookeeper.ZooKeeperIdentity;
-import io.quorate.upgrade.lifecycle.ZooKeeperException;
 import io.quorate.upgrade.lifecycle.ZooKeeperNodes;
 import io.quorate.upgrade.lifecycle.ZooKeeperNodes.Place;
 import io.quorate.upgrade.migration.plan.MigrationPlan;
@@ -65,23 +64,6 @@ final class MigrationChecks {
                 });
         refuse(ZooKeeperIdentity.mismatch(zooKeeper, scope.plan().clusterId(), candidates).stream()
                 .toList());
-    }
-
-    /** A finalization is the only way out if ZooKeeper is lost, and needs nothing from it. It takes an override, because its identity is unknown. */
-    boolean isZooKeeperGivenUp(MigrationScope scope) {
-        try {
-            access.zooKeeper().read(Place.CONTROLLER_EPOCH);
-            return false;
-        } catch (ZooKeeperException e) {
-            boolean isOverridden = scope.plan().request().overrides().containsKey(PreflightCheck.MIGRATION);
-            context.tracker()
-                    .warn(
-                            "ZooKeeper does not respond. "
-                                    + (isOverridden
-                                            ? "Finalizing without it, because the migration check is overridden."
-                                            : "If it is lost for good, override PreflightCheck.MIGRATION in the request to finalize without it."));
-            return isOverridden;
-        }
     }
 
     /** Plans again before the copy, so that the controllers get the settings that the brokers have now. */

@@ -108,9 +108,7 @@ public final class MigrationRun {
             return;
         }
         // Once a controller has lost its flag it may be the active one, and ZooKeeper is no longer written to.
-        if (phase == MigrationPhase.DUAL_WRITE
-                && signs.controllersWithoutFlag().isEmpty()
-                && !checks.isZooKeeperGivenUp(scope)) {
+        if (phase == MigrationPhase.DUAL_WRITE && signs.controllersWithoutFlag().isEmpty()) {
             checks.requireOwnZooKeeper(scope);
             checks.warnOfInheritedSettings(scope);
             steps().failback().awaitZooKeeperHasAll();
