@@ -22,6 +22,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import javax.net.SocketFactory;
 import org.apache.kafka.clients.admin.Admin;
 
 /**
@@ -45,8 +46,14 @@ public final class Upgrades {
     private final Quorate quorate;
     private final BrokerLifecycle lifecycle;
     private final Supplier<RollingUpgradeCoordinator.Builder> builder;
+    private final SocketFactory sockets;
 
-    private Upgrades(Quorate quorate, BrokerLifecycle lifecycle, Supplier<RollingUpgradeCoordinator.Builder> builder) {
+    private Upgrades(
+            Quorate quorate,
+            BrokerLifecycle lifecycle,
+            Supplier<RollingUpgradeCoordinator.Builder> builder,
+            SocketFactory sockets) {
+        this.sockets = sockets;
         this.quorate = quorate;
         this.lifecycle = lifecycle;
         this.builder = builder;
@@ -65,7 +72,11 @@ public final class Upgrades {
         Objects.requireNonNull(quorate, "quorate");
         Objects.requireNonNull(lifecycle, "lifecycle");
         Objects.requireNonNull(journal, "journal");
-        return new Upgrades(quorate, lifecycle, () -> RollingUpgradeCoordinator.builder(quorate, lifecycle, journal));
+        return new Upgrades(
+                quorate,
+                lifecycle,
+                () -> RollingUpgradeCoordinator.builder(quorate, lifecycle, journal),
+                SocketFactory.getDefault());
     }
 
     /**
@@ -117,10 +128,20 @@ public final class Upgrades {
         return with(coordinator -> coordinator.gateTimeout(value));
     }
 
+    /**
+     * Sets how plans and migrations connect to controllers that listen with TLS. If not set, with plain sockets.
+     *
+     * @param value from {@link io.quorate.observe.ClientSockets#of}
+     * @return a copy with this setting
+     */
+    public Upgrades sockets(SocketFactory value) {
+        return new Upgrades(quorate, lifecycle, builder, Objects.requireNonNull(value, "sockets"));
+    }
+
     private Upgrades with(UnaryOperator<RollingUpgradeCoordinator.Builder> setting) {
         Supplier<RollingUpgradeCoordinator.Builder> changed = () -> setting.apply(builder.get());
         var unused = changed.get(); // rejects an invalid value now
-        return new Upgrades(quorate, lifecycle, changed);
+        return new Upgrades(quorate, lifecycle, changed, sockets);
     }
 
     /**
@@ -145,7 +166,8 @@ public final class Upgrades {
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
     public UpgradePlan plan(UpgradeRequest request) {
-        UpgradeObserver.Builder observer = UpgradeObserver.builder(quorate).lifecycle(lifecycle);
+        UpgradeObserver.Builder observer =
+                UpgradeObserver.builder(quorate).lifecycle(lifecycle).sockets(sockets);
         request.target().ifPresent(observer::target);
         return UpgradePlanner.targeting(request).plan(observer.build().observe());
     }
@@ -223,6 +245,7 @@ public final class Upgrades {
         MigrationObserver.Builder observer = MigrationObserver.builder(quorate.admin(), request, controllers)
                 .lifecycle(lifecycle)
                 .zooKeeper(zooKeeper)
+                .sockets(sockets)
                 .callTimeout(quorate.callTimeout());
         return ZooKeeperMigration.using(
                 coordinator(),

@@ -85,7 +85,7 @@ class SettingChecksIT {
             assertThat(result.describe())
                     .contains("Its log says: ")
                     .contains("Invalid value 1000000 for configuration segment.bytes")
-                    .contains("It runs 3.9.2 again");
+                    .contains("Node 1 runs 3.9.2 again");
 
             admin.incrementalAlterConfigs(Map.of(
                             new ConfigResource(ConfigResource.Type.TOPIC, "small"),

@@ -1,14 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.proof;
 
+import io.quorate.Quorate;
 import io.quorate.testkit.cluster.Layout;
 import io.quorate.testkit.cluster.NodeSpec;
 import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.testkit.cluster.TestClusterBuilder;
 import io.quorate.testkit.cluster.Timeouts;
 import io.quorate.testkit.security.Security;
+import io.quorate.upgrade.Upgrades;
 import io.quorate.upgrade.execute.UpgradeExecution;
 import io.quorate.upgrade.execute.ZooKeeperMigration;
+import io.quorate.upgrade.journal.FileUpgradeJournal;
 import io.quorate.upgrade.lifecycle.BrokerLifecycle;
 import io.quorate.upgrade.migration.plan.MigrationPlan;
 import io.quorate.upgrade.progress.UpgradeResult;
@@ -80,22 +83,22 @@ record MigrationProof(TestCluster cluster, Proof proof, TestClusterMigration mig
     /** With a coordinator that dies as soon as it has stopped a node. */
     ZooKeeperMigration dyingAfterAStop() {
         BrokerLifecycle real = proof.lifecycle();
-        return using((BrokerLifecycle) Proxy.newProxyInstance(
+        BrokerLifecycle dying = (BrokerLifecycle) Proxy.newProxyInstance(
                 getClass().getClassLoader(), new Class<?>[] {BrokerLifecycle.class}, (self, method, arguments) -> {
                     Object result = method.invoke(real, arguments);
                     if (method.getName().equals("stop")) {
                         throw new AssertionError("The coordinator dies");
                     }
                     return result;
-                }));
+                });
+        Quorate quorate = Quorate.builder(cluster.admin())
+                .callTimeout(Duration.ofSeconds(30))
+                .build();
+        return migration.using(Upgrades.of(quorate, dying, FileUpgradeJournal.in(proof.journal())));
     }
 
     ZooKeeperMigration coordinator() {
-        return using(proof.lifecycle());
-    }
-
-    private ZooKeeperMigration using(BrokerLifecycle lifecycle) {
-        return migration.using(proof.coordinator(lifecycle)
+        return migration.using(proof.coordinator()
                 .nodeTimeout(Duration.ofMinutes(5))
                 .gateTimeout(Duration.ofMinutes(5))
                 .build());

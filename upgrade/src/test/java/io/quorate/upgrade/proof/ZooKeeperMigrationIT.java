@@ -60,10 +60,10 @@ class ZooKeeperMigrationIT {
     }
 
     private static void migrateAndFinalizeAcrossACrash(MigrationProof migration) {
-        MigrationPlan plan = migration.coordinator().plan();
+        ZooKeeperMigration dying = migration.dyingAfterAStop();
+        MigrationPlan plan = dying.plan();
         migration.end(plan, ZooKeeperMigration::start, Outcome.ROLLED);
-        assertThatThrownBy(() ->
-                        migration.dyingAfterAStop().finalizeMigration(plan).await(Proof.ENOUGH))
+        assertThatThrownBy(() -> dying.finalizeMigration(plan).await(Proof.ENOUGH))
                 .hasRootCauseMessage("The coordinator dies");
         assertThat(migration.proof().lifecycle().status(101).isStopped()).isTrue();
         migration.end(plan, ZooKeeperMigration::finalizeMigration, Outcome.FINISHED);

@@ -6,6 +6,7 @@ import io.quorate.observe.ClientSockets;
 import io.quorate.testkit.cluster.NodeSpec;
 import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.testkit.distribution.KafkaDistribution;
+import io.quorate.upgrade.Upgrades;
 import io.quorate.upgrade.execute.RollingUpgradeCoordinator;
 import io.quorate.upgrade.execute.ZooKeeperMigration;
 import io.quorate.upgrade.lifecycle.BrokerLifecycle;
@@ -185,6 +186,16 @@ public final class TestClusterMigration {
     public MigrationPlan plan() {
         return MigrationPlan.of(
                 observer().lifecycle(lifecycle).zooKeeper(zooKeeper).build().observe(), request);
+    }
+
+    /**
+     * Returns the migration, as the manual creates it.
+     *
+     * @param upgrades the upgrades of this cluster
+     * @return the migration
+     */
+    public ZooKeeperMigration using(Upgrades upgrades) {
+        return upgrades.sockets(ClientSockets.of(cluster.clientConfig())).migration(request, controllers(), zooKeeper);
     }
 
     /**

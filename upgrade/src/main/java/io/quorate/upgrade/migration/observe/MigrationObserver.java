@@ -143,7 +143,7 @@ public final class MigrationObserver {
         if (settings.request.protocol().endsWith("SSL") && settings.sockets.equals(SocketFactory.getDefault())) {
             return Optional.of(
                     "controllers will listen with " + settings.request.protocol()
-                            + ", and nothing says how to connect: give MigrationObserver.Builder.sockets(ClientSockets.of(clientConfig))");
+                            + ", and nothing says how to connect: call sockets(ClientSockets.of(clientConfig)) on Upgrades or on MigrationObserver.Builder");
         }
         return settings.lifecycle.flatMap(BrokerLifecycle::migrationObstacle);
     }

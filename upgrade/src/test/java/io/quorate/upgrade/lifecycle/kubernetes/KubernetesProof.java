@@ -175,7 +175,7 @@ final class KubernetesProof {
                 .start()) {
             UpgradePlan doomed = plan(UpgradeRequest.to(NEW).override(PreflightCheck.CONFIGS, "to see a pod crash"));
             assertThat(end(coordinator(new MemoryUpgradeJournal()).start(doomed), Outcome.BLOCKED))
-                    .contains("Invalid value 1000000 for configuration segment.bytes", "It runs " + OLD + " again");
+                    .contains("Invalid value 1000000 for configuration segment.bytes", "runs " + OLD + " again");
             assertThat(templates()).isEqualTo(before);
 
             admin.deleteTopics(List.of("small")).all().get();
