@@ -18,4 +18,11 @@ public final class Durations {
         }
         return value;
     }
+
+    public static Duration notNegative(String setting, Duration value) {
+        if (value.isNegative()) {
+            throw new IllegalArgumentException(setting + " must not be negative, but is " + value);
+        }
+        return value;
+    }
 }

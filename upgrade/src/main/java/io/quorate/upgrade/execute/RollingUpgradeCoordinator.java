@@ -273,7 +273,7 @@ public final class RollingUpgradeCoordinator {
          * @return this builder
          */
         public Builder coolDown(Duration value) {
-            this.coolDown = Objects.requireNonNull(value, "coolDown");
+            this.coolDown = Durations.notNegative("coolDown", value);
             return this;
         }
 
@@ -285,7 +285,7 @@ public final class RollingUpgradeCoordinator {
          * @return this builder
          */
         public Builder canarySoak(Duration value) {
-            this.canarySoak = Optional.of(value);
+            this.canarySoak = Optional.of(Durations.notNegative("canarySoak", value));
             return this;
         }
 

@@ -19,6 +19,7 @@ import io.quorate.upgrade.plan.Roll;
 import io.quorate.upgrade.plan.Rollback;
 import io.quorate.upgrade.plan.UpgradePlan;
 import io.quorate.upgrade.progress.UpgradeResult.Outcome;
+import io.quorate.upgrade.version.KafkaVersion;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -77,7 +78,7 @@ final class RunOpening {
             begin();
             return;
         }
-        if (!isSamePlan && !(isRolling && correctsSettings())) {
+        if (!isSamePlan && !correctsSettings()) {
             throw otherPlan(START);
         }
         if (!isRolling) {
@@ -132,20 +133,45 @@ final class RunOpening {
         Optional<ClusterState> state = RequiredReads.attempt(
                         () -> Observed.present(context.gateway().observe()))
                 .value();
-        if (Downgrade.available(plan, own, state) instanceof Rollback.Refused refused) {
+        Rollback rollback = Downgrade.available(plan, own, state);
+        if (rollback instanceof Rollback.Refused refused) {
             List<String> reasons = new ArrayList<>(refused.reasons());
             if (!own.isSettled()) {
                 reasons.add("Complete the run, or call abandon(reason).");
             }
             throw new UpgradeRefusedException(ROLL_BACK, reasons);
         }
-        if (plan.request().target().isEmpty()) {
+        Optional<KafkaVersion> previous = Downgrade.roll(rollback).flatMap(Roll::version);
+        previous.ifPresent(this::requireOnlyThisPlansReleases);
+        if (previous.equals(plan.request().target())) {
             requirePreviousSettings();
         }
         if (isSamePlan) {
             requireInterruptedNodes(ROLL_BACK);
         } else {
             begin();
+        }
+    }
+
+    /** The plan of another upgrade would install a release that the nodes did not have before. */
+    private void requireOnlyThisPlansReleases(KafkaVersion previous) {
+        KafkaVersion target = plan.request().target().orElse(previous);
+        String remedy =
+                " Roll back with the plan that the upgrade was started with, or plan the release that you want as a target.";
+        if (previous.equals(target) && (!isSamePlan || plan.request().change().isEmpty())) {
+            throw refusal(
+                    ROLL_BACK,
+                    "This plan was made when every node ran " + target + ", so it has no previous release." + remedy);
+        }
+        for (int node : plan.nodeIds()) {
+            Optional<KafkaVersion> other =
+                    context.status(node).version().filter(found -> !found.equals(previous) && !found.equals(target));
+            if (other.isPresent()) {
+                throw refusal(
+                        ROLL_BACK,
+                        "This plan goes from " + previous + " to " + target + ", but node " + node + " has "
+                                + other.get() + "." + remedy);
+            }
         }
     }
 
@@ -179,9 +205,15 @@ final class RunOpening {
     /** A plan for the same target that names every setting of the unfinished one overwrites all that this has written. */
     private boolean correctsSettings() {
         Set<String> first = PlanKeys.settings(journal.begun(PlanKeys.PLAN));
+        return isCorrectable() && PlanKeys.settings(key).containsAll(first);
+    }
+
+    /** A run that was only interrupted is not taken over: its owner may mean to continue it. */
+    private boolean isCorrectable() {
         return hasSameGoal()
-                && journal.outcome().equals(Optional.of(Outcome.BLOCKED))
-                && PlanKeys.settings(key).containsAll(first);
+                && mode() == Mode.ROLL
+                && (journal.outcome().equals(Optional.of(Outcome.BLOCKED))
+                        || !context.stoppedNodes().isEmpty());
     }
 
     private boolean hasSameGoal() {
@@ -231,6 +263,17 @@ final class RunOpening {
                 .flatMap(Roll::version)
                 .ifPresent(version -> values.put(Downgrade.BACK, version.toString()));
         plan.versions().forEach((node, version) -> values.put("from/" + node, version.describe()));
+        if (isSamePlan) {
+            // The nodes have the plan's settings already, so only the earlier run knows the previous ones.
+            plan.nodeIds().stream()
+                    .filter(journal::isUpdated)
+                    .forEach(node -> values.putAll(journal.handOn(Action.SETTINGS, String.valueOf(node))));
+        }
+        if (hasSameGoal() && !journal.isSettled()) {
+            plan.rolls()
+                    .forEach(roll -> values.putAll(
+                            journal.handOn(Action.PAUSES, roll.purpose().name())));
+        }
         journal.begin(values);
         new TreeMap<>(plan.request().overrides()).forEach((check, reason) -> journal.override(check.id(), reason));
     }
@@ -244,7 +287,7 @@ final class RunOpening {
                 "Run " + journal.runId() + " of another plan is not finished: " + other + ", at " + state() + ". "
                         + remedy(journal) + " This plan: " + key
                         + (other.equals(key) ? ", with other secret values." : ".")
-                        + (hasSameGoal() && !omitted.isEmpty()
+                        + (isCorrectable() && !omitted.isEmpty()
                                 ? " To correct that run, a plan must also set or remove " + omitted + "."
                                 : ""));
     }

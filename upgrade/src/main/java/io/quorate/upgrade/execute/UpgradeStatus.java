@@ -37,7 +37,8 @@ public final class UpgradeStatus {
         lines.add(phase + ": "
                 + (journal.isAbandoned()
                         ? "abandoned"
-                        : outcome.map(Outcome::name).orElse("in progress, or its process has ended"))
+                        : outcome.map(Outcome::name)
+                                .orElse("running or waiting for an approval, or its process has ended"))
                 + (journal.reason().isEmpty() ? "" : ". " + journal.reason()));
         interrupted.forEach(node -> lines.add(
                 "Restart not completed: " + RunContext.status(lifecycle, node).describe()));

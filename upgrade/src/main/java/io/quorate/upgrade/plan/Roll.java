@@ -65,6 +65,7 @@ public record Roll(Purpose purpose, Optional<KafkaVersion> version, ConfigChange
     public String describe() {
         return "roll " + purpose.name().toLowerCase(Locale.ROOT).replace('_', ' ')
                 + version.map(to -> " (" + to + ")").orElse("")
-                + ": " + steps().size() + " nodes in " + waves.size() + " waves, " + change.describe();
+                + ": " + steps().size() + " nodes in " + waves.size() + " waves, "
+                + (purpose == Purpose.BACK && change.isEmpty() ? "restores any changed settings" : change.describe());
     }
 }

@@ -8,6 +8,7 @@ import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.plan.UpgradePlan;
 import io.quorate.upgrade.progress.UpgradeResult;
 import io.quorate.upgrade.progress.UpgradeResult.Outcome;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -78,6 +79,24 @@ class BadSettingsTest {
                 .hasMessageContaining("must also set or remove [" + PASSWORD);
         simulation.start(simulation.restart(PASSWORD, "right-secret")).throwIfFailed();
         assertAllRunWith(PASSWORD, "right-secret");
+    }
+
+    @Test
+    void aPlanThatIsRunAgainStillRollsBackToWhatWasBeforeItsFirstRun() {
+        simulation.start(simulation.restart(KEY, "old")).throwIfFailed();
+        UpgradePlan plan = simulation.restart(KEY, "new");
+        simulation.start(plan).throwIfFailed();
+        cluster.rounds.clear();
+        simulation
+                .with(new FullDisk(simulation.journal(), () -> cluster.rounds.size() == 2))
+                .start(plan);
+        simulation.coordinator().build().abandon("the disk was full");
+        cluster.sleep(Duration.ofMinutes(1));
+        simulation.start(plan).throwIfFailed();
+
+        simulation.rollBack(plan).throwIfFailed();
+
+        assertAllRunWith(KEY, "old");
     }
 
     @Test

@@ -86,6 +86,18 @@ class NoDeadEndTest {
     }
 
     @Test
+    void rollbackWithThePlanOfAnotherUpgradeInstallsNothing() {
+        simulation.start(plan).throwIfFailed();
+        UpgradePlan afterwards = simulation.plan();
+        simulation.rollBack(plan).throwIfFailed();
+        simulation.start(simulation.restart("num.io.threads", "5")).throwIfFailed();
+
+        assertThatThrownBy(() -> simulation.rollBack(afterwards)).hasMessageContaining("no previous release");
+        cluster.node(1).runs = KafkaVersion.of("3.8.1");
+        assertThatThrownBy(() -> simulation.rollBack(plan)).hasMessageContaining("node 1 has 3.8.1");
+    }
+
+    @Test
     void aChangedTopicConfigIsAWarning() {
         simulation.lifecycle().misfortune = node -> cluster.minIsr = 1;
 

@@ -184,7 +184,9 @@ class OperatorProperties {
                 } else if (call == Call.FINALIZE) {
                     assertThat(node.runs).isEqualTo(Simulation.NEW);
                 } else if (plan.request().target().isPresent()
-                        && cluster.nodes.values().stream().anyMatch(other -> other.runs.equals(Simulation.OLD))) {
+                        && (plan.request().change().isEmpty()
+                                || cluster.nodes.values().stream()
+                                        .anyMatch(other -> other.runs.equals(Simulation.OLD)))) {
                     assertThat(node.runs).isEqualTo(Simulation.OLD);
                 }
             }

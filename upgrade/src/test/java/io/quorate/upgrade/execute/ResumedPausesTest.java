@@ -3,6 +3,7 @@ package io.quorate.upgrade.execute;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.plan.UpgradePlan;
 import io.quorate.upgrade.progress.UpgradeEvent;
 import io.quorate.upgrade.progress.UpgradeResult;
@@ -44,11 +45,26 @@ class ResumedPausesTest {
                 .await(Duration.ofMinutes(1));
         cluster.node(2).running = false;
 
-        UpgradeResult resumed = simulation.start(plan);
+        UpgradeResult resumed = simulation
+                .coordinator()
+                .canarySoak(Duration.ZERO)
+                .build()
+                .start(plan)
+                .await(Duration.ofMinutes(1));
 
         assertThat(resumed.timings())
                 .extracting(timing -> timing.settle().compareTo(soak) >= 0)
                 .containsExactly(true, false, false);
+    }
+
+    @Test
+    void aCorrectedPlanNeedsTheApprovalOfTheOneThatFailed() {
+        UpgradePlan typo =
+                simulation.plan(request -> request.change(ConfigChange.setting("a", SimulatedLifecycle.FATAL)));
+        simulation.coordinator().awaitApproval().build().start(typo).await(Duration.ofMinutes(1));
+
+        assertThat(onApproval(simulation.coordinator(), UpgradeExecution::abort).outcome())
+                .isEqualTo(Outcome.ABORTED);
     }
 
     private UpgradeResult onApproval(RollingUpgradeCoordinator.Builder coordinator, Consumer<UpgradeExecution> action) {

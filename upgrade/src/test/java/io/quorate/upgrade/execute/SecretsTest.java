@@ -4,6 +4,7 @@ package io.quorate.upgrade.execute;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.upgrade.internal.secret.Secrets;
 import io.quorate.upgrade.journal.FileUpgradeJournal;
 import io.quorate.upgrade.journal.JournalSession;
 import io.quorate.upgrade.journal.UpgradeJournal;
@@ -80,6 +81,14 @@ class SecretsTest {
                 .rollBack(UpgradePlanJson.read(new ByteArrayInputStream(saved)))
                 .throwIfFailed();
         assertThat(simulation.cluster().node(1).loaded).isEmpty();
+    }
+
+    @Test
+    void areNotQuotedFromAMalformedJaasConfig() {
+        Secrets secrets = new Secrets(Map.of(KEY, "Module required user_a=\"\"hunter2!x\";"));
+
+        assertThat(secrets.redact("Value not specified for key 'hunter2' in JAAS config"))
+                .doesNotContain("hunter2");
     }
 
     @ParameterizedTest

@@ -194,7 +194,7 @@ class UpgradePlannerTest {
                         - lower streams.version 1 -> 0 (safe downgrade)
                         - lower metadata.version 29 -> 25 (safe downgrade)
                         - wait until every node has a metadata snapshot that ends after the last lowered level
-                        - roll back (4.0.2): 5 nodes in 5 waves, no config changes""");
+                        - roll back (4.0.2): 5 nodes in 5 waves, restores any changed settings""");
     }
 
     @Test

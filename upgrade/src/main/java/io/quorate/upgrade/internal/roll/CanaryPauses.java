@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * The soak and the approval after the first node of each role. Both follow from the journal, so a resumed run skips neither, even if
@@ -85,9 +86,10 @@ record CanaryPauses(RunContext context, Roll roll) {
     }
 
     private Optional<Duration> fixedSoak() {
-        return context.settings().pauses().canarySoak().or(() -> Optional.ofNullable(
-                        recorded().get(SOAK))
-                .map(Duration::parse));
+        return Stream.concat(
+                        context.settings().pauses().canarySoak().stream(),
+                        Stream.ofNullable(recorded().get(SOAK)).map(Duration::parse))
+                .max(Duration::compareTo);
     }
 
     private Map<String, String> recorded() {

@@ -9,6 +9,7 @@ import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.internal.run.RunStoppedException;
 import io.quorate.upgrade.plan.NodeStep;
 import io.quorate.upgrade.plan.Roll;
+import io.quorate.upgrade.state.RunControl;
 import io.quorate.upgrade.version.KafkaVersion;
 import java.time.Duration;
 import java.util.HashSet;
@@ -119,10 +120,23 @@ public final class Soak {
     }
 
     private boolean awaitProof(BooleanSupplier isProven) {
-        return context.poller()
+        if (fixed.isZero()) {
+            return false;
+        }
+        boolean proven = context.poller()
                 .timeout(fixed)
-                .until("the soak", isProven::getAsBoolean, proven -> proven)
+                .until("the soak", () -> poll(isProven), done -> done)
                 .isMet();
+        context.tracker().control(RunControl.RUNNING, "");
+        return proven;
+    }
+
+    private boolean poll(BooleanSupplier isProven) {
+        context.signals().safePoint(context.tracker());
+        context.tracker()
+                .control(
+                        RunControl.RUNNING, "for the soak of nodes " + nodes + ", at most " + fixed.toSeconds() + " s");
+        return isProven.getAsBoolean();
     }
 
     private static Set<TopicPartition> advanced(Map<TopicPartition, Long> earlier, Map<TopicPartition, Long> later) {

@@ -55,6 +55,7 @@ public final class RunJournal {
     /** A value of RUN_BEGUN: the intent that precedes the run's first change. Without that intent the run blocks no other. */
     public static final String FIRST_CHANGE = "firstChange";
 
+    private static final String INHERITED = "inherited";
     private static final int CHUNK = 1000;
     private static final List<Roll.Purpose> FORWARD = List.of(Roll.Purpose.BINARIES, Roll.Purpose.RESTART);
 
@@ -96,6 +97,7 @@ public final class RunJournal {
                 mode = Optional.empty();
                 outcome = Optional.empty();
                 begun.putAll(PlanKeys.migrate(record.values()));
+                begun.forEach(this::inherit);
             }
             case BASELINE -> baseline.putAll(record.values());
             case PHASE -> {
@@ -122,6 +124,23 @@ public final class RunJournal {
             }
             case OVERRIDE, GATE -> {}
         }
+    }
+
+    private void inherit(String name, String value) {
+        String[] parts = name.split("/", 4);
+        if (parts.length == 4 && parts[0].equals(INHERITED)) {
+            intents.computeIfAbsent(parts[1] + "/" + parts[2], key -> new TreeMap<>())
+                    .put(parts[3], value);
+        }
+    }
+
+    /** Values for the first record of the next run, which then begins with this intent. */
+    public synchronized Map<String, String> handOn(Action action, String of) {
+        Map<String, String> values = new TreeMap<>();
+        intent(action, of)
+                .orElse(Map.of())
+                .forEach((name, value) -> values.put(String.join("/", INHERITED, key(action, of), name), value));
+        return values;
     }
 
     private void foldIntent(UpgradeRecord record) {
@@ -192,7 +211,10 @@ public final class RunJournal {
 
     /** Whether a node may have the release or the settings of the plan, because its update was begun and not reverted. */
     public synchronized boolean isUpdated(int nodeId) {
-        return FORWARD.stream().anyMatch(roll -> isIntended(Action.SWAP, restartKey(roll.name(), nodeId)))
+        boolean byEarlierRun =
+                begun.containsKey(String.join("/", INHERITED, key(Action.SETTINGS, String.valueOf(nodeId)), "of"));
+        return (byEarlierRun
+                        || FORWARD.stream().anyMatch(roll -> isIntended(Action.SWAP, restartKey(roll.name(), nodeId))))
                 && !isDone(Action.TURN, restartKey(Roll.Purpose.BACK.name(), nodeId));
     }
 

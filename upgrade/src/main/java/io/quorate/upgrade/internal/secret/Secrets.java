@@ -28,6 +28,8 @@ public final class Secrets {
     private static final Pattern CONFIG_PROVIDER = Pattern.compile("\\$\\{[^{}]+}");
     private static final Pattern OPTION =
             Pattern.compile("(?i)(?:passw\\w*|secret|user_[\\w.-]+)\\s*=\\s*(?:\"([^\"]*)\"|'([^']*)'|([^\\s;]+))");
+    /** For a JAAS config with a syntax error, Kafka quotes the token at which it stopped. */
+    private static final Pattern JAAS_TOKEN = Pattern.compile("'[^']*'(?= in JAAS)");
     /** Replacing anything shorter would make messages unreadable. */
     private static final int MIN_LENGTH = 4;
 
@@ -72,7 +74,7 @@ public final class Secrets {
 
     /** For text from elsewhere, such as a broker's log or a command's error, which may quote a value or a part of a JAAS config. */
     public String redact(String text) {
-        String clean = text;
+        String clean = values.isEmpty() ? text : JAAS_TOKEN.matcher(text).replaceAll(HIDDEN);
         for (String value : values.values()) {
             clean = without(clean, value);
             Matcher option = OPTION.matcher(value);
