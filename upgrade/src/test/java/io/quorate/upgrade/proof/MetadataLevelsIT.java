@@ -124,7 +124,7 @@ class MetadataLevelsIT {
                     .containsSubsequence(
                             "Lowered metadata.version from 29 to 25",
                             "ROLLING_BACK: wait until every node has a metadata snapshot that ends after the last lowered level",
-                            "ROLLING_BACK: roll back (4.0.1): 1 nodes in 1 waves, no config changes");
+                            "ROLLING_BACK: roll back (4.0.1): 1 nodes in 1 waves, restores any changed settings");
             assertThat(cluster.node(1).release()).hasToString("4.0.1");
             assertThat(Proof.metadataVersion(cluster)).containsExactly((short) 25);
         }
