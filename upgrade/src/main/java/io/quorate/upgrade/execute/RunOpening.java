@@ -13,6 +13,7 @@ import io.quorate.upgrade.internal.run.RunJournal.Action;
 import io.quorate.upgrade.internal.run.RunJournal.Mode;
 import io.quorate.upgrade.internal.secret.PlanKeys;
 import io.quorate.upgrade.internal.secret.Secrets;
+import io.quorate.upgrade.lifecycle.ProcessState;
 import io.quorate.upgrade.plan.PreflightCheck;
 import io.quorate.upgrade.plan.PreflightFinding;
 import io.quorate.upgrade.plan.Roll;
@@ -144,7 +145,14 @@ final class RunOpening {
         Optional<KafkaVersion> previous = Downgrade.roll(rollback).flatMap(Roll::version);
         previous.ifPresent(this::requireOnlyThisPlansReleases);
         if (previous.equals(plan.request().target())) {
-            requirePreviousSettings();
+            requirePreviousSettings(journal.touched());
+        } else if (isSamePlan) {
+            // The release alone can be rolled back, unless the new settings may be what keeps a node out of the
+            // cluster.
+            Set<Integer> offline = journal.interrupted();
+            offline.retainAll(plan.brokerIds());
+            state.ifPresent(seen -> offline.removeAll(seen.onlineBrokers()));
+            requirePreviousSettings(offline);
         }
         if (isSamePlan) {
             requireInterruptedNodes(ROLL_BACK);
@@ -175,7 +183,7 @@ final class RunOpening {
         }
     }
 
-    private void requirePreviousSettings() {
+    private void requirePreviousSettings(Set<Integer> nodes) {
         String remedy = "Start a plan that sets the previous values.";
         if (!isSamePlan) {
             throw refusal(
@@ -183,7 +191,7 @@ final class RunOpening {
                     "The journal's latest run is not of this plan, so the previous settings are unknown. " + remedy);
         }
         List<String> reasons = new ArrayList<>();
-        journal.touched().stream()
+        nodes.stream()
                 .filter(journal::isUpdated)
                 .forEach(node -> new PreviousSettings(context, node).obstacle().ifPresent(reasons::add));
         if (!reasons.isEmpty()) {
@@ -224,6 +232,8 @@ final class RunOpening {
     private void requireInterruptedNodes(String what) {
         Set<Integer> missing = journal.interrupted();
         missing.removeAll(plan.nodeIds());
+        // A finalization and a rollback take in every broker that the lifecycle has.
+        missing.removeIf(node -> !what.equals(START) && context.status(node).state() != ProcessState.UNKNOWN);
         if (!missing.isEmpty()) {
             throw refusal(
                     what,

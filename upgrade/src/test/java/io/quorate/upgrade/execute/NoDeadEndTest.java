@@ -77,6 +77,20 @@ class NoDeadEndTest {
     }
 
     @Test
+    void aResumedRollbackStartsAnAddedBrokerThatItLeftDown() {
+        simulation.start(plan).throwIfFailed();
+        SimulatedNode added = simulation.addBroker(Simulation.NEW);
+        simulation
+                .with(new FullDisk(simulation.journal(), () -> !added.running))
+                .rollBack(plan);
+        added.running = false;
+
+        simulation.rollBack(plan).throwIfFailed();
+
+        assertThat(cluster.nodes.values()).allMatch(node -> node.running && node.runs.equals(Simulation.OLD));
+    }
+
+    @Test
     void aPlanMadeAfterTheRollStillRollsBackToTheOldRelease() {
         simulation.start(plan).throwIfFailed();
 

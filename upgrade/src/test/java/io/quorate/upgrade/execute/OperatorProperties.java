@@ -201,6 +201,8 @@ class OperatorProperties {
                 candidates.addAll(plans);
                 boolean done = candidates.stream().anyMatch(plan -> call(Call.ROLL_BACK, plan, simulation));
                 if (!done) {
+                    candidates.add(simulation.restart(KEY, "corrected"));
+                    candidates.add(simulation.plan(request -> request.change(ConfigChange.setting(KEY, "corrected"))));
                     candidates.forEach(plan -> call(Call.START, plan, simulation));
                 }
             }

@@ -42,15 +42,15 @@ record Membership(RunContext context) {
                 : RequiredReads.attempt(() -> Observed.present(context.gateway().observe()))
                         .value()
                         .filter(state -> state.topics().isComplete());
-        if (seen.isEmpty()) {
-            return context;
-        }
-        ClusterState state = seen.get();
-        ClusterIdCheck.haltIfOther(context.plan(), state);
-        Set<Integer> removed = removed(state);
+        seen.ifPresent(state -> ClusterIdCheck.haltIfOther(context.plan(), state));
+        Set<Integer> removed = seen.map(this::removed).orElse(Set.of());
+        // An added broker that an earlier call left down is known to the journal alone.
+        Set<Integer> unplanned = context.journal().interrupted();
+        seen.ifPresent(state -> unplanned.addAll(state.onlineBrokers()));
+        unplanned.removeAll(context.plan().nodeIds());
         List<NodeStep> added = mode == Mode.ROLL
                 ? List.of()
-                : added(state).stream().map(node -> step(state, node)).toList();
+                : unplanned.stream().map(node -> step(seen, node)).toList();
         removed.forEach(
                 node -> context.tracker().warn("Broker " + node + " is no longer in the cluster and is skipped."));
         return removed.isEmpty() && added.isEmpty()
@@ -109,9 +109,9 @@ record Membership(RunContext context) {
         return removed;
     }
 
-    private NodeStep step(ClusterState state, int nodeId) {
+    private NodeStep step(Optional<ClusterState> state, int nodeId) {
         NodeStatus status = context.status(nodeId);
-        if (!status.isRunning()) {
+        if (!status.isRunning() && !context.journal().interrupted().contains(nodeId)) {
             throw new RunStoppedException(
                     Outcome.BLOCKED,
                     "Broker " + nodeId + " joined after the plan was made, and the lifecycle does not see it running ("
@@ -120,7 +120,7 @@ record Membership(RunContext context) {
         return new NodeStep(
                 nodeId,
                 NodeRole.BROKER,
-                state.broker(nodeId).map(Broker::rack),
+                state.flatMap(seen -> seen.broker(nodeId)).map(Broker::rack),
                 DetectedVersion.unknown(nodeId, "it joined after the plan was made"));
     }
 

@@ -201,6 +201,8 @@ final class NodeRestart {
 
     private void update() {
         context.tracker().node(nodeId, NodeStage.SWAPPING, "");
+        // A resumed restart has not been through intend() with this plan.
+        context.update().prepare(context, nodeId, roll);
         context.journal().intend(Action.SWAP, key, Map.of());
         context.update().apply(context, nodeId, roll);
         context.journal().done(Action.SWAP, key, Map.of());

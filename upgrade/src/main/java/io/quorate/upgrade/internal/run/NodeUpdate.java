@@ -6,7 +6,7 @@ import java.util.Optional;
 
 /** What a roll changes on a node between its stop and its start. */
 public interface NodeUpdate {
-    /** Called before the stop, to record what {@link #revert} needs. */
+    /** Records what {@link #revert} needs, if that is not done yet. Called before the stop, and again before {@link #apply}. */
     default void prepare(RunContext context, int nodeId, Roll roll) {}
 
     /** Can be repeated after a crash in the middle of it. */
