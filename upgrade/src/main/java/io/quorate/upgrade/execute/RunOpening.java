@@ -74,7 +74,7 @@ final class RunOpening {
         }
         boolean isRolling =
                 mode() == Mode.ROLL || (mode() == Mode.FINALIZE && !Downgrade.hasBegunFinalization(journal));
-        if (journal.isSettled() || (!(isSamePlan && isRolling) && hasLeftNoTrace(context))) {
+        if (journal.isSettled() || (!(isSamePlan && isRolling) && changedNothing())) {
             requireExecutable();
             begin();
             return;
@@ -86,7 +86,7 @@ final class RunOpening {
             throw refusal(
                     START, "Run " + journal.runId() + " of the same plan is at " + mode() + ". " + remedy(journal));
         }
-        requireInterruptedNodes(START);
+        requireInterruptedNodes(Mode.ROLL, START);
         // Nodes that are down or upgraded already fail the preflight of a plan that was made again.
         if (plan.rolls().isEmpty() || journal.touched().isEmpty()) {
             requireExecutable();
@@ -102,7 +102,7 @@ final class RunOpening {
     }
 
     private void openFinalization() {
-        if (journal.isSettled() || (!isSamePlan && hasLeftNoTrace(context))) {
+        if (journal.isSettled() || (!isSamePlan && changedNothing())) {
             if (!UpgradeRun.hasMore(plan)) {
                 throw refusal(FINALIZE, "The plan has nothing to finalize.");
             }
@@ -122,11 +122,11 @@ final class RunOpening {
         if (plan.rolls().isEmpty()) {
             throw refusal(FINALIZE, plan.path().describe());
         }
-        requireInterruptedNodes(FINALIZE);
+        requireInterruptedNodes(Mode.FINALIZE, FINALIZE);
     }
 
     private void openRollback() {
-        if (!isSamePlan && !journal.isSettled() && !hasLeftNoTrace(context)) {
+        if (!isSamePlan && !journal.isSettled() && !changedNothing()) {
             throw otherPlan(ROLL_BACK);
         }
         // A finished run of the same target is the one to roll back. Another run says nothing about this plan.
@@ -155,7 +155,7 @@ final class RunOpening {
             requirePreviousSettings(offline);
         }
         if (isSamePlan) {
-            requireInterruptedNodes(ROLL_BACK);
+            requireInterruptedNodes(Mode.ROLL_BACK, ROLL_BACK);
         } else {
             begin();
         }
@@ -201,8 +201,7 @@ final class RunOpening {
     }
 
     /** Whether the unfinished run has changed nothing, or has restored what it changed. */
-    static boolean hasLeftNoTrace(RunContext context) {
-        RunJournal journal = context.journal();
+    private boolean changedNothing() {
         return !Downgrade.hasBegunFinalization(journal)
                 && !journal.hasBegun(Action.MIGRATION)
                 && journal.touched().stream()
@@ -229,11 +228,11 @@ final class RunOpening {
     }
 
     /** Kafka may not list a broker that is down, so a plan that was made meanwhile would leave it down. */
-    private void requireInterruptedNodes(String what) {
+    private void requireInterruptedNodes(Mode call, String what) {
         Set<Integer> missing = journal.interrupted();
         missing.removeAll(plan.nodeIds());
         // A finalization and a rollback take in every broker that the lifecycle has.
-        missing.removeIf(node -> !what.equals(START) && context.status(node).state() != ProcessState.UNKNOWN);
+        missing.removeIf(node -> call != Mode.ROLL && context.status(node).state() != ProcessState.UNKNOWN);
         if (!missing.isEmpty()) {
             throw refusal(
                     what,

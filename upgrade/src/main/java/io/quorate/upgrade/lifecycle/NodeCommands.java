@@ -3,9 +3,9 @@ package io.quorate.upgrade.lifecycle;
 
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
+import io.quorate.upgrade.internal.secret.Secrets;
 import io.quorate.upgrade.lifecycle.CommandRunner.Finished;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,9 +18,6 @@ final class NodeCommands {
     private static final int NOTHING_KEPT = 3;
     private static final int FENCED = 75;
     private static final Pattern OWNER = Pattern.compile("(.+)/([0-9]{1,18})");
-
-    /** Hiding shorter values, such as {@code 1}, would garble exit codes and node ids. */
-    private static final int SHORTEST_HIDDEN = 4;
 
     private final CommandLifecycleBuilder settings;
 
@@ -43,11 +40,7 @@ final class NodeCommands {
         } catch (FencedException e) {
             throw e;
         } catch (LifecycleException e) {
-            String message = values.stream()
-                    .map(String::strip)
-                    .filter(value -> value.length() >= SHORTEST_HIDDEN)
-                    .sorted(Comparator.comparingInt(String::length).reversed())
-                    .reduce(String.valueOf(e.getMessage()), (text, value) -> text.replace(value, "[hidden]"));
+            String message = Secrets.without(String.valueOf(e.getMessage()), values);
             throw new LifecycleException(nodeId, message, e.getCause());
         }
     }

@@ -4,10 +4,9 @@ package io.quorate.upgrade.execute;
 import io.quorate.upgrade.journal.JournalSession;
 import io.quorate.upgrade.journal.UpgradeJournal;
 import io.quorate.upgrade.journal.UpgradeRecord;
-import java.util.List;
 
 /** A journal in whose n-th record the process ends: right before it is written, or right after. */
-final class KillingJournal implements UpgradeJournal {
+final class KillingJournal extends FaultyJournal {
     /** When the process ends. */
     enum Moment {
         BEFORE,
@@ -19,12 +18,11 @@ final class KillingJournal implements UpgradeJournal {
         private static final long serialVersionUID = 1L;
     }
 
-    private final UpgradeJournal journal;
     private final Moment moment;
     private int left;
 
     KillingJournal(UpgradeJournal journal, int record, Moment moment) {
-        this.journal = journal;
+        super(journal);
         this.left = record;
         this.moment = moment;
     }
@@ -35,35 +33,14 @@ final class KillingJournal implements UpgradeJournal {
     }
 
     @Override
-    public JournalSession open(String clusterId) {
-        JournalSession session = journal.open(clusterId);
-        return new JournalSession() {
-            @Override
-            public long token() {
-                return session.token();
-            }
-
-            @Override
-            public List<UpgradeRecord> read() {
-                return session.read();
-            }
-
-            @Override
-            public void append(UpgradeRecord record) {
-                left--;
-                if (left <= 0 && moment == Moment.BEFORE) {
-                    throw new Killed();
-                }
-                session.append(record);
-                if (left <= 0) {
-                    throw new Killed();
-                }
-            }
-
-            @Override
-            public void close() {
-                session.close();
-            }
-        };
+    void append(JournalSession session, UpgradeRecord record) {
+        left--;
+        if (left <= 0 && moment == Moment.BEFORE) {
+            throw new Killed();
+        }
+        session.append(record);
+        if (left <= 0) {
+            throw new Killed();
+        }
     }
 }

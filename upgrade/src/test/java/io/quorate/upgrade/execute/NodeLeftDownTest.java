@@ -59,6 +59,18 @@ class NodeLeftDownTest {
     }
 
     @Test
+    void aResumedRunDoesNotSucceedWhileARestartedNodeIsDead() {
+        simulation.start(plan).throwIfFailed();
+        cluster.node(3).running = false;
+
+        assertThat(simulation.start(plan).describe())
+                .contains("BLOCKED", "node 3 is down", "start those that are down");
+
+        cluster.node(3).start(cluster.nanos());
+        simulation.start(plan).throwIfFailed();
+    }
+
+    @Test
     void aSupervisorThatRestartsTheNodeIsNotMistakenForAnUpdate() {
         simulation.lifecycle().misfortune = node -> cluster.node(node).start(cluster.nanos());
 

@@ -91,6 +91,14 @@ class SecretsTest {
                 .doesNotContain("hunter2");
     }
 
+    @Test
+    void areHiddenWholeIfOneContainsAnother() {
+        Secrets secrets =
+                new Secrets(Map.of("ssl.key.password", "made-up", "ssl.keystore.password", "made-up-and-longer"));
+
+        assertThat(secrets.redact("Invalid value made-up-and-longer")).isEqualTo("Invalid value [hidden]");
+    }
+
     @ParameterizedTest
     @CsvSource({
         "ssl.key.password, abc, true",

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.upgrade.internal.run.RunJournal;
+import io.quorate.upgrade.migration.plan.MigrationPlan;
 import io.quorate.upgrade.plan.NodeRole;
 import io.quorate.upgrade.plan.UpgradePlan;
 import io.quorate.upgrade.progress.UpgradeResult;
@@ -61,6 +62,22 @@ class WrongClusterTest {
         assertThatThrownBy(() -> simulation.start(plan))
                 .isInstanceOf(UpgradeRefusedException.class)
                 .hasMessageContaining("1=staging");
+    }
+
+    @Test
+    void refusesToRollBackAMigrationOnTheHostsOfAnotherCluster() {
+        SimulatedMigration migration = new SimulatedMigration();
+        migration.simulation.lifecycle().storageOf = Optional.of("staging");
+        RollingUpgradeCoordinator coordinator =
+                migration.simulation.coordinator().build();
+        MigrationPlan rollback = migration.plan();
+
+        assertThatThrownBy(() ->
+                        ZooKeeperMigration.begin(coordinator, rollback, RunJournal.Mode.ROLL_BACK, migration.access()))
+                .isInstanceOf(UpgradeRefusedException.class)
+                .hasMessageContainingAll(rollback.request().controllers().keySet().stream()
+                        .map(node -> node + "=staging")
+                        .toArray(String[]::new));
     }
 
     @Test

@@ -35,21 +35,10 @@ final class MigrationChecks {
         this.zooKeeper = new RetryingZooKeeper(access.zooKeeper(), context);
     }
 
-    /** The controllers' client and hosts belong to the plan's cluster. A rollback wipes those hosts. */
+    /** The controllers' client belongs to the plan's cluster. {@code ClusterIdCheck} has compared their storage before the run. */
     void requireOwnControllers(MigrationScope scope) {
         scope.requireLifecycle(context);
-        String clusterId = scope.plan().clusterId();
-        List<String> mismatches = new ArrayList<>();
-        access.details().otherQuorum().ifPresent(mismatches::add);
-        for (int node : scope.controllers()) {
-            context.lifecycle()
-                    .clusterId(node)
-                    .value()
-                    .filter(found -> !found.equals(clusterId))
-                    .ifPresent(found -> mismatches.add("the storage of controller " + node + " belongs to cluster "
-                            + found + ", but the plan is for cluster " + clusterId + ". Check the lifecycle's hosts"));
-        }
-        refuse(mismatches);
+        refuse(access.details().otherQuorum().stream().toList());
     }
 
     void requireOwnZooKeeper(MigrationScope scope) {

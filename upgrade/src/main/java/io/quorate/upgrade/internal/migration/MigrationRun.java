@@ -52,7 +52,7 @@ public final class MigrationRun {
                 }
             };
         } catch (FencedException e) {
-            throw new RunStoppedException(Outcome.FENCED, String.valueOf(e.getMessage()));
+            throw e;
         } catch (LifecycleException | ZooKeeperException e) {
             throw new RunStoppedException(
                     Outcome.BLOCKED,

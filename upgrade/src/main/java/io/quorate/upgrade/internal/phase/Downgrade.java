@@ -215,6 +215,8 @@ public final class Downgrade {
             }
         }
         new NodeRoller(context, roll, verifier).run(unchanged);
-        new Membership(context).requireAddedBrokersRun(roll.version(), "Repeat the call to roll it back too.");
+        Membership membership = new Membership(context);
+        membership.awaitAllUp();
+        membership.requireAddedBrokersRun(roll.version(), "Repeat the call to roll it back too.");
     }
 }

@@ -24,10 +24,11 @@ record ForwardRolls(RunContext context, Verifier verifier) {
                 new NodeRoller(context, roll, verifier).run(alreadyUpgraded(roll));
             }
         }
-        new Membership(context)
-                .requireAddedBrokersRun(
-                        context.plan().request().target(),
-                        "Plan again with the same request and start that plan: it continues this run.");
+        Membership membership = new Membership(context);
+        membership.awaitAllUp();
+        membership.requireAddedBrokersRun(
+                context.plan().request().target(),
+                "Plan again with the same request and start that plan: it continues this run.");
     }
 
     /** Nodes that run the target without this run having touched them. */

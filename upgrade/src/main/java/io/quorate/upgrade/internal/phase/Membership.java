@@ -30,7 +30,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.UnaryOperator;
 
-/** Fits a plan to the brokers that the cluster has today. */
+/** Compares the nodes of a plan with those that the cluster has now. */
 record Membership(RunContext context) {
     /**
      * Drops decommissioned brokers, which a roll would start again. A finalization and a rollback also take in added brokers, because
@@ -52,10 +52,29 @@ record Membership(RunContext context) {
                 ? List.of()
                 : unplanned.stream().map(node -> step(seen, node)).toList();
         removed.forEach(
-                node -> context.tracker().warn("Broker " + node + " is no longer in the cluster and is skipped."));
+                node -> context.tracker()
+                        .warn(
+                                "Broker " + node
+                                        + " is no longer in the cluster (it is not listed, not running and has no replica), so it keeps its release and settings."));
         return removed.isEmpty() && added.isEmpty()
                 ? context
                 : context.with(rebuild(removed, added), context.gateway(), context.update());
+    }
+
+    /** The journal says that a node was restarted, not that it still runs: it may have died since, or while no coordinator ran. */
+    void awaitAllUp() {
+        context.await(
+                "every node to be up (start those that are down, then repeat the call)",
+                context.settings().timeouts().node(),
+                () -> {
+                    Set<Integer> online = context.gateway().observeBrokers().onlineBrokers();
+                    Set<Integer> brokers = context.plan().brokerIds();
+                    return context.plan().nodeIds().stream()
+                            .filter(node -> context.status(node).isStopped()
+                                    || (brokers.contains(node) && !online.contains(node)))
+                            .map(node -> "node " + node + " is down or fenced")
+                            .toList();
+                });
     }
 
     /** A roll has not succeeded while a broker that joined meanwhile runs another release. */

@@ -4,13 +4,15 @@ package io.quorate.upgrade.internal.secret;
 import io.quorate.internal.SecretKeys;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.crypto.SecretKeyFactory;
 import javax.crypto.spec.PBEKeySpec;
@@ -74,21 +76,24 @@ public final class Secrets {
 
     /** For text from elsewhere, such as a broker's log or a command's error, which may quote a value or a part of a JAAS config. */
     public String redact(String text) {
-        String clean = values.isEmpty() ? text : JAAS_TOKEN.matcher(text).replaceAll(HIDDEN);
+        List<String> parts = new ArrayList<>(values.values());
         for (String value : values.values()) {
-            clean = without(clean, value);
-            Matcher option = OPTION.matcher(value);
-            while (option.find()) {
+            OPTION.matcher(value).results().forEach(option -> {
                 for (int group = 1; group <= option.groupCount(); group++) {
-                    clean = without(clean, Objects.requireNonNullElse(option.group(group), ""));
+                    parts.add(Objects.requireNonNullElse(option.group(group), ""));
                 }
-            }
+            });
         }
-        return clean;
+        return without(values.isEmpty() ? text : JAAS_TOKEN.matcher(text).replaceAll(HIDDEN), parts);
     }
 
-    private static String without(String text, String secret) {
-        return secret.length() < MIN_LENGTH ? text : text.replace(secret, HIDDEN);
+    /** The longest first: a value that contains another would otherwise be hidden only in part. */
+    public static String without(String text, Collection<String> secrets) {
+        return secrets.stream()
+                .map(String::strip)
+                .filter(secret -> secret.length() >= MIN_LENGTH)
+                .sorted(Comparator.comparingInt(String::length).reversed())
+                .reduce(text, (clean, secret) -> clean.replace(secret, HIDDEN));
     }
 
     /** Tells a corrected password from the first one without storing either. Slow on purpose; empty without secrets. */
