@@ -1,10 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.plan;
 
+import io.quorate.availability.QuorumImpact;
 import io.quorate.cluster.Broker;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.MetadataQuorum;
 import io.quorate.cluster.QuorumReplica;
+import io.quorate.upgrade.lifecycle.NodeStatus;
+import io.quorate.upgrade.lifecycle.ProcessState;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -17,7 +20,8 @@ import java.util.TreeMap;
  * @param roles roles by node id, in ascending order of ids
  */
 record ClusterNodes(Map<Integer, NodeRole> roles) {
-    static ClusterNodes of(ClusterState state, Set<Integer> namedControllers) {
+    static ClusterNodes of(UpgradeSurvey survey, Set<Integer> namedControllers) {
+        ClusterState state = survey.state();
         Map<Integer, NodeRole> roles = new TreeMap<>();
         for (Broker broker : state.brokers().orElse(List.of())) {
             roles.put(broker.nodeId(), NodeRole.BROKER);
@@ -27,11 +31,21 @@ record ClusterNodes(Map<Integer, NodeRole> roles) {
             found.voters().stream().map(QuorumReplica::nodeId).forEach(node -> controller(roles, node));
             // Every broker observes. Who observes and is no broker is a controller that does not vote.
             found.observers().stream()
+                    .filter(observer -> isAlive(survey, found, observer))
                     .map(QuorumReplica::nodeId)
                     .forEach(node -> roles.putIfAbsent(node, NodeRole.CONTROLLER));
         });
         namedControllers.forEach(node -> controller(roles, node));
         return new ClusterNodes(roles);
+    }
+
+    /** The leader lists an observer for five minutes after its last fetch, and a roll must not start a decommissioned broker again. */
+    private static boolean isAlive(UpgradeSurvey survey, MetadataQuorum quorum, QuorumReplica observer) {
+        NodeStatus status = survey.statuses().get(observer.nodeId());
+        if (status != null && status.state() != ProcessState.UNKNOWN) {
+            return !status.isStopped();
+        }
+        return quorum.isCaughtUp(observer, QuorumImpact.TOLERANCE);
     }
 
     private static void controller(Map<Integer, NodeRole> roles, int node) {

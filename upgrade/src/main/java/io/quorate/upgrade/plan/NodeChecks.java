@@ -5,6 +5,7 @@ import io.quorate.availability.QuorumImpact;
 import io.quorate.cluster.Broker;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.MetadataQuorum;
+import io.quorate.cluster.QuorumReplica;
 import io.quorate.upgrade.plan.RestartPolicy.QuorumRule;
 import io.quorate.upgrade.version.DetectedVersion;
 import io.quorate.upgrade.version.Era;
@@ -54,12 +55,26 @@ final class NodeChecks {
         survey.state().brokers().orElse(List.of()).stream()
                 .filter(Broker::fenced)
                 .forEach(broker -> saw.add("broker " + broker.nodeId() + " is registered and fenced"));
+        List<String> departed = survey.state().quorum().value().stream()
+                .flatMap(quorum -> quorum.observers().stream())
+                .map(QuorumReplica::nodeId)
+                .distinct()
+                .filter(node -> !survey.versions().containsKey(node))
+                .map(node ->
+                        "node " + node + " has stopped and is neither a broker nor a voter, so the plan leaves it out")
+                .toList();
         if (!saw.isEmpty()) {
             findings.failed(
                     PreflightCheck.NODES,
                     saw,
                     "Start it, or unregister it if it is gone for good (kafka-cluster.sh unregister): a registered node"
                             + " of an old release keeps feature levels from being finalized.");
+        } else if (!departed.isEmpty()) {
+            unseen.addAll(departed);
+            findings.warning(
+                    PreflightCheck.NODES,
+                    unseen,
+                    "If it was decommissioned, there is nothing to do. Otherwise start it and plan again.");
         } else {
             findings.warningIfAny(
                     PreflightCheck.NODES,

@@ -68,7 +68,7 @@ public final class UpgradePlanner {
      * @return the plan; one that must not be carried out says so ({@link UpgradePlan#isExecutable()}) and why
      */
     public UpgradePlan plan(UpgradeSurvey survey) {
-        ClusterNodes nodes = ClusterNodes.of(survey.state(), request.controllers());
+        ClusterNodes nodes = ClusterNodes.of(survey, request.controllers());
         Map<Integer, DetectedVersion> versions =
                 NodeChecks.named(RollOrder.versions(nodes, survey.versions()), request.source());
         UpgradeSurvey named = survey.toBuilder().versions(versions).build();

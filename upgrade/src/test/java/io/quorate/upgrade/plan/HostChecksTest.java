@@ -9,6 +9,7 @@ import io.quorate.upgrade.lifecycle.NodeStatus;
 import io.quorate.upgrade.plan.PreflightFinding.Severity;
 import io.quorate.upgrade.version.Era;
 import io.quorate.upgrade.version.KafkaVersion;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -77,12 +78,31 @@ class HostChecksTest {
         assertThat(finding(UpgradeRequest.restart().build()).severity()).isEqualTo(Severity.PASSED);
     }
 
+    @Test
+    void aDecommissionedBrokerThatTheQuorumStillListsIsNotStartedAgain() {
+        cluster.observer(4, Duration.ZERO).observer(5, Duration.ofMinutes(1)).observer(6, Duration.ZERO);
+        cluster.observer(7, Duration.ofMinutes(1));
+        statuses.put(4, NodeStatus.stopped(4, Optional.empty()));
+        statuses.put(5, NodeStatus.unknown(5, "no such host"));
+        statuses.put(7, NodeStatus.running(7, "1@1", Optional.empty()));
+
+        UpgradePlan plan = plan(UpgradeRequest.restart().build());
+
+        assertThat(plan.nodeIds()).containsExactly(1, 2, 3, 6, 7);
+        assertThat(plan.isExecutable()).isTrue();
+        assertThat(plan.describe()).contains("node 4 has stopped", "node 5 has stopped");
+    }
+
+    private UpgradePlan plan(UpgradeRequest request) {
+        return UpgradePlanner.targeting(request)
+                .plan(cluster.survey(Era.KRAFT, "3.9.2")
+                        .statuses(statuses)
+                        .installObstacles(obstacles)
+                        .build());
+    }
+
     private PreflightFinding finding(UpgradeRequest request) {
-        UpgradeSurvey survey = cluster.survey(Era.KRAFT, "3.9.2")
-                .statuses(statuses)
-                .installObstacles(obstacles)
-                .build();
-        return UpgradePlanner.targeting(request).plan(survey).preflight().findings().stream()
+        return plan(request).preflight().findings().stream()
                 .filter(found -> found.check() == PreflightCheck.HOSTS)
                 .findFirst()
                 .orElseThrow();

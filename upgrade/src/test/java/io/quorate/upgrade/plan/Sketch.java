@@ -41,6 +41,7 @@ final class Sketch {
     private final Map<Integer, ConfigSet> brokerConfigs = new TreeMap<>();
     private final Map<String, ConfigSet> topicConfigs = new TreeMap<>();
     private final Map<String, String> clusterDefaults = new HashMap<>();
+    private final List<QuorumReplica> otherObservers = new ArrayList<>();
     private int leader = -1;
 
     /** Brokers 1 to {@code count}, in racks a, b, c in turn. */
@@ -63,6 +64,12 @@ final class Sketch {
 
     Sketch behind(int voter, Duration by) {
         voters.put(voter, by);
+        return this;
+    }
+
+    /** An observer of the quorum that is not a broker. */
+    Sketch observer(int id, Duration behind) {
+        otherObservers.add(replica(id, behind));
         return this;
     }
 
@@ -162,10 +169,11 @@ final class Sketch {
     private MetadataQuorum quorum() {
         List<QuorumReplica> replicas = new ArrayList<>();
         voters.forEach((id, behind) -> replicas.add(replica(id, behind)));
-        List<QuorumReplica> observers = racks.keySet().stream()
+        List<QuorumReplica> observers = new ArrayList<>(otherObservers);
+        racks.keySet().stream()
                 .filter(id -> !voters.containsKey(id))
                 .map(id -> replica(id, Duration.ZERO))
-                .toList();
+                .forEach(observers::add);
         return new MetadataQuorum(new MetadataQuorum.Leadership(leader, 7, 100), replicas, observers, Map.of());
     }
 
