@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 
 /**
  * What a reassignment is to achieve.
@@ -214,9 +215,140 @@ public sealed interface ReassignmentGoal {
         }
     }
 
+    /**
+     * Puts topics on exactly these brokers, spread evenly, like {@code kafka-reassign-partitions.sh --generate --broker-list}, but
+     * moves only the replicas that have to. The other brokers keep their other topics and stay in use.
+     *
+     * @param topics the names
+     * @param brokers the node ids
+     */
+    record MoveTopics(Set<String> topics, Set<Integer> brokers) implements ReassignmentGoal {
+        /**
+         * Copies the sets.
+         *
+         * @param topics the names
+         * @param brokers the node ids
+         * @throws IllegalArgumentException if one is empty
+         */
+        public MoveTopics {
+            if (topics.isEmpty()) {
+                throw new IllegalArgumentException("MoveTopics needs at least one topic.");
+            }
+            topics = Collections.unmodifiableSet(new TreeSet<>(topics));
+            brokers = some("MoveTopics", brokers);
+        }
+    }
+
+    /** {@return the goal {@link Rebalance}} */
+    static Rebalance rebalance() {
+        return new Rebalance();
+    }
+
+    /**
+     * {@return the goal {@link AddBrokers}}
+     *
+     * @param brokers the node ids
+     */
+    static AddBrokers addBrokers(int... brokers) {
+        return new AddBrokers(ids(brokers));
+    }
+
+    /**
+     * {@return the goal {@link Decommission}}
+     *
+     * @param brokers the node ids
+     */
+    static Decommission decommission(int... brokers) {
+        return new Decommission(ids(brokers));
+    }
+
+    /**
+     * {@return the goal {@link ReplaceBroker}}
+     *
+     * @param broker the node id of the broker that leaves
+     * @param replacement the node id of the broker that takes its place
+     */
+    static ReplaceBroker replaceBroker(int broker, int replacement) {
+        return new ReplaceBroker(broker, replacement);
+    }
+
+    /**
+     * {@return the goal {@link MoveTopics}}
+     *
+     * @param topics the names
+     * @param brokers the node ids
+     */
+    static MoveTopics moveTopics(Set<String> topics, int... brokers) {
+        return new MoveTopics(topics, ids(brokers));
+    }
+
+    /**
+     * {@return the goal {@link ChangeReplicationFactor}}
+     *
+     * @param replicationFactor for every topic in scope
+     */
+    static ChangeReplicationFactor changeReplicationFactor(int replicationFactor) {
+        return new ChangeReplicationFactor(replicationFactor, Map.of());
+    }
+
+    /**
+     * {@return the goal {@link RelieveBrokers}}
+     *
+     * @param maxShare 1.2 allows a broker 20 % more bytes than its share
+     */
+    static RelieveBrokers relieveBrokers(double maxShare) {
+        return new RelieveBrokers(maxShare);
+    }
+
+    /**
+     * {@return the goal {@link RelieveDisks}}
+     *
+     * @param maxDiskUsage 0.8 for 80 % of a disk
+     */
+    static RelieveDisks relieveDisks(double maxDiskUsage) {
+        return new RelieveDisks(maxDiskUsage);
+    }
+
+    /**
+     * {@return the goal {@link EvenLogDirs}}
+     *
+     * @param brokers the node ids; none for all brokers
+     */
+    static EvenLogDirs evenLogDirs(int... brokers) {
+        return new EvenLogDirs(ids(brokers));
+    }
+
+    /** {@return the goal {@link RepairRacks}} */
+    static RepairRacks repairRacks() {
+        return new RepairRacks();
+    }
+
+    /** {@return the goal {@link BalanceLeaders}} */
+    static BalanceLeaders balanceLeaders() {
+        return new BalanceLeaders();
+    }
+
+    /**
+     * {@return the goal {@link EvacuateLeadership}}
+     *
+     * @param brokers the node ids
+     */
+    static EvacuateLeadership evacuateLeadership(int... brokers) {
+        return new EvacuateLeadership(ids(brokers));
+    }
+
+    /**
+     * {@return the goal {@link ExplicitTarget}}
+     *
+     * @param placements the replicas of each partition
+     */
+    static ExplicitTarget explicitTarget(TargetReplicas... placements) {
+        return new ExplicitTarget(List.of(placements));
+    }
+
     /** {@return how much moves for this goal if the request does not say so} */
     default MovementPolicy defaultMovement() {
-        if (this instanceof Rebalance) {
+        if (this instanceof Rebalance || this instanceof MoveTopics) {
             return MovementPolicy.FULL_BALANCE;
         }
         return this instanceof AddBrokers ? MovementPolicy.NEW_BROKERS_ONLY : MovementPolicy.FORCED_ONLY;
@@ -237,6 +369,10 @@ public sealed interface ReassignmentGoal {
                 || this instanceof ReplaceBroker
                 || this instanceof EvacuateLeadership
                 || relieves();
+    }
+
+    private static Set<Integer> ids(int... brokers) {
+        return Set.copyOf(IntStream.of(brokers).boxed().toList());
     }
 
     private static Set<Integer> some(String goal, Collection<Integer> brokers) {

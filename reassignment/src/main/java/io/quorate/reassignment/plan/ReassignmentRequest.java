@@ -28,6 +28,8 @@ public final class ReassignmentRequest {
     private final Set<Integer> excluded;
     private final Map<Integer, Double> capacities;
     private final Limits limits;
+    private final PlacementStrategy strategy;
+    private final Optional<TrafficRates> traffic;
 
     private ReassignmentRequest(Builder builder) {
         this.goal = builder.goal;
@@ -39,6 +41,8 @@ public final class ReassignmentRequest {
         this.excluded = Collections.unmodifiableSet(new TreeSet<>(builder.excluded));
         this.capacities = Collections.unmodifiableMap(new TreeMap<>(builder.capacities));
         this.limits = builder.limits();
+        this.strategy = builder.strategy;
+        this.traffic = builder.traffic;
     }
 
     /** Tells partitions apart without an object for each. */
@@ -101,6 +105,16 @@ public final class ReassignmentRequest {
     /** {@return what is made even} */
     public BalanceWeight weight() {
         return weight;
+    }
+
+    /** {@return how the replicas to move and the leaders are chosen} */
+    public PlacementStrategy strategy() {
+        return strategy;
+    }
+
+    /** {@return the traffic to balance; empty if none was given} */
+    public Optional<TrafficRates> traffic() {
+        return traffic;
     }
 
     /** {@return how replicas are spread over racks} */
@@ -184,6 +198,8 @@ public final class ReassignmentRequest {
         private Map<Integer, Double> capacities = Map.of();
         private OptionalInt replicasPerTopicAndBroker = OptionalInt.empty();
         private OptionalInt replicasPerBroker = OptionalInt.empty();
+        private PlacementStrategy strategy = PlacementStrategy.SPREAD_TOPICS;
+        private Optional<TrafficRates> traffic = Optional.empty();
         private double byteTolerance = 0.05;
         private Optional<Long> searchSteps = Optional.empty();
 
@@ -212,6 +228,28 @@ public final class ReassignmentRequest {
          */
         public Builder weight(BalanceWeight balance) {
             this.weight = Objects.requireNonNull(balance, "balance");
+            return this;
+        }
+
+        /**
+         * Sets how the replicas to move and the leaders are chosen. If not set, {@link PlacementStrategy#SPREAD_TOPICS}.
+         *
+         * @param strategy the strategy
+         * @return this builder
+         */
+        public Builder strategy(PlacementStrategy strategy) {
+            this.strategy = Objects.requireNonNull(strategy, "strategy");
+            return this;
+        }
+
+        /**
+         * Balances the brokers' traffic too, and shows it in the plan.
+         *
+         * @param rates from your monitoring, or from a sample
+         * @return this builder
+         */
+        public Builder traffic(TrafficRates rates) {
+            this.traffic = Optional.of(rates);
             return this;
         }
 

@@ -1,0 +1,25 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.reassignment.plan;
+
+/**
+ * Decides which of the replicas that could move do move, and which replicas lead.
+ *
+ * <p>Later releases may add constants.
+ */
+public enum PlacementStrategy {
+    /**
+     * Spreads each topic's replicas and leaders over the brokers, so that every broker gets its share of busy and of idle topics. With
+     * {@link TrafficRates} it also balances the traffic. The default.
+     */
+    SPREAD_TOPICS,
+    /**
+     * Balances only the brokers' totals of the {@link BalanceWeight}, and copies as little as possible. By count that moves the
+     * smallest partitions, so a new broker may get no traffic.
+     */
+    TOTALS_ONLY,
+    /**
+     * Balances the traffic, and copies as few bytes as it can. Disks and topics may stay uneven, so the result holds only as long as
+     * the traffic does. Needs {@link TrafficRates}.
+     */
+    TRAFFIC_ONLY
+}
