@@ -58,7 +58,6 @@
     <j2html.version>1.6.0</j2html.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <picocli.version>4.7.7</picocli.version>
-    <fastcsv.version>4.4.0</fastcsv.version>
     <!-- test dependencies -->
     <junit.version>5.14.4</junit.version>
     <assertj.version>3.27.7</assertj.version>
@@ -294,11 +293,6 @@
         <groupId>info.picocli</groupId>
         <artifactId>picocli</artifactId>
         <version>${picocli.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>de.siegmar</groupId>
-        <artifactId>fastcsv</artifactId>
-        <version>${fastcsv.version}</version>
       </dependency>
       <dependency>
         <groupId>org.testcontainers</groupId>

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.examples.offline;
 
+import io.quorate.reassignment.internal.csv.CsvRows;
 import io.quorate.reassignment.json.PartitionAssignment;
 import io.quorate.reassignment.json.ReassignmentJsonException;
 import io.quorate.reassignment.plan.PlacementBroker;
@@ -9,11 +10,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,12 +34,10 @@ final class ClusterFiles {
 
     ReplicaMap read() throws IOException {
         requireReadable("--before", assignment);
-        requireReadable("--racks", racks);
-        List<PlacementBroker> brokers = brokers();
+        List<PlacementBroker> brokers = parse("--racks", racks, file -> brokers());
         PartitionAssignment.Sizes bytes = PartitionAssignment.Sizes.UNKNOWN;
         if (sizes != null) {
-            requireReadable("--sizes", sizes);
-            bytes = sizes(sizes);
+            bytes = parse("--sizes", sizes, ClusterFiles::sizes);
         }
         try {
             return PartitionAssignment.read(assignment).toReplicaMap(brokers, bytes);
@@ -47,7 +46,21 @@ final class ClusterFiles {
         }
     }
 
-    static void requireReadable(String option, Path file) {
+    /** Reads a file, and rejects its content with an {@link IllegalArgumentException}. */
+    interface Parser<T> {
+        T parse(Path file) throws IOException;
+    }
+
+    static <T> T parse(String option, Path file, Parser<T> parser) throws IOException {
+        requireReadable(option, file);
+        try {
+            return parser.parse(file);
+        } catch (IllegalArgumentException e) {
+            throw new BadInput(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private static void requireReadable(String option, Path file) {
         if (!Files.isRegularFile(file) || !Files.isReadable(file)) {
             throw new BadInput(option + " " + file + ": no readable file");
         }
@@ -70,25 +83,14 @@ final class ClusterFiles {
     }
 
     private static PartitionAssignment.Sizes sizes(Path file) throws IOException {
-        Map<String, long[]> found = new HashMap<>();
+        Map<TopicPartition, Long> found = new HashMap<>();
         CsvRows rows = new CsvRows(file, "topic,partition,bytes");
         rows.forEach(fields -> {
-            int partition = (int) rows.number(fields[1], "partition", 10_000_000);
-            long[] known = found.getOrDefault(fields[0], new long[0]);
-            if (partition >= known.length) {
-                long[] grown = Arrays.copyOf(known, Math.max(partition + 1, known.length * 2));
-                Arrays.fill(grown, known.length, grown.length, ReplicaMap.UNKNOWN_SIZE);
-                found.put(fields[0], grown);
-                known = grown;
+            var partition = new TopicPartition(fields[0], (int) rows.number(fields[1], "partition", Integer.MAX_VALUE));
+            if (found.put(partition, rows.number(fields[2], "bytes", Long.MAX_VALUE / 1_000_000)) != null) {
+                throw rows.wrong(partition + " is named twice");
             }
-            if (known[partition] != ReplicaMap.UNKNOWN_SIZE) {
-                throw rows.wrong(fields[0] + "-" + partition + " is named twice");
-            }
-            known[partition] = rows.number(fields[2], "bytes", Long.MAX_VALUE / 1_000_000);
         });
-        return (topic, partition) -> {
-            long[] known = found.get(topic);
-            return known == null || partition >= known.length ? ReplicaMap.UNKNOWN_SIZE : known[partition];
-        };
+        return (topic, partition) -> found.getOrDefault(new TopicPartition(topic, partition), ReplicaMap.UNKNOWN_SIZE);
     }
 }

@@ -3,22 +3,31 @@ package io.quorate.reassignment.json;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.StreamWriteFeature;
+import io.quorate.internal.JsonTree;
+import io.quorate.internal.TextFile;
 import io.quorate.reassignment.plan.LogDirMove;
 import io.quorate.reassignment.plan.ReassignmentPlan;
 import io.quorate.reassignment.plan.ReplicaMap;
 import io.quorate.reassignment.plan.TargetReplicas;
+import java.io.CharConversionException;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.file.Path;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.apache.kafka.common.TopicPartition;
 
 /**
  * Writes the JSON that {@code kafka-reassign-partitions} takes with {@code --reassignment-json-file}: UTF-8, a line for each
- * partition, written as a stream that is flushed and not closed.
+ * partition, written as a stream that is flushed and not closed. Also reads its {@code --topics-to-move-json-file}.
  */
 public final class ReassignmentJson {
     private static final JsonFactory JSON =
@@ -63,6 +72,46 @@ public final class ReassignmentJson {
                 entries.write(cluster, partition, Map.of());
             }
         }
+    }
+
+    /**
+     * Reads the {@code --topics-to-move-json-file} of {@code kafka-reassign-partitions}, for {@link
+     * io.quorate.reassignment.plan.ReassignmentGoal.MoveTopics}: <code>{"version":1,"topics":[{"topic":"orders"}]}</code>.
+     *
+     * @param file in UTF-8 or UTF-16
+     * @return the names, sorted; at least one
+     * @throws IOException if it cannot be read
+     * @throws IllegalArgumentException if it is not such JSON, or names no topic or one twice
+     */
+    public static Set<String> readTopicsToMove(Path file) throws IOException {
+        try (JsonParser json = JSON.createParser(TextFile.read(file))) {
+            JsonTree document = JsonTree.parse(json);
+            if (document.optional("version", JsonTree::number).orElse(1L) != 1) {
+                throw document.get("version").wrong("1");
+            }
+            Set<String> topics = new TreeSet<>();
+            for (String topic :
+                    document.get("topics").list(entry -> entry.get("topic").text())) {
+                if (!topics.add(topic)) {
+                    throw new IllegalArgumentException("topic " + topic + " is named twice");
+                }
+            }
+            if (topics.isEmpty()) {
+                throw new IllegalArgumentException("no topic is named");
+            }
+            return Collections.unmodifiableSet(topics);
+        } catch (JsonProcessingException e) {
+            String line =
+                    e.getLocation() == null ? "" : " in line " + e.getLocation().getLineNr();
+            throw notTopicsToMove(file, "invalid JSON" + line, e);
+        } catch (CharConversionException | IllegalArgumentException e) {
+            throw notTopicsToMove(file, String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    private static IllegalArgumentException notTopicsToMove(Path file, String problem, Exception cause) {
+        return new IllegalArgumentException(
+                file + ": " + problem + ". Expected {\"version\":1,\"topics\":[{\"topic\":\"NAME\"}]}", cause);
     }
 
     private static void write(

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.quorate.examples.offline;
+package io.quorate.reassignment.internal.csv;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -56,7 +56,7 @@ class CsvRowsTest {
         refused("Racks of production\n1,east\n", "line 1: \"Racks of production\" has 1 fields. Expected broker,rack");
         refused("broker,rack\n\n1,east,west\n", "line 3: \"1,east,west\" has 3 fields, more than the header");
         refused("rack;broker\neast;1\nwest\n", "line 3: \"west\" has 1 fields");
-        refused("1,east\n2,\"west\n", "Is a quote missing?");
+        refused("1,east\n2,\"west\n", "line 2: a quote is not closed");
     }
 
     @Test
@@ -75,13 +75,13 @@ class CsvRowsTest {
         Path file = Files.write(directory.resolve("racks.csv"), "1,Zürich\n".getBytes(StandardCharsets.ISO_8859_1));
 
         assertThatThrownBy(() -> new CsvRows(file, "broker,rack").forEach(fields -> {}))
-                .isInstanceOf(BadInput.class)
+                .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("racks.csv, line 1 is not in UTF-8");
     }
 
     private void refused(String text, String says) {
         assertThatThrownBy(() -> rows(text))
-                .isInstanceOf(BadInput.class)
+                .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("racks.csv")
                 .hasMessageContaining(says);
     }

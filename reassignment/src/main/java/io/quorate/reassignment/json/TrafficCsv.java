@@ -1,0 +1,96 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.reassignment.json;
+
+import io.quorate.internal.ByPartition;
+import io.quorate.reassignment.internal.csv.CsvRows;
+import io.quorate.reassignment.plan.TrafficRates;
+import java.io.IOException;
+import java.io.Writer;
+import java.math.BigDecimal;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import org.apache.kafka.common.TopicPartition;
+
+/**
+ * Saves and reads {@link TrafficRates}, to measure at the peak and move at night, or to take rates from a monitoring system.
+ *
+ * <pre>
+ * # limitation: Consumers that do not commit offsets are not counted.
+ * topic,partition,bytes_in,bytes_out
+ * orders,0,52000.5,104001
+ * </pre>
+ *
+ * <p>Rates are bytes per second of clients, without replication. Other lines that start with {@code #} are ignored.
+ */
+public final class TrafficCsv {
+    private static final String COLUMNS = "topic,partition,bytes_in,bytes_out";
+    private static final String LIMITATION = "limitation:";
+    private static final long MAX_RATE = 1_000_000_000_000_000L;
+    private static final Pattern TOPIC = Pattern.compile("[a-zA-Z0-9._-]{1,249}");
+
+    private TrafficCsv() {}
+
+    /**
+     * Writes rates in UTF-8, sorted by topic and partition. Line breaks in a limitation become spaces.
+     *
+     * @param rates the rates
+     * @param file created or overwritten
+     * @throws IOException if it cannot be written
+     */
+    public static void write(TrafficRates rates, Path file) throws IOException {
+        try (Writer out = Files.newBufferedWriter(file)) {
+            for (String limitation : rates.limitations()) {
+                out.write("# " + LIMITATION + " " + limitation.replaceAll("\\R", " ") + "\n");
+            }
+            out.write(COLUMNS + "\n");
+            for (var entry : ByPartition.sorted(rates.rates()).entrySet()) {
+                out.write(entry.getKey().topic() + "," + entry.getKey().partition() + ","
+                        + plain(entry.getValue().bytesIn()) + ","
+                        + plain(entry.getValue().bytesOut()) + "\n");
+            }
+        }
+    }
+
+    /**
+     * Reads rates, also as spreadsheets save them: UTF-8 or UTF-16; commas, semicolons or tabs; a decimal point or comma. The header is
+     * optional, and may have more columns or another order.
+     *
+     * @param file the file
+     * @return the rates with their limitations
+     * @throws IOException if it cannot be read
+     * @throws IllegalArgumentException if it is empty, or has an invalid row or a partition twice; the message names the file and line
+     */
+    public static TrafficRates read(Path file) throws IOException {
+        Map<TopicPartition, TrafficRates.Rate> rates = new HashMap<>();
+        List<String> limitations = new ArrayList<>();
+        CsvRows rows = new CsvRows(file, COLUMNS).comments(comment -> {
+            if (comment.startsWith(LIMITATION)) {
+                limitations.add(comment.substring(LIMITATION.length()).strip());
+            }
+        });
+        rows.forEach(fields -> {
+            if (!TOPIC.matcher(fields[0]).matches()) {
+                throw rows.wrong(CsvRows.quoted(fields[0]) + " is not a valid topic name");
+            }
+            var partition = new TopicPartition(fields[0], (int) rows.number(fields[1], "partition", Integer.MAX_VALUE));
+            var rate = new TrafficRates.Rate(
+                    rows.decimal(fields[2], "bytes_in", MAX_RATE), rows.decimal(fields[3], "bytes_out", MAX_RATE));
+            if (rates.put(partition, rate) != null) {
+                throw rows.wrong(partition + " is named twice");
+            }
+        });
+        if (rates.isEmpty() && limitations.isEmpty()) {
+            throw new IllegalArgumentException(file + " has no rates. Expected lines of " + COLUMNS);
+        }
+        return TrafficRates.of(rates).withLimitations(limitations);
+    }
+
+    private static String plain(double rate) {
+        return BigDecimal.valueOf(rate).stripTrailingZeros().toPlainString();
+    }
+}
