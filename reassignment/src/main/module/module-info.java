@@ -15,6 +15,7 @@ module io.quorate.reassignment {
     exports io.quorate.reassignment.execute;
     exports io.quorate.reassignment.journal;
     exports io.quorate.reassignment.json;
+    exports io.quorate.reassignment.observe;
     exports io.quorate.reassignment.plan;
     exports io.quorate.reassignment.progress;
     exports io.quorate.reassignment.report;

@@ -4,6 +4,7 @@ package io.quorate.reassignment;
 import io.quorate.reassignment.execute.DurabilityRefusalCases;
 import io.quorate.reassignment.journal.TopicJournalCases;
 import io.quorate.reassignment.json.KafkaReassignPartitionsCases;
+import io.quorate.reassignment.observe.TrafficSamplerCases;
 import io.quorate.reassignment.throttle.ReleasedRunCases;
 import io.quorate.reassignment.throttle.ThrottleLeaseCases;
 import io.quorate.testkit.cluster.Quorum;
@@ -65,6 +66,15 @@ class ThreeBrokersIT {
     @Nested
     @Order(5)
     class ReleasedRun extends ReleasedRunCases {
+        @Override
+        protected TestCluster cluster() {
+            return KAFKA.cluster();
+        }
+    }
+
+    @Nested
+    @Order(6)
+    class Traffic extends TrafficSamplerCases {
         @Override
         protected TestCluster cluster() {
             return KAFKA.cluster();
