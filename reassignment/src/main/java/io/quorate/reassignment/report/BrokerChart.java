@@ -1,13 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.report;
 
-import io.quorate.reassignment.plan.BrokerLoad;
 import io.quorate.reassignment.report.PlanFigures.Row;
 import j2html.tags.ContainerTag;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.function.ToLongFunction;
 
 /**
  * What each broker bears before and after, rack by rack: two bars a broker, or, where there are too many brokers for bars,
@@ -24,25 +22,25 @@ final class BrokerChart {
     private static final int MOST_BARS = 96;
 
     private final String title;
-    private final ToLongFunction<BrokerLoad> figure;
+    private final Measure measure;
     private final List<List<Row>> racks;
     private final Scale scale;
     private final double mean;
     private final double step;
     private final boolean bars;
 
-    BrokerChart(PlanFigures figures, String title, ToLongFunction<BrokerLoad> figure, boolean bytes) {
+    BrokerChart(PlanFigures figures, String title, Measure measure) {
         this.title = title;
-        this.figure = figure;
+        this.measure = measure;
         int brokers = figures.rows().size();
         this.bars = brokers <= MOST_BARS;
         this.racks = racks(figures.rows());
         long highest = figures.rows().stream()
-                .mapToLong(row -> Math.max(figure.applyAsLong(row.before()), figure.applyAsLong(row.after())))
+                .mapToLong(row -> Math.max(measure.of(row.before()), measure.of(row.after())))
                 .max()
                 .orElse(0);
-        this.scale = Scale.of((double) highest, bytes);
-        this.mean = Spread.of(figures, figure, false).mean();
+        this.scale = Scale.of((double) highest, measure.inBytes());
+        this.mean = Spread.of(figures, measure, false).mean();
         this.step = Math.min(72, (WIDTH - LEFT - GAP * racks.size()) / Math.max(1, brokers));
     }
 
@@ -57,7 +55,7 @@ final class BrokerChart {
             found.get(found.size() - 1).add(row);
         }
         if (!bars) {
-            found.forEach(all -> all.sort(Comparator.comparingLong(row -> -figure.applyAsLong(row.before()))));
+            found.forEach(all -> all.sort(Comparator.comparingLong(row -> -measure.of(row.before()))));
         }
         return found;
     }
@@ -98,10 +96,10 @@ final class BrokerChart {
         for (int i = 0; i < rack.size(); i++) {
             Row row = rack.get(i);
             double x = from + i * step + (step - 2 * width) / 2;
-            long before = figure.applyAsLong(row.before());
-            long after = figure.applyAsLong(row.after());
+            long before = measure.of(row.before());
+            long after = measure.of(row.after());
             String hint = "Broker " + row.broker() + (row.status().isEmpty() ? "" : " (" + row.status() + ")") + ": "
-                    + scale.words().apply(before) + " → " + scale.words().apply(after);
+                    + measure.format(before) + " → " + measure.format(after);
             svg.with(bar("before", x, width, before, hint), bar("after", x + width, width, after, hint));
             if (i % (int) Math.ceil(LABEL / step) == 0) {
                 String style = row.status().isEmpty() ? "tick mid" : "tick mid off";
@@ -119,8 +117,8 @@ final class BrokerChart {
         StringBuilder before = new StringBuilder("M" + Svg.number(from) + " " + Svg.number(BOTTOM));
         StringBuilder after = new StringBuilder(before);
         for (int i = 0; i < rack.size(); i++) {
-            step(before, from, i, figure.applyAsLong(rack.get(i).before()));
-            step(after, from, i, figure.applyAsLong(rack.get(i).after()));
+            step(before, from, i, measure.of(rack.get(i).before()));
+            step(after, from, i, measure.of(rack.get(i).after()));
         }
         String end = "V" + Svg.number(BOTTOM) + "Z";
         svg.with(Svg.path("before", before + end), Svg.path("after outline", after + end));

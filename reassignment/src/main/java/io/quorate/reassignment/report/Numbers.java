@@ -34,15 +34,6 @@ final class Numbers {
                         UNITS[unit]);
     }
 
-    /** With its sign: {@code +3}, {@code -3}, {@code 0}. */
-    static String change(long number) {
-        return (number > 0 ? "+" : "") + count(number);
-    }
-
-    static String changeOfBytes(long bytes) {
-        return (bytes > 0 ? "+" : "") + bytes(bytes);
-    }
-
     static String percent(double share) {
         return String.format(Locale.ROOT, share != 0 && Math.abs(share) < 0.1 ? "%.1f %%" : "%.0f %%", 100 * share);
     }

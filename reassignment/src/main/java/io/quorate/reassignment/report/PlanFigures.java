@@ -6,6 +6,7 @@ import io.quorate.reassignment.plan.MoveReason;
 import io.quorate.reassignment.plan.PartitionMove;
 import io.quorate.reassignment.plan.ReassignmentPlan;
 import io.quorate.reassignment.plan.ReplicaMap;
+import io.quorate.reassignment.plan.TrafficRates;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumMap;
@@ -13,6 +14,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** What a report shows of a plan, counted once: brokers by rack, reasons, and where copies come from and go to. */
 final class PlanFigures {
@@ -27,22 +30,26 @@ final class PlanFigures {
     private int leadersChanged;
     private int dropped;
 
+    /** What a broker stores, and its traffic in bytes per second with replication; 0 without rates. */
+    record Load(BrokerLoad stored, long bytesIn, long bytesOut) {}
+
     /**
      * A broker before and after.
      *
      * @param status how it stands in the plan, in a word or two; empty for a usual one
      */
-    record Row(BrokerLoad before, BrokerLoad after, String status) {
+    record Row(Load before, Load after, String status) {
         int broker() {
-            return before.broker();
+            return before.stored().broker();
         }
 
         String rack() {
-            return before.rack() == null ? "no rack" : before.rack();
+            return before.stored().rack() == null ? "no rack" : before.stored().rack();
         }
 
         boolean stays() {
-            return !status.equals(OFFLINE) && (before.replicas() == 0 || after.replicas() > 0);
+            return !status.equals(OFFLINE)
+                    && (before.stored().replicas() == 0 || after.stored().replicas() > 0);
         }
     }
 
@@ -68,14 +75,26 @@ final class PlanFigures {
     }
 
     private static List<Row> rows(ReassignmentPlan plan) {
-        List<BrokerLoad> before = plan.before().loads();
-        List<BrokerLoad> after = plan.after().loads();
+        List<Load> before = loads(plan, plan.before());
+        List<Load> after = loads(plan, plan.after());
         List<Row> rows = new ArrayList<>();
         for (int i = 0; i < before.size(); i++) {
             rows.add(new Row(before.get(i), after.get(i), status(plan, i)));
         }
         rows.sort(Comparator.comparing(Row::rack, PlanFigures::naturally).thenComparing(Row::broker));
         return rows;
+    }
+
+    private static List<Load> loads(ReassignmentPlan plan, ReplicaMap placement) {
+        List<BrokerLoad> stored = placement.loads();
+        List<TrafficRates.BrokerTraffic> traffic =
+                plan.request().traffic().orElse(TrafficRates.of(Map.of())).byBroker(placement);
+        return IntStream.range(0, stored.size())
+                .mapToObj(i -> new Load(
+                        stored.get(i),
+                        Math.round(traffic.get(i).bytesIn()),
+                        Math.round(traffic.get(i).bytesOut())))
+                .toList();
     }
 
     private static String status(ReassignmentPlan plan, int index) {
@@ -109,6 +128,17 @@ final class PlanFigures {
 
     boolean sizesKnown() {
         return sizesKnown;
+    }
+
+    boolean trafficKnown() {
+        return plan.request().traffic().isPresent();
+    }
+
+    /** Those that are known. */
+    List<Measure> measures() {
+        return Stream.of(Measure.values())
+                .filter(measure -> measure.isRate() ? trafficKnown() : measure != Measure.DISK || sizesKnown)
+                .toList();
     }
 
     int reordered() {

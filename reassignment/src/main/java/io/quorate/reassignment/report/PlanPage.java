@@ -27,7 +27,6 @@ import static j2html.TagCreator.summary;
 import static j2html.TagCreator.title;
 import static j2html.TagCreator.ul;
 
-import io.quorate.reassignment.plan.BrokerLoad;
 import io.quorate.reassignment.plan.MovementBound;
 import io.quorate.reassignment.plan.ReassignmentPlan;
 import j2html.tags.DomContent;
@@ -36,8 +35,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.function.LongFunction;
-import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /** A plan as a page: what it comes to, pictures of it, and the figures for those who want them. */
@@ -135,22 +132,20 @@ final class PlanPage {
                 Numbers.count(plan.moves().size()),
                 "of " + Numbers.count(plan.before().partitionCount()) + " partitions"));
         tiles.add(tile(Numbers.count(figures.leadersChanged()), "preferred leaders change"));
-        tiles.add(spread("replicas per broker", BrokerLoad::replicas, Numbers::count));
-        if (figures.sizesKnown()) {
-            tiles.add(spread("per broker", BrokerLoad::bytes, Numbers::bytes));
-        }
+        figures.measures().stream()
+                .filter(measure -> measure != Measure.LEADERS)
+                .forEach(measure -> tiles.add(spread(measure)));
         return div(tiles.toArray(DomContent[]::new)).withClass("tiles");
     }
 
-    private DomContent spread(String name, ToLongFunction<BrokerLoad> figure, LongFunction<String> words) {
-        Spread before = Spread.of(figures, figure, true);
-        Spread after = Spread.of(figures, figure, false);
-        return tile(range(after, words), name + ", was " + range(before, words));
+    private DomContent spread(Measure measure) {
+        return tile(range(measure, false), measure.label + " per broker, was " + range(measure, true));
     }
 
-    private static String range(Spread spread, LongFunction<String> words) {
-        String least = words.apply(spread.least());
-        String most = words.apply(spread.most());
+    private String range(Measure measure, boolean before) {
+        Spread spread = Spread.of(figures, measure, before);
+        String least = measure.format(spread.least());
+        String most = measure.format(spread.most());
         return least.equals(most) ? least : least + " – " + most;
     }
 
@@ -164,19 +159,13 @@ final class PlanPage {
     }
 
     private List<DomContent> charts() {
-        List<DomContent> charts = new ArrayList<>();
-        if (figures.rows().isEmpty()) {
-            return charts;
-        }
-        charts.add(chart("Replicas per broker", BrokerLoad::replicas, false));
-        if (figures.sizesKnown()) {
-            charts.add(chart("Bytes per broker", BrokerLoad::bytes, true));
-        }
-        charts.add(chart("Preferred leaders per broker", BrokerLoad::leaders, false));
-        return charts;
+        return figures.rows().isEmpty()
+                ? List.of()
+                : figures.measures().stream().map(this::chart).toList();
     }
 
-    private DomContent chart(String name, ToLongFunction<BrokerLoad> figure, boolean bytes) {
+    private DomContent chart(Measure measure) {
+        String name = measure.title + " per broker" + (measure.isRate() ? " and second, with replication" : "");
         DomContent legend = p(
                 span().withClasses("key", "b"),
                 span("before"),
@@ -184,7 +173,7 @@ final class PlanPage {
                 span("after"),
                 span().withClasses("key", "m"),
                 span("mean of the brokers that stay"));
-        return section(h2(name), legend, new BrokerChart(figures, name, figure, bytes).draw())
+        return section(h2(name), legend, new BrokerChart(figures, name, measure).draw())
                 .withClass("card");
     }
 

@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.report;
 
-import io.quorate.reassignment.plan.BrokerLoad;
 import io.quorate.reassignment.plan.MovementBound;
 import io.quorate.reassignment.plan.ReassignmentPlan;
 import io.quorate.reassignment.report.PlanFigures.Row;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
-import java.util.function.ToLongFunction;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /** A plan on a terminal. */
 final class PlanText {
@@ -83,54 +83,58 @@ final class PlanText {
 
     private void brokers() {
         heading("Brokers, before -> after");
-        spread("replicas", BrokerLoad::replicas, false);
-        spread("preferred leaders", BrokerLoad::leaders, false);
-        if (figures.sizesKnown()) {
-            spread("bytes", BrokerLoad::bytes, true);
-        }
+        figures.measures()
+                .forEach(measure ->
+                        line("  %-20s %s -> %s", measure.label, range(measure, true), range(measure, false)));
+        Measure order = figures.trafficKnown() ? Measure.BYTES_OUT : Measure.REPLICAS;
         List<Row> shown = figures.rows();
         if (shown.size() > MOST_ROWS) {
             shown = shown.stream()
-                    .sorted(Comparator.comparingLong((Row row) -> -Math.abs(
-                                    (long) row.after().replicas() - row.before().replicas()))
+                    .sorted(Comparator.comparingLong(
+                                    (Row row) -> -Math.abs(order.of(row.after()) - order.of(row.before())))
                             .thenComparing(Row::broker))
                     .limit(MOST_ROWS)
                     .toList();
         }
-        line("");
-        line(
-                "  %7s  %-10s %17s %17s  %s",
-                "broker", "rack", "replicas", "leaders", figures.sizesKnown() ? "bytes" : "");
-        shown.forEach(this::broker);
+        table(shown, figures.measures().stream().filter(each -> !each.isRate()).toList());
+        if (figures.trafficKnown()) {
+            table(shown, List.of(Measure.BYTES_IN, Measure.BYTES_OUT));
+            line("  Traffic is computed from the given rates, and includes replication.");
+        }
         if (shown.size() < figures.rows().size()) {
             line("  and %d more, which change less", figures.rows().size() - shown.size());
         }
     }
 
-    private void spread(String name, ToLongFunction<BrokerLoad> figure, boolean bytes) {
-        line("  %-20s %s -> %s", name, range(figure, bytes, true), range(figure, bytes, false));
+    private String range(Measure measure, boolean before) {
+        Spread spread = Spread.of(figures, measure, before);
+        return measure.format(spread.least()) + " to " + measure.format(spread.most());
     }
 
-    private String range(ToLongFunction<BrokerLoad> figure, boolean bytes, boolean before) {
-        Spread spread = Spread.of(figures, figure, before);
-        return (bytes ? Numbers.bytes(spread.least()) : Numbers.count(spread.least())) + " to "
-                + (bytes ? Numbers.bytes(spread.most()) : Numbers.count(spread.most()));
+    private void table(List<Row> rows, List<Measure> measures) {
+        line("");
+        line("  %7s  %-10s%s", "broker", "rack", columns(measures, measure -> measure.label));
+        for (Row row : rows) {
+            String cells = columns(
+                    measures,
+                    measure -> measure.format(measure.of(row.before())) + " -> "
+                            + padded(measure.format(measure.of(row.after())), width(measure)));
+            line("  %7d  %-10s%s  %s", row.broker(), row.rack(), cells, row.status());
+        }
     }
 
-    private void broker(Row row) {
-        line(
-                "  %7d  %-10s %8s -> %5s %8s -> %5s  %s%s",
-                row.broker(),
-                row.rack(),
-                Numbers.count(row.before().replicas()),
-                Numbers.count(row.after().replicas()),
-                Numbers.count(row.before().leaders()),
-                Numbers.count(row.after().leaders()),
-                figures.sizesKnown()
-                        ? Numbers.bytes(row.before().bytes()) + " -> "
-                                + Numbers.bytes(row.after().bytes())
-                        : "",
-                row.status().isEmpty() ? "" : "  " + row.status());
+    private static String columns(List<Measure> measures, Function<Measure, String> cell) {
+        return measures.stream()
+                .map(measure -> "  " + padded(cell.apply(measure), 2 * width(measure) + 4))
+                .collect(Collectors.joining());
+    }
+
+    private static int width(Measure measure) {
+        return measure.isRate() ? 10 : measure.inBytes() ? 8 : 6;
+    }
+
+    private static String padded(String text, int width) {
+        return " ".repeat(Math.max(0, width - text.length())) + text;
     }
 
     private void figure(String name, String format, Object... numbers) {

@@ -1,18 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.report;
 
-import io.quorate.reassignment.plan.BrokerLoad;
 import io.quorate.reassignment.report.PlanFigures.Row;
-import java.util.function.ToLongFunction;
 
 /** How unequal brokers are: the least and the most that one bears, and the mean. */
 record Spread(long least, long most, double mean) {
     /** Of the brokers that stay: those that are offline, or emptied by the plan, do not count, before and after alike. */
-    static Spread of(PlanFigures figures, ToLongFunction<BrokerLoad> figure, boolean before) {
+    static Spread of(PlanFigures figures, Measure measure, boolean before) {
         long[] values = figures.rows().stream()
                 .filter(Row::stays)
                 .map(row -> before ? row.before() : row.after())
-                .mapToLong(figure)
+                .mapToLong(measure::of)
                 .sorted()
                 .toArray();
         if (values.length == 0) {

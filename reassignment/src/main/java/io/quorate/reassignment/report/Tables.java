@@ -9,15 +9,12 @@ import static j2html.TagCreator.th;
 import static j2html.TagCreator.thead;
 import static j2html.TagCreator.tr;
 
-import io.quorate.reassignment.plan.BrokerLoad;
 import io.quorate.reassignment.plan.PartitionMove;
 import io.quorate.reassignment.plan.ReassignmentPlan;
 import io.quorate.reassignment.report.PlanFigures.Row;
 import j2html.tags.DomContent;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.LongFunction;
-import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -27,37 +24,30 @@ final class Tables {
 
     static DomContent brokers(PlanFigures figures) {
         List<String> heads = new ArrayList<>(List.of("broker", "rack"));
-        for (String figure :
-                figures.sizesKnown() ? List.of("replicas", "leaders", "bytes") : List.of("replicas", "leaders")) {
-            heads.addAll(List.of(figure + " before", "after", "change"));
-        }
+        figures.measures().forEach(measure -> heads.addAll(List.of(measure.label + " before", "after", "change")));
         heads.add("");
         return table(
                 thead(tr(each(heads, name -> name.equals("rack") ? th(name).withClass("l") : th(name)))),
-                tbody(each(figures.rows(), row -> row(row, figures.sizesKnown()))));
+                tbody(each(figures.rows(), row -> row(row, figures.measures()))));
     }
 
-    private static DomContent row(Row row, boolean sizes) {
+    private static DomContent row(Row row, List<Measure> measures) {
         List<DomContent> cells = new ArrayList<>();
         cells.add(td(String.valueOf(row.broker())));
         cells.add(td(row.rack()).withClass("l"));
-        cells.addAll(cells(row, BrokerLoad::replicas, Numbers::count, Numbers::change));
-        cells.addAll(cells(row, BrokerLoad::leaders, Numbers::count, Numbers::change));
-        if (sizes) {
-            cells.addAll(cells(row, BrokerLoad::bytes, Numbers::bytes, Numbers::changeOfBytes));
-        }
+        measures.forEach(measure -> cells.addAll(cells(row, measure)));
         cells.add(td(row.status()).withClass("l"));
         return tr(cells.toArray(DomContent[]::new));
     }
 
-    private static List<DomContent> cells(
-            Row row, ToLongFunction<BrokerLoad> figure, LongFunction<String> words, LongFunction<String> change) {
-        long before = figure.applyAsLong(row.before());
-        long after = figure.applyAsLong(row.after());
+    private static List<DomContent> cells(Row row, Measure measure) {
+        long before = measure.of(row.before());
+        long after = measure.of(row.after());
         return List.of(
-                td(words.apply(before)),
-                td(words.apply(after)),
-                td(after == before ? "" : change.apply(after - before)).withClass(after > before ? "up" : "down"));
+                td(measure.format(before)),
+                td(measure.format(after)),
+                td(after == before ? "" : measure.formatChange(after - before))
+                        .withClass(after > before ? "up" : "down"));
     }
 
     static DomContent moves(ReassignmentPlan plan, int count) {

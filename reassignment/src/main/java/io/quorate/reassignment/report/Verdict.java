@@ -30,6 +30,9 @@ final class Verdict {
         if (goal instanceof ReassignmentGoal.ReplaceBroker replace) {
             return "Put broker " + replace.replacement() + " in the place of broker " + replace.broker();
         }
+        if (goal instanceof ReassignmentGoal.MoveTopics move) {
+            return "Put " + Numbers.counted(move.topics().size(), "topic") + " on " + brokers(move.brokers());
+        }
         if (goal instanceof ReassignmentGoal.ChangeReplicationFactor change) {
             return change.byTopic().isEmpty()
                     ? "Give partitions " + change.replicationFactor() + " replicas"

@@ -18,9 +18,9 @@ class NumbersTest {
         assertThat(Numbers.bytes(20L << 30)).isEqualTo("20.0 GiB");
         assertThat(Numbers.bytes(-(200L << 40))).isEqualTo("-200 TiB");
         assertThat(Numbers.bytes(Long.MAX_VALUE)).isEqualTo("8192 PiB");
-        assertThat(Numbers.change(3)).isEqualTo("+3");
-        assertThat(Numbers.change(-3)).isEqualTo("-3");
-        assertThat(Numbers.changeOfBytes(2048)).isEqualTo("+2.00 KiB");
+        assertThat(Measure.REPLICAS.formatChange(3)).isEqualTo("+3");
+        assertThat(Measure.REPLICAS.formatChange(-3)).isEqualTo("-3");
+        assertThat(Measure.DISK.formatChange(2048)).isEqualTo("+2.00 KiB");
         assertThat(Numbers.percent(0.003)).isEqualTo("0.3 %");
         assertThat(Numbers.percent(0)).isEqualTo("0 %");
     }
