@@ -8,6 +8,7 @@ import io.quorate.examples.clients.Groups;
 import io.quorate.examples.cluster.LocalCluster;
 import io.quorate.examples.health.Health;
 import io.quorate.examples.offline.OfflinePlan;
+import io.quorate.examples.offline.SampleTraffic;
 import io.quorate.examples.onetothree.OneToThree;
 import io.quorate.examples.rollingupgrade.RollingUpgrade;
 import io.quorate.examples.scaleout.ScaleOut;
@@ -36,6 +37,7 @@ import picocli.CommandLine.ParameterException;
             OneToThree.class,
             ScaleOut.class,
             OfflinePlan.class,
+            SampleTraffic.class,
             ExportTopics.class,
             ValidateTopics.class,
             AuditClient.class,

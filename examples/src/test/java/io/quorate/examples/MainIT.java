@@ -21,6 +21,7 @@ class MainIT {
                         "one-to-three",
                         "scale-out",
                         "plan",
+                        "sample-traffic",
                         "export-topics",
                         "validate-topics",
                         "audit-client",

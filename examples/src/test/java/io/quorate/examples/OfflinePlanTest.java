@@ -60,6 +60,30 @@ class OfflinePlanTest {
     }
 
     @Test
+    void ratesAddEachBrokersTrafficToTheReport() throws Exception {
+        Path traffic = file("traffic.csv", "# limitation: Only an example.\na,0,100,0\na,1,100,0\na,2,100,0\n");
+
+        Examples.Ended ended = plan("--add", "3", "--traffic", traffic.toString());
+
+        assertThat(ended.exitCode()).as(ended.out()).isZero();
+        assertThat(ended.out()).containsPattern("3  x +0 B/s -> +[12]00 B/s");
+    }
+
+    @Test
+    void badTrafficOptionsEndWithTwo() throws Exception {
+        Path traffic = file("traffic.csv", "a,0,1,1\na,0,1,1\n");
+        Path topics = file("topics.json", "{\"topics\":[]}");
+
+        refused("traffic.csv, line 2: a-0 is named twice", "--rebalance", "--traffic", traffic.toString());
+        refused("no readable file", "--rebalance", "--traffic", directory.toString());
+        refused("needs --traffic", "--rebalance", "--strategy", "traffic-only");
+        refused("expected spread-topics, totals-only or traffic-only", "--rebalance", "--strategy", "best");
+        refused("must be given together", "--broker-list", "2,3");
+        refused("must be given together", "--rebalance", "--topics-to-move-json-file", topics.toString());
+        refused("no topic is named", "--broker-list", "2,3", "--topics-to-move-json-file", topics.toString());
+    }
+
+    @Test
     void aPlanOfNothingIsAnEmptyListAndSaysSo() throws Exception {
         Files.writeString(racks, "broker,rack\n1,x\n2,y\n");
 

@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.examples.offline;
 
+import io.quorate.reassignment.json.ReassignmentJson;
 import io.quorate.reassignment.plan.ReassignmentGoal;
 import io.quorate.reassignment.plan.ReplicaMap;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Matcher;
@@ -50,9 +53,24 @@ final class GoalOptions {
             description = "make every broker lead its share, without copying data")
     private boolean balanceLeaders;
 
+    @Option(
+            names = "--broker-list",
+            required = true,
+            paramLabel = "IDS",
+            description = "put the topics of --topics-to-move-json-file on exactly these brokers")
+    private @Nullable String brokerList;
+
     GoalOptions() {}
 
-    ReassignmentGoal goal(ReplicaMap cluster) {
+    ReassignmentGoal goal(ReplicaMap cluster, @Nullable Path topicsToMove) throws IOException {
+        if (brokerList != null && topicsToMove != null) {
+            return new ReassignmentGoal.MoveTopics(
+                    ClusterFiles.parse("--topics-to-move-json-file", topicsToMove, ReassignmentJson::readTopicsToMove),
+                    known("--broker-list", brokerList, cluster));
+        }
+        if (brokerList != null || topicsToMove != null) {
+            throw new BadInput("--broker-list and --topics-to-move-json-file must be given together");
+        }
         if (add != null) {
             return new ReassignmentGoal.AddBrokers(known("--add", add, cluster));
         }
@@ -78,7 +96,7 @@ final class GoalOptions {
             return new ReassignmentGoal.Rebalance();
         }
         throw new BadInput("Nothing to plan for: give one of --rebalance, --add, --remove, --replace,"
-                + " --replication-factor, --repair-racks, --balance-leaders");
+                + " --replication-factor, --repair-racks, --balance-leaders, --broker-list");
     }
 
     private static ReassignmentGoal replacement(String text, ReplicaMap cluster) {

@@ -2,8 +2,10 @@
 package io.quorate.examples.offline;
 
 import io.quorate.reassignment.json.ReassignmentJson;
+import io.quorate.reassignment.json.TrafficCsv;
 import io.quorate.reassignment.plan.BalanceWeight;
 import io.quorate.reassignment.plan.MovementPolicy;
+import io.quorate.reassignment.plan.PlacementStrategy;
 import io.quorate.reassignment.plan.RackRule;
 import io.quorate.reassignment.plan.ReassignmentPlan;
 import io.quorate.reassignment.plan.ReassignmentPlanner;
@@ -35,7 +37,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "plan",
         description = {
-            "Plans a reassignment from files: the least that must move, and the proof.",
+            "Plans a reassignment from files, and shows each broker's load before and after.",
             "",
             "Reads who has which replica (the JSON of kafka-reassign-partitions, or what its --generate prints), where the"
                     + " brokers stand, and how big partitions are; writes the JSON for kafka-reassign-partitions --execute.",
@@ -66,8 +68,27 @@ public final class OfflinePlan implements Callable<Integer> {
     @Option(names = "--sizes", paramLabel = "FILE.csv", description = "topic,partition,bytes of one replica")
     private @Nullable Path sizes;
 
+    @Option(
+            names = "--traffic",
+            paramLabel = "FILE.csv",
+            description = "topic,partition,bytes_in,bytes_out per second, as sample-traffic writes it")
+    private @Nullable Path traffic;
+
     @ArgGroup(multiplicity = "1")
     private @Nullable GoalOptions goal;
+
+    @Option(
+            names = "--topics-to-move-json-file",
+            paramLabel = "FILE.json",
+            description = "the topics for --broker-list, as for kafka-reassign-partitions")
+    private @Nullable Path topicsToMove;
+
+    @Option(
+            names = "--strategy",
+            paramLabel = "spread-topics|totals-only|traffic-only",
+            description = "spread each topic over the brokers; balance only their totals; or balance only the traffic,"
+                    + " with the fewest bytes (default: spread-topics)")
+    private String strategy = "spread-topics";
 
     @Option(names = "--topics", paramLabel = "REGEX", description = "change only topics whose whole name matches")
     private @Nullable String topics;
@@ -139,11 +160,15 @@ public final class OfflinePlan implements Callable<Integer> {
         return 0;
     }
 
-    private ReassignmentRequest request(ReplicaMap cluster, BalanceWeight balance) {
+    private ReassignmentRequest request(ReplicaMap cluster, BalanceWeight balance) throws IOException {
         ReassignmentRequest.Builder request = ReassignmentRequest.builder(
-                        Objects.requireNonNull(goal).goal(cluster))
+                        Objects.requireNonNull(goal).goal(cluster, topicsToMove))
+                .strategy(strategy())
                 .weight(balance)
                 .racks(rackRule());
+        if (traffic != null) {
+            request.traffic(ClusterFiles.parse("--traffic", traffic, TrafficCsv::read));
+        }
         if (movement != null) {
             request.movement(movement(movement));
         }
@@ -151,6 +176,21 @@ public final class OfflinePlan implements Callable<Integer> {
             request.topics(pattern(topics).asMatchPredicate());
         }
         return request.build();
+    }
+
+    private PlacementStrategy strategy() {
+        return switch (strategy) {
+            case "spread-topics" -> PlacementStrategy.SPREAD_TOPICS;
+            case "totals-only" -> PlacementStrategy.TOTALS_ONLY;
+            case "traffic-only" -> {
+                if (traffic == null) {
+                    throw new BadInput("--strategy traffic-only needs --traffic");
+                }
+                yield PlacementStrategy.TRAFFIC_ONLY;
+            }
+            default ->
+                throw new BadInput("--strategy " + strategy + ": expected spread-topics, totals-only or traffic-only");
+        };
     }
 
     private static MovementPolicy movement(String word) {
@@ -193,7 +233,7 @@ public final class OfflinePlan implements Callable<Integer> {
         }
     }
 
-    private static void requireWritable(String option, @Nullable Path file) {
+    static void requireWritable(String option, @Nullable Path file) {
         if (file == null) {
             return;
         }
