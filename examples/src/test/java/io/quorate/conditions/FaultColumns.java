@@ -45,7 +45,7 @@ final class FaultColumns {
                             }
                             assertThat(cell.run(cell.fixture().user()).text()).doesNotContain("TimeoutException:");
                         })
-                        .partial(OFFLINE.topic(), "lag", "health", "monitor", "backup")
+                        .partial(OFFLINE.topic(), "lag", "health", "monitor", "backup", "sample-traffic")
                         .refuses(OFFLINE.topic(), "cutover")
                         .fails(OFFLINE.topic(), "decommission"),
                 new Condition(

@@ -19,6 +19,7 @@ final class Matrix implements AutoCloseable {
                     TopicRows.all(),
                     StartUpRows.all(),
                     GroupRows.all(),
+                    TrafficRows.all(),
                     ReassignmentRows.all(),
                     RestartRows.all())
             .flatMap(List::stream)

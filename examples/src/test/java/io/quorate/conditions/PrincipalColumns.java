@@ -36,7 +36,7 @@ final class PrincipalColumns {
                                             .toList());
                         })
                         .partial(HIDDEN, "observe", "health", "monitor", "backup", "export", "sweep-throttles")
-                        .partial("DESCRIBE", "lag")
+                        .partial("DESCRIBE", "lag", "sample-traffic")
                         .refuses("DESCRIBE", "cutover")
                         .refuses(
                                 HIDDEN + ".*Grant DESCRIBE",
@@ -60,7 +60,8 @@ final class PrincipalColumns {
                         cell.operation().acls.subList(0, cell.operation().acls.size() - 1)));
         for (Operation row : Matrix.rows()) {
             String cause = "\\b" + row.acls.get(row.acls.size() - 1).operation() + " on";
-            if (Set.of("observe", "health", "monitor", "backup", "export").contains(row.id)) {
+            if (Set.of("observe", "health", "monitor", "backup", "export", "sample-traffic")
+                    .contains(row.id)) {
                 column.partial(cause, row.id);
             } else if (Set.of("apply-topics", "apply-access", "durability").contains(row.id)) {
                 column.fails(cause, row.id);

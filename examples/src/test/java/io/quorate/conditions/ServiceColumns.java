@@ -47,6 +47,7 @@ final class ServiceColumns {
                                         : call.send(),
                                 HealthSection.QUORUM,
                                 HealthSection.LOG_DIRS)
+                        .partial("log dirs", "sample-traffic")
                         .refuses("log dirs", "throttled-move"),
                 service(
                                 "msk-serverless",
@@ -60,6 +61,7 @@ final class ServiceColumns {
                                 HealthSection.REASSIGNMENTS,
                                 HealthSection.BROKER_CONFIGS,
                                 HealthSection.CLUSTER_DEFAULTS)
+                        .partial("log dirs", "sample-traffic")
                         .refuses("(?i)unsupported", "throttled-move")
                         .fails("mode reconcile would", "apply-access"),
                 service(
@@ -72,6 +74,7 @@ final class ServiceColumns {
                                 HealthSection.BROKER_CONFIGS,
                                 HealthSection.CLUSTER_DEFAULTS,
                                 HealthSection.TOPIC_CONFIGS)
+                        .partial("log dirs", "sample-traffic")
                         .refuses("(?i)unsupported|replica", "throttled-move")
                         .partial("replica", "backup", "export")
                         .refuses("replica", "validate-topics", "cutover")
@@ -100,7 +103,7 @@ final class ServiceColumns {
                                         "plan-restart",
                                         "plan-upgrade")
                                 .contains(row.id))
-                        .notCovered("monitor", "cutover", "sweep-throttles", "rolling-restart")
+                        .notCovered("monitor", "cutover", "sweep-throttles", "rolling-restart", "sample-traffic")
                         .each(cell -> {
                             User user = AdminCall.intercept(
                                     cell.fixture().user(), without("describeLogDirs|describeAcls", AdminCall::send));
