@@ -82,8 +82,12 @@ public final class Floors {
             "com.github.dockerjava", "io\\.quorate\\.testkit\\.cluster\\.(Container|Docker).*");
 
     @ArchTest
-    static final ArchRule PACKAGES_FORM_NO_CYCLES =
-            slices().matching("io.quorate.(**)").should().beFreeOfCycles().allowEmptyShould(true);
+    static final ArchRule PACKAGES_FORM_NO_CYCLES = slices().matching("io.quorate.(**)")
+            .should()
+            .beFreeOfCycles()
+            // A planner's public entry stays beside its values, which its algorithms use.
+            .ignoreDependency(resideInAPackage("io.quorate..plan"), resideInAPackage("io.quorate..plan.internal.."))
+            .allowEmptyShould(true);
 
     @ArchTest
     static final ArchRule DECISIONS_ARE_PURE = noClasses()

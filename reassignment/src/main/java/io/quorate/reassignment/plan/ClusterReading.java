@@ -8,6 +8,7 @@ import io.quorate.cluster.LogDir;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.OngoingReassignment;
 import io.quorate.cluster.Topic;
+import io.quorate.reassignment.plan.internal.placement.Placement;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -109,7 +110,7 @@ final class ClusterReading {
             return plan.withWarnings(warnings);
         }
         problems.addAll(0, plan.problems());
-        Placement none = new Placement(plan.before(), PlacementSummary.nothing(), List.of(), List.copyOf(problems));
+        Placement none = Placement.failed(plan.before(), List.of(), List.copyOf(problems));
         return PlacementSummary.plan(plan.clusterId(), plan.before(), request, none);
     }
 

@@ -22,12 +22,4 @@ public record LogDirRoom(String path, OptionalLong usableBytes, boolean cordoned
     public LogDirRoom(String path, OptionalLong usableBytes, boolean cordoned) {
         this(path, usableBytes, cordoned, OptionalLong.empty());
     }
-
-    /** How many bytes can be written until so much of the disk is used, negative if more is; empty where that is not known. */
-    OptionalLong roomUpTo(double share) {
-        return usableBytes.isEmpty() || totalBytes.isEmpty()
-                ? OptionalLong.empty()
-                : OptionalLong.of(
-                        (long) (share * totalBytes.getAsLong()) - totalBytes.getAsLong() + usableBytes.getAsLong());
-    }
 }

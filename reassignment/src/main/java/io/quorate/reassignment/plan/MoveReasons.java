@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.plan;
 
+import io.quorate.reassignment.plan.internal.placement.BrokerRoles;
 import java.util.AbstractList;
 import java.util.List;
 import java.util.RandomAccess;
@@ -20,7 +21,7 @@ final class MoveReasons {
         this.before = before;
         this.after = after;
         this.request = request;
-        this.leaving = BrokerRoles.leaving(request.goal());
+        this.leaving = BrokerRoles.leaving(before, request.goal());
         this.arriving = request.goal() instanceof ReassignmentGoal.AddBrokers add ? add.brokers() : Set.of();
     }
 

@@ -6,6 +6,10 @@ import java.util.List;
 /**
  * How much a plan moves, and the least that any plan with the same balance could move.
  *
+ * <p>The request's {@link PlacementStrategy} says which balance that is. By default it is each topic's spread and the brokers' replica
+ * counts, and for the bytes also their disk usage. Such a bound is a sum that no plan can beat, but that no plan may reach. With {@link
+ * PlacementStrategy#TOTALS_ONLY} it is the brokers' totals alone, and by count the plan reaches it unless a warning says otherwise.
+ *
  * @param moves replicas that are copied to a broker that had none of that partition, or, with {@link
  *     ReassignmentGoal.EvenLogDirs}, to another log dir; a change of order is none
  * @param movesLowerBound no plan that keeps the same rules and balance moves fewer replicas
@@ -24,7 +28,7 @@ public record MovementBound(
         OVERFLOW,
         /** Brokers hold less than the balance asks for: what is missing must come. */
         UNDERFLOW,
-        /** The same per rack, where racks force how many replicas each rack holds. */
+        /** The same per rack, where racks force how many replicas each rack holds, or per topic, where topics are spread. */
         POOLS,
         /** The exact optimum of the flow problem; its dual is the proof. */
         FLOW_DUAL

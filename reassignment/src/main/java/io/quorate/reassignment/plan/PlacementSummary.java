@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.plan;
 
+import io.quorate.reassignment.plan.internal.placement.BrokerRoles;
+import io.quorate.reassignment.plan.internal.placement.Placement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -51,18 +53,16 @@ final class PlacementSummary {
         } else if (goal instanceof ReassignmentGoal.EvacuateLeadership) {
             return "No partition in scope is led by these brokers that another replica could lead.";
         } else if (goal instanceof ReassignmentGoal.BalanceLeaders) {
-            return "No other order of replicas makes preferred leaders more even.";
+            return "No other order of replicas makes preferred leaders noticeably more even.";
         } else if (goal instanceof ReassignmentGoal.EvenLogDirs) {
             return "No broker has a log dir above its share: each has one log dir, or they are even.";
         } else if (goal.relieves()) {
             return "No broker and no disk is above the limit.";
-        } else if (!BrokerRoles.leaving(goal).isEmpty()) {
+        } else if (goal instanceof ReassignmentGoal.MoveTopics) {
+            return "The topics are on these brokers already, and no move spreads them better.";
+        } else if (!BrokerRoles.leaving(cluster, goal).isEmpty()) {
             return "The brokers that go hold no replicas in scope, and nothing else has to move.";
         }
-        return "Every broker holds its share: no move makes the balance better.";
-    }
-
-    static MovementBound nothing() {
-        return new MovementBound(0, 0, 0, 0, MovementBound.Proof.FORCED, List.of());
+        return "No move that the request allows brings the brokers noticeably closer to their shares.";
     }
 }

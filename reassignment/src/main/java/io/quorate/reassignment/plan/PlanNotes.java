@@ -3,6 +3,10 @@ package io.quorate.reassignment.plan;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.TopicPartition;
 
 /** What a reader of a plan should know whatever algorithm made it: read off the clusters before and after. */
 final class PlanNotes {
@@ -30,6 +34,7 @@ final class PlanNotes {
         notes.changes();
         notes.leaders();
         notes.racks();
+        request.traffic().ifPresent(notes::traffic);
         return notes.warnings;
     }
 
@@ -56,6 +61,43 @@ final class PlanNotes {
                     "Brokers " + without + " have no rack, and others have: they count as one more rack together. Set"
                             + " broker.rack on them.");
         }
+    }
+
+    private void traffic(TrafficRates rates) {
+        rates.limitations().forEach(limitation -> warn(PlanWarning.Kind.TRAFFIC, limitation));
+        Set<String> unrated = new TreeSet<>();
+        int missing = 0;
+        for (int partition = 0; partition < before.partitionCount(); partition++) {
+            TopicPartition name = before.name(partition);
+            if (!rates.rates().containsKey(name)) {
+                unrated.add(name.topic());
+                missing++;
+            }
+        }
+        if (missing > 0) {
+            warn(
+                    PlanWarning.Kind.TRAFFIC,
+                    "The rates lack " + missing + " of " + before.partitionCount()
+                            + " partitions, which count as idle. Topics: " + some(unrated) + ".");
+        }
+        int unknown = rates.rates().size() - (before.partitionCount() - missing);
+        if (unknown > 0) {
+            warn(
+                    PlanWarning.Kind.TRAFFIC,
+                    "The cluster lacks " + unknown + " of the " + rates.rates().size()
+                            + " partitions that have rates. Check their names, and the age of the rates.");
+        }
+        ReassignmentGoal goal = request.goal();
+        if (request.strategy() == PlacementStrategy.TOTALS_ONLY
+                || goal instanceof ReassignmentGoal.ExplicitTarget
+                || goal instanceof ReassignmentGoal.EvenLogDirs) {
+            warn(PlanWarning.Kind.TRAFFIC, "The rates are only shown: this request does not balance traffic.");
+        }
+    }
+
+    private static String some(Set<String> topics) {
+        return topics.stream().limit(5).collect(Collectors.joining(", "))
+                + (topics.size() > 5 ? " and " + (topics.size() - 5) + " more" : "");
     }
 
     private void full() {

@@ -5,6 +5,7 @@ import io.quorate.cluster.Bytes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.function.Function;
 
 /** A plan on a terminal: how much it moves, each move with its reason, and what its reader should know. */
@@ -34,8 +35,41 @@ final class PlanText {
             lines.add("  and " + (plan.moves().size() - SHOWN) + " more");
         }
         some(lines, plan.logDirMoves(), LogDirMove::toString);
-        some(lines, plan.warnings(), warning -> "Mind: " + warning.text());
+        if (!plan.isEmpty()) {
+            balance(plan.request()).ifPresent(lines::add);
+            lines.add("Load before and after:");
+            lines.addAll(LoadTable.of(plan));
+            lines.addAll(plan.copyAdvice());
+        }
+        plan.warnings().stream().limit(SHOWN).forEach(warning -> lines.add("Warning: " + warning.text()));
+        if (plan.warnings().size() > SHOWN) {
+            lines.add("and " + (plan.warnings().size() - SHOWN) + " more warnings");
+        }
         return String.join("\n", lines);
+    }
+
+    /** Says which balance the bound is for. */
+    private static Optional<String> balance(ReassignmentRequest request) {
+        ReassignmentGoal goal = request.goal();
+        if (goal instanceof ReassignmentGoal.ExplicitTarget || goal.relieves()) {
+            return Optional.empty();
+        }
+        boolean onlyLeaders =
+                goal instanceof ReassignmentGoal.BalanceLeaders || goal instanceof ReassignmentGoal.EvacuateLeadership;
+        String totals = onlyLeaders
+                ? "leader counts"
+                : request.weight() == BalanceWeight.BYTES ? "disk usage" : "replica counts";
+        String spread = onlyLeaders ? "each topic's leaders" : "each topic's replicas and leaders";
+        String balance =
+                switch (request.strategy()) {
+                    case TOTALS_ONLY -> "only the brokers' " + totals + ", not topics or traffic";
+                    case TRAFFIC_ONLY -> "traffic, not topics or disk usage";
+                    case SPREAD_TOPICS ->
+                        spread + ", and the brokers' " + (request.traffic().isPresent() ? "traffic" : totals);
+                };
+        boolean isForced = !onlyLeaders && request.movement() == MovementPolicy.FORCED_ONLY;
+        return Optional.of(
+                "The plan balances " + balance + (isForced ? ", as far as the replicas that must move can." : "."));
     }
 
     private static <T> void some(List<String> lines, List<T> all, Function<T, String> words) {

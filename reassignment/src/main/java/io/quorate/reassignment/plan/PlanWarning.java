@@ -29,7 +29,9 @@ public record PlanWarning(Kind kind, String text) {
         /** Sizes or free disk space are not known. */
         SIZES,
         /** The exact search was ended by its budget; the gap says how far the plan may be from the optimum. */
-        BUDGET
+        BUDGET,
+        /** The traffic rates are incomplete, or were not used. */
+        TRAFFIC
     }
 
     @Override

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.plan;
 
+import io.quorate.reassignment.plan.internal.verify.PlanVerifier;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -156,13 +157,22 @@ public final class ReassignmentPlan {
     }
 
     /**
-     * Returns the plan as text for people: how much moves and how little could, each move with its reason, warnings, problems. Of long
+     * Returns the plan as text for people: how much moves and how little could, each move with its reason, each broker's load, warnings, problems. Of long
      * lists the first twenty; {@code ReassignmentReport} has figures of each broker and a page with pictures.
      *
      * @return some lines
      */
     public String describe() {
         return PlanText.of(this);
+    }
+
+    /**
+     * Returns advice on the data that the plan copies: how much it is, a throttle for it, and the topics whose retention costs most.
+     *
+     * @return sentences; none if the plan copies no data
+     */
+    public List<String> copyAdvice() {
+        return CopyAdvice.of(this);
     }
 
     @Override

@@ -2,10 +2,19 @@
 package io.quorate.reassignment.plan;
 
 import io.quorate.cluster.ClusterState;
+import io.quorate.reassignment.plan.internal.leaders.LeaderGoals;
+import io.quorate.reassignment.plan.internal.placement.Placement;
+import io.quorate.reassignment.plan.internal.placement.PlacementTask;
+import io.quorate.reassignment.plan.internal.spread.SpreadPlacement;
+import io.quorate.reassignment.plan.internal.targeted.LogDirBalance;
+import io.quorate.reassignment.plan.internal.targeted.Relief;
+import io.quorate.reassignment.plan.internal.targeted.TargetPlacement;
+import io.quorate.reassignment.plan.internal.totals.BytePlacement;
+import io.quorate.reassignment.plan.internal.totals.CountPlacement;
 import java.util.List;
 
 /**
- * Plans how to reach a goal with as few moves as possible, and says how few are possible.
+ * Plans how to reach a goal, and says how few moves could reach the same balance. By default it spreads each topic's replicas and leaders over the brokers: see {@link PlacementStrategy}.
  *
  * <p>A pure function: the same cluster and the same request give the same plan. Thread-safe. Changes nothing in the
  * cluster.
@@ -27,7 +36,7 @@ public final class ReassignmentPlanner {
             return ClusterReading.withGaps(plan(state.clusterId(), ReplicaMap.of(state), request), state);
         }
         ReplicaMap nothing = ReplicaMap.builder(List.of()).build();
-        Placement none = new Placement(nothing, PlacementSummary.nothing(), List.of(), unseen);
+        Placement none = Placement.failed(nothing, List.of(), unseen);
         return PlacementSummary.plan(state.clusterId(), nothing, request, none);
     }
 
@@ -41,9 +50,8 @@ public final class ReassignmentPlanner {
      */
     public static ReassignmentPlan plan(String clusterId, ReplicaMap cluster, ReassignmentRequest request) {
         List<PlanProblem> problems = RequestCheck.of(cluster, request);
-        Placement placement = problems.isEmpty()
-                ? place(cluster, request)
-                : new Placement(cluster, PlacementSummary.nothing(), List.of(), problems);
+        Placement placement =
+                problems.isEmpty() ? place(cluster, request) : Placement.failed(cluster, List.of(), problems);
         return PlacementSummary.plan(clusterId, cluster, request, placement);
     }
 
@@ -55,15 +63,33 @@ public final class ReassignmentPlanner {
         if (goal instanceof ReassignmentGoal.EvenLogDirs even) {
             return LogDirBalance.place(cluster, request, even.brokers());
         }
-        PlacementTask task = new PlacementTask(cluster, request);
+        PlacementTask task = new PlacementTask(cluster, request, cluster::with);
         if (goal.relieves()) {
             return Relief.place(task);
         }
-        if (goal instanceof ReassignmentGoal.BalanceLeaders || goal instanceof ReassignmentGoal.EvacuateLeadership) {
+        if (request.strategy() == PlacementStrategy.TOTALS_ONLY || cluster.partitionCount() == 0) {
+            return byTotals(task);
+        }
+        Placement spread = SpreadPlacement.place(task);
+        // Under tight limits the exact search may find room where single moves do not.
+        if (spread.problems().stream().anyMatch(PlanProblem.NoRoom.class::isInstance)) {
+            Placement tight = byTotals(task);
+            if (tight.problems().isEmpty()) {
+                return tight.withWarning(
+                        new PlanWarning(
+                                PlanWarning.Kind.BALANCE,
+                                "The limits leave no room to spread each topic, so this plan balances the brokers' totals only."));
+            }
+        }
+        return spread;
+    }
+
+    private static Placement byTotals(PlacementTask task) {
+        if (!task.copies()) {
             return LeaderGoals.place(task);
         }
         Placement placement =
-                request.weight() == BalanceWeight.BYTES ? BytePlacement.place(task) : CountPlacement.place(task);
+                task.request.weight() == BalanceWeight.BYTES ? BytePlacement.place(task) : CountPlacement.place(task);
         return LeaderGoals.after(task, placement);
     }
 }

@@ -36,7 +36,9 @@ public final class ReassignmentRequest {
         this.movement = builder.movement;
         this.weight = builder.weight;
         this.racks = builder.racks;
-        this.scope = builder.scope;
+        this.scope = goal instanceof ReassignmentGoal.MoveTopics move
+                ? builder.scope.and(move.topics()::contains)
+                : builder.scope;
         this.pinned = builder.pinned;
         this.excluded = Collections.unmodifiableSet(new TreeSet<>(builder.excluded));
         this.capacities = Collections.unmodifiableMap(new TreeMap<>(builder.capacities));
@@ -165,6 +167,7 @@ public final class ReassignmentRequest {
      */
     public Optional<Gap> omittedTopics(TopicVisibility visibility) {
         boolean namesTopics = goal instanceof ReassignmentGoal.ExplicitTarget
+                || goal instanceof ReassignmentGoal.MoveTopics
                 || (goal instanceof ReassignmentGoal.ChangeReplicationFactor change && change.replicationFactor() == 0);
         Set<String> hidden = visibility.hiddenTopics();
         // Topics outside the scope fill disks, too.
@@ -356,7 +359,7 @@ public final class ReassignmentRequest {
         }
 
         /**
-         * Sets how many steps the exact search may take before it gives the best it has, with a warning. If not set, as
+         * Sets how many steps the exact search of {@link PlacementStrategy#TOTALS_ONLY} may take before it gives the best it has, with a warning. If not set, as
          * many as the optimum needs below 200,000 replicas, and a bounded number above. A count, not a time, so that the
          * same input gives the same plan everywhere.
          *

@@ -222,12 +222,6 @@ public final class ReplicaMap {
         return logDirs == null ? -1 : logDirs[slot] - 1;
     }
 
-    /** Returns the partition that a slot is of. */
-    int partitionAt(int slot) {
-        int found = Arrays.binarySearch(firstSlot, slot);
-        return found < 0 ? -found - 2 : found;
-    }
-
     /**
      * Returns the size of a partition.
      *

@@ -1,11 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.plan;
 
+import io.quorate.reassignment.plan.internal.placement.BrokerRoles;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 
 /** What is wrong with a request before anything is placed: all of it, not only the first. */
 final class RequestCheck {
@@ -25,6 +28,7 @@ final class RequestCheck {
         check.goal();
         check.newBrokers();
         check.racks();
+        check.traffic();
         return List.copyOf(check.problems);
     }
 
@@ -43,6 +47,12 @@ final class RequestCheck {
             receives(replace.replacement());
         } else if (goal instanceof ReassignmentGoal.ChangeReplicationFactor change) {
             factors(change);
+        } else if (goal instanceof ReassignmentGoal.MoveTopics move) {
+            move.brokers().forEach(this::receives);
+            Set<String> unknown = new TreeSet<>(move.topics());
+            cluster.topics().forEach(topic -> unknown.remove(topic.name()));
+            unknown.forEach(topic -> problems.add(new PlanProblem.UnknownPartition(
+                    topic, "it is meant to move, and the cluster has no such topic.")));
         }
     }
 
@@ -80,6 +90,24 @@ final class RequestCheck {
                     -1,
                     "replicas may move onto new brokers only, and there is no broker without replicas."
                             + " Add brokers, or ask for FORCED_ONLY or FULL_BALANCE."));
+        }
+    }
+
+    private void traffic() {
+        Optional<TrafficRates> rates = request.traffic();
+        if (rates.isEmpty() && request.strategy() == PlacementStrategy.TRAFFIC_ONLY) {
+            problems.add(new PlanProblem.NotSeen(
+                    "the traffic", "TRAFFIC_ONLY needs rates. Set traffic(...) on the request."));
+        }
+        if (rates.isPresent()
+                && cluster.partitionCount() > 0
+                && IntStream.range(0, cluster.partitionCount())
+                        .mapToObj(cluster::name)
+                        .noneMatch(rates.get().rates()::containsKey)) {
+            problems.add(new PlanProblem.NotSeen(
+                    "the traffic",
+                    "none of the " + rates.get().rates().size()
+                            + " rates is for a partition of this cluster. Check where they come from."));
         }
     }
 

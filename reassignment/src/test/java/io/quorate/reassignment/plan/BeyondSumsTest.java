@@ -42,8 +42,11 @@ class BeyondSumsTest {
     void movesTheFewestOfAllPlansWithinTheSameRangeOfLoadsAlthoughSumsSayLess() {
         ReplicaMap map = striped(90);
 
-        ReassignmentPlan plan =
-                Clusters.plan(map, new ReassignmentGoal.Decommission(Set.of(0)), MovementPolicy.FULL_BALANCE);
+        ReassignmentPlan plan = Clusters.plan(
+                map,
+                Clusters.byTotals(new ReassignmentGoal.Decommission(Set.of(0)))
+                        .movement(MovementPolicy.FULL_BALANCE)
+                        .build());
 
         assertThat(plan.bound().proof()).isEqualTo(MovementBound.Proof.FLOW_DUAL);
         assertThat(plan.bound().gap()).isZero();
@@ -65,7 +68,11 @@ class BeyondSumsTest {
         }
         ReplicaMap map = builder.build();
 
-        ReassignmentPlan plan = Clusters.plan(map, new ReassignmentGoal.Rebalance(), MovementPolicy.FULL_BALANCE);
+        ReassignmentPlan plan = Clusters.plan(
+                map,
+                Clusters.byTotals(new ReassignmentGoal.Rebalance())
+                        .movement(MovementPolicy.FULL_BALANCE)
+                        .build());
 
         // 975 replicas on 30 brokers: some hold 33, the others 32.
         assertThat(Clusters.loads(plan)).hasSize(30).containsOnly(32, 33);
@@ -106,7 +113,11 @@ class BeyondSumsTest {
         IntStream.range(0, 20).forEach(partition -> builder.partition(1, partition % 2));
         ReplicaMap map = builder.build();
 
-        ReassignmentPlan plan = Clusters.plan(map, new ReassignmentGoal.Rebalance(), MovementPolicy.NEW_BROKERS_ONLY);
+        ReassignmentPlan plan = Clusters.plan(
+                map,
+                Clusters.byTotals(new ReassignmentGoal.Rebalance())
+                        .movement(MovementPolicy.NEW_BROKERS_ONLY)
+                        .build());
 
         assertThat(Clusters.loads(plan)).hasSize(5).allMatch(replicas -> replicas >= 60 / 7);
         assertThat(plan.verify(map).findings()).isEmpty();

@@ -37,6 +37,10 @@ final class Clusters {
         return builder.build();
     }
 
+    static ReassignmentRequest.Builder byTotals(ReassignmentGoal goal) {
+        return ReassignmentRequest.builder(goal).strategy(PlacementStrategy.TOTALS_ONLY);
+    }
+
     static ReassignmentPlan plan(ReplicaMap map, ReassignmentGoal goal) {
         return plan(map, ReassignmentRequest.of(goal));
     }

@@ -24,7 +24,9 @@ class LeaderGoalsTest {
     void newBrokerLeadsItsShareAndNoMore() {
         for (int partitions = 4; partitions <= 60; partitions++) {
             ReassignmentPlan plan = Clusters.plan(
-                    Clusters.of(striped(partitions, 3), 1, 4), new ReassignmentGoal.AddBrokers(Set.of(4)));
+                    Clusters.of(striped(partitions, 3), 1, 4),
+                    Clusters.byTotals(new ReassignmentGoal.AddBrokers(Set.of(4)))
+                            .build());
 
             int floor = partitions / 4;
             int ceiling = (partitions + 3) / 4;
@@ -51,8 +53,9 @@ class LeaderGoalsTest {
         // 0 goes, and 3 takes its places; then 1 leads too much, and 2 and 3 too little.
         ReassignmentPlan plan = Clusters.plan(
                 Clusters.of("0,1 / 0,2 / 1,2 / 1,2", 0, 3),
-                new ReassignmentGoal.Decommission(Set.of(0)),
-                MovementPolicy.FULL_BALANCE);
+                Clusters.byTotals(new ReassignmentGoal.Decommission(Set.of(0)))
+                        .movement(MovementPolicy.FULL_BALANCE)
+                        .build());
 
         assertThat(Clusters.leaders(plan).subList(1, 4)).containsExactlyInAnyOrderElementsOf(List.of(1, 1, 2));
         assertThat(changedLeaders(plan)).isEqualTo(2);

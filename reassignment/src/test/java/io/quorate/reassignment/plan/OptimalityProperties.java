@@ -30,7 +30,7 @@ class OptimalityProperties {
             ReassignmentRequest.PartitionFilter pin = (topic, partition) ->
                     pins > 0 && Math.floorMod(topic.hashCode() * 31 + partition + salt, pins) == 0;
             RackRule rule = random.nextInt(4) == 0 ? RackRule.IGNORE : RackRule.BEST_EFFORT;
-            ReassignmentRequest request = ReassignmentRequest.builder(goal)
+            ReassignmentRequest request = Clusters.byTotals(goal)
                     .movement(policy)
                     .racks(rule)
                     .pin(pin)

@@ -140,12 +140,12 @@ class PlacementRulesTest {
 
         ReassignmentPlan plan = Clusters.plan(
                 map,
-                ReassignmentRequest.builder(new Rebalance())
+                Clusters.byTotals(new Rebalance())
                         .topics(topic -> topic.equals("free"))
                         .build());
         ReassignmentPlan pinned = Clusters.plan(
                 map,
-                ReassignmentRequest.builder(new Rebalance())
+                Clusters.byTotals(new Rebalance())
                         .pin((topic, partition) -> true)
                         .build());
 
@@ -171,7 +171,8 @@ class PlacementRulesTest {
     void newBrokersAreFilledAndNobodyElse() {
         ReplicaMap map = Clusters.of(String.join(" / ", Collections.nCopies(6, "0,1")), 0, 2);
 
-        ReassignmentPlan plan = Clusters.plan(map, new AddBrokers(Set.of(2)));
+        ReassignmentPlan plan =
+                Clusters.plan(map, Clusters.byTotals(new AddBrokers(Set.of(2))).build());
 
         assertThat(plan.after().loads()).extracting(BrokerLoad::replicas).containsExactly(4, 4, 4);
         assertThat(plan.bound())
@@ -184,7 +185,9 @@ class PlacementRulesTest {
     void newBrokersTakeFromTheFullestWhereTheyCannotTakeAllThatIsTooMuch() {
         String hot = String.join(" / ", Collections.nCopies(9, "0")) + " / 1";
 
-        ReassignmentPlan plan = Clusters.plan(Clusters.of(hot, 0, 2), new AddBrokers(Set.of(2)));
+        ReassignmentPlan plan = Clusters.plan(
+                Clusters.of(hot, 0, 2),
+                Clusters.byTotals(new AddBrokers(Set.of(2))).build());
 
         assertThat(plan.after().loads()).extracting(BrokerLoad::replicas).containsExactly(6, 1, 3);
     }
@@ -199,7 +202,8 @@ class PlacementRulesTest {
                 .partition(7, 0)
                 .build();
 
-        ReassignmentPlan plan = Clusters.plan(map, new Rebalance());
+        ReassignmentPlan plan =
+                Clusters.plan(map, Clusters.byTotals(new Rebalance()).build());
 
         assertThat(plan.bound())
                 .extracting(MovementBound::bytes, MovementBound::bytesLowerBound)
@@ -308,10 +312,7 @@ class PlacementRulesTest {
         boolean ended = IntStream.range(0, 300)
                 .mapToObj(seed -> new RandomCluster(seed, 8, 12).map)
                 .map(map -> Clusters.plan(
-                        map,
-                        ReassignmentRequest.builder(new Rebalance())
-                                .searchSteps(0)
-                                .build()))
+                        map, Clusters.byTotals(new Rebalance()).searchSteps(0).build()))
                 .anyMatch(plan -> plan.warnings().stream()
                         .anyMatch(warning -> warning.kind() == PlanWarning.Kind.BUDGET
                                 && plan.bound().gap() > 0));

@@ -37,7 +37,8 @@ class PlanTextTest {
         ReplicaMap map = Clusters.of("0/1", 0, 1);
 
         assertThat(Clusters.plan(map, new ReassignmentGoal.Rebalance()).describe())
-                .isEqualTo("Nothing to do. Every broker holds its share: no move makes the balance better.");
+                .isEqualTo(
+                        "Nothing to do. No move that the request allows brings the brokers noticeably closer to their shares.");
         assertThat(Clusters.plan(map, new ReassignmentGoal.Decommission(Set.of(7)))
                         .describe())
                 .startsWith("There is no valid plan:\n  Broker 7");

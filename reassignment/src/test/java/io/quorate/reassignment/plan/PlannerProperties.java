@@ -3,6 +3,7 @@ package io.quorate.reassignment.plan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.reassignment.plan.internal.placement.PlacementTask;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
@@ -24,7 +25,7 @@ class PlannerProperties {
     @Property(tries = TRIES)
     void isNeverInvalidWhateverIsAskedFor(@ForAll long seed) {
         RandomCluster cluster = new RandomCluster(seed, 30, 60);
-        ReassignmentRequest request = anything(cluster);
+        ReassignmentRequest request = anything(cluster).build();
 
         ReassignmentPlan plan = Clusters.plan(cluster.map, request);
 
@@ -38,7 +39,7 @@ class PlannerProperties {
     @Property(tries = TRIES)
     void hasNothingToDoASecondTime(@ForAll long seed) {
         RandomCluster cluster = new RandomCluster(seed, 20, 60);
-        ReassignmentRequest request = anything(cluster);
+        ReassignmentRequest request = anything(cluster).build();
         ReassignmentPlan first = Clusters.plan(cluster.map, request);
 
         ReassignmentPlan second = Clusters.plan(first.after(), request);
@@ -63,7 +64,7 @@ class PlannerProperties {
     @Property(tries = TRIES)
     void isTheSameEachTime(@ForAll long seed) {
         RandomCluster cluster = new RandomCluster(seed, 20, 60);
-        ReassignmentRequest request = anything(cluster);
+        ReassignmentRequest request = anything(cluster).build();
 
         assertThat(Clusters.replicas(Clusters.plan(new RandomCluster(seed, 20, 60).map, request)))
                 .isEqualTo(Clusters.replicas(Clusters.plan(cluster.map, request)));
@@ -77,8 +78,11 @@ class PlannerProperties {
                 IntStream.range(0, cluster.map.brokers().size()).boxed().toList());
         Collections.shuffle(names, random);
 
-        ReassignmentPlan plan = Clusters.plan(cluster.map, new ReassignmentGoal.Rebalance());
-        ReassignmentPlan renamed = Clusters.plan(renamed(cluster.map, names, random), new ReassignmentGoal.Rebalance());
+        ReassignmentPlan plan = Clusters.plan(
+                cluster.map, Clusters.byTotals(new ReassignmentGoal.Rebalance()).build());
+        ReassignmentPlan renamed = Clusters.plan(
+                renamed(cluster.map, names, random),
+                Clusters.byTotals(new ReassignmentGoal.Rebalance()).build());
 
         assertThat(renamed.bound().moves()).isEqualTo(plan.bound().moves());
         assertThat(renamed.bound().movesLowerBound()).isEqualTo(plan.bound().movesLowerBound());
@@ -219,7 +223,7 @@ class PlannerProperties {
 
         ReassignmentPlan plan = Clusters.plan(
                 builder.build(),
-                ReassignmentRequest.builder(new ReassignmentGoal.Rebalance())
+                Clusters.byTotals(new ReassignmentGoal.Rebalance())
                         .weight(BalanceWeight.BYTES)
                         .build());
 
@@ -236,14 +240,14 @@ class PlannerProperties {
     }
 
     private static boolean emptied(ReplicaMap before, ReassignmentPlan plan, ReassignmentRequest request) {
-        boolean[] keeps = BrokerRoles.of(before, request).keeps();
+        boolean[] keeps = new PlacementTask(before, request, before::with).keeps;
         return IntStream.range(0, keeps.length)
                 .anyMatch(broker -> keeps[broker]
                         && before.loads().get(broker).replicas() > 0
                         && plan.after().loads().get(broker).replicas() == 0);
     }
 
-    private static ReassignmentRequest anything(RandomCluster cluster) {
+    static ReassignmentRequest.Builder anything(RandomCluster cluster) {
         Random random = cluster.random;
         int brokers = cluster.map.brokers().size();
         int one = random.nextInt(brokers);
@@ -256,6 +260,8 @@ class PlannerProperties {
                 new ReassignmentGoal.AddBrokers(Set.of(one)),
                 new ReassignmentGoal.ChangeReplicationFactor(1 + random.nextInt(4), Map.of()),
                 new ReassignmentGoal.BalanceLeaders(),
+                ReassignmentGoal.moveTopics(
+                        Set.of("t000"), one, other, random.nextInt(brokers), random.nextInt(brokers)),
                 new ReassignmentGoal.RelieveBrokers(1 + random.nextDouble()),
                 new ReassignmentGoal.EvacuateLeadership(Set.of(one)));
         ReassignmentRequest.Builder request = ReassignmentRequest.builder(goals.get(random.nextInt(goals.size())));
@@ -264,6 +270,9 @@ class PlannerProperties {
         }
         request.racks(List.of(RackRule.values()).get(random.nextInt(3)));
         request.weight(random.nextInt(3) == 0 ? BalanceWeight.BYTES : BalanceWeight.COUNT);
+        request.strategy(
+                List.of(PlacementStrategy.SPREAD_TOPICS, PlacementStrategy.SPREAD_TOPICS, PlacementStrategy.TOTALS_ONLY)
+                        .get(random.nextInt(3)));
         int salt = random.nextInt(4);
         if (random.nextInt(4) == 0) {
             request.topics(topic -> topic.hashCode() % 4 != salt);
@@ -278,7 +287,7 @@ class PlannerProperties {
         if (random.nextInt(8) == 0) {
             request.maxReplicasPerBroker(5 + random.nextInt(40));
         }
-        return request.build();
+        return request;
     }
 
     private static List<Integer> counts(ReplicaMap map) {

@@ -12,7 +12,7 @@ import java.util.OptionalLong;
  * fullest one must have the room. It passes over those that are cordoned, unless all are ({@code LogManager.nextLogDirs} of
  * 4.3.1). A full log dir goes offline with everything in it.
  */
-final class DiskRoom {
+public final class DiskRoom {
     private DiskRoom() {}
 
     /**

@@ -1,0 +1,64 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.reassignment.plan.internal.spread;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+
+/** How uneven a placement is, in order of priority. It keeps the planner from changing a cluster for a gain that is too small to matter. */
+final class Imbalance {
+    /** A broker must get this much of its share closer to its band. */
+    private static final double NOTICEABLE = 0.02;
+
+    private final long topics;
+    private final double counts;
+    private final List<double[]> distances;
+
+    private Imbalance(long topics, double counts, List<Load> loads) {
+        this.topics = topics;
+        this.counts = counts;
+        this.distances = loads.stream().map(Load::distances).toList();
+    }
+
+    /** What only copies can improve, once the leaders are as good as they can be without. */
+    static Imbalance ofReplicas(Layout layout, Objective objective) {
+        List<Load> loads = new ArrayList<>(objective.traffic);
+        loads.add(objective.disk);
+        if (!objective.evenReplicas) {
+            loads.add(objective.replicaCount);
+        }
+        return new Imbalance(
+                objective.spreadsTopics ? layout.replicaPenalty() : 0,
+                objective.evenReplicas ? objective.replicaCount.penalty() : 0,
+                loads);
+    }
+
+    /** Sizes do not count: they are only a hint of traffic, and they change all the time. */
+    static Imbalance ofLeaders(Layout layout, Objective objective) {
+        return new Imbalance(
+                objective.spreadsTopics ? layout.leaderPenalty() : 0,
+                objective.evenLeaders ? objective.leaderCount.penalty() : 0,
+                objective.traffic);
+    }
+
+    boolean isClearlyLessThan(Imbalance before, int partitions) {
+        // The search is not exact, and may find a few more in a large cluster each time that it runs.
+        int noise = partitions / 500;
+        if (Math.abs(topics - before.topics) > noise) {
+            return topics < before.topics;
+        }
+        if (Math.abs(counts - before.counts) > noise) {
+            return counts < before.counts;
+        }
+        double gain = 0;
+        for (int load = 0; load < distances.size(); load++) {
+            gain += norm(before.distances.get(load)) - norm(distances.get(load));
+        }
+        return gain > NOTICEABLE;
+    }
+
+    private static double norm(double[] distances) {
+        return Math.sqrt(
+                Arrays.stream(distances).map(distance -> distance * distance).sum());
+    }
+}

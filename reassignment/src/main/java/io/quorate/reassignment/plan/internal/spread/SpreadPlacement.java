@@ -1,0 +1,173 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.reassignment.plan.internal.spread;
+
+import io.quorate.reassignment.plan.BalanceWeight;
+import io.quorate.reassignment.plan.ReassignmentGoal;
+import io.quorate.reassignment.plan.ReplicaMap;
+import io.quorate.reassignment.plan.internal.placement.BrokerHeaps;
+import io.quorate.reassignment.plan.internal.placement.Drops;
+import io.quorate.reassignment.plan.internal.placement.HoleFilling;
+import io.quorate.reassignment.plan.internal.placement.Placement;
+import io.quorate.reassignment.plan.internal.placement.PlacementFindings;
+import io.quorate.reassignment.plan.internal.placement.PlacementTask;
+import io.quorate.reassignment.plan.internal.placement.ReplicaOrder;
+import io.quorate.reassignment.plan.internal.placement.ReplicaSlots;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The default planner. It gives every broker its share of <em>each topic</em>. The partitions of a topic usually carry similar traffic
+ * and different topics do not, so that balances traffic without knowing it.
+ *
+ * <ol>
+ *   <li>{@link Drops} and {@link HoleFilling} make the moves that are forced. From here on the placement is valid, and {@link MoveRules}
+ *       keeps it so.
+ *   <li>{@link Objective} gives each load of each broker a band around its share. Being outside costs the square of the distance.
+ *   <li>{@link Search} improves one partition at a time ({@link Sweep}). A copied byte has a price, which falls from pass to pass. So
+ *       leader changes come before copies, and copies come in the order of their gain per byte.
+ *   <li>Then the cost of uneven counts rises until each topic's spread outweighs the brokers' totals, and those outweigh bytes. {@link
+ *       Chains} finishes what single changes cannot, and {@link Detours} saves copies that cancel each other out.
+ *   <li>{@link Imbalance} discards a result that is hardly better than the cluster is.
+ *   <li>{@link FailoverOrder} orders the followers, and {@link SpreadBound} says how few copies were possible.
+ * </ol>
+ *
+ * <h2>Example</h2>
+ *
+ * <p>Broker 4 joins brokers 1 to 3. Topic {@code orders} has four partitions of 10 GB, and {@code idle} four empty ones, all with three
+ * replicas. The new broker's share is 6 of the 24 replicas. By totals alone, the cheapest six are four of {@code idle} and two of {@code
+ * orders}. By topic, its share is 3 of the 12 replicas and 1 of the 4 leaders of each:
+ *
+ * <pre>
+ *                  replicas (leaders) before     replicas (leaders) after
+ *   broker          1      2      3     4         1      2      3      4
+ *   orders        4 (2)  4 (1)  4 (1)   0       3 (1)  3 (1)  3 (1)  3 (1)
+ *   idle          4 (1)  4 (2)  4 (1)   0       3 (1)  3 (1)  3 (1)  3 (1)
+ * </pre>
+ *
+ * <p>The first replica of {@code orders} that moves takes broker 1 from 1 above its band to 0, and broker 4 from 3 below to 2 below. That
+ * lowers the squared distances from 1 + 9 to 0 + 4. The second gains 4 and the third 2. A fourth would put two brokers outside their
+ * bands, so it is not made. The plan has six moves, as few as by totals, and broker 4 gets a quarter of the traffic, not a sixth.
+ */
+public final class SpreadPlacement {
+    private final PlacementTask task;
+    private final PlacementFindings findings = new PlacementFindings();
+
+    private SpreadPlacement(PlacementTask task) {
+        this.task = task;
+    }
+
+    public static Placement place(PlacementTask task) {
+        SpreadPlacement planner = new SpreadPlacement(task);
+        return task.copies() ? planner.placeReplicas() : planner.placeLeaders();
+    }
+
+    /** Chooses other receivers and leaders for the replicas that a relief moves. Each broker gets at most {@code room} more bytes. */
+    public static ReplicaMap spread(ReplicaSlots slots, long[] room) {
+        Run run = Run.of(slots, room);
+        run.moveReplicas();
+        return run.finish();
+    }
+
+    private Placement placeLeaders() {
+        Run run = Run.of(new ReplicaSlots(task), null);
+        ReplicaMap after = run.reorder();
+        SpreadWarnings.add(run.layout, run.objective, findings);
+        return new Placement(after, Placement.NO_MOVES, findings.warnings(), List.of());
+    }
+
+    private Placement placeReplicas() {
+        ReplicaSlots slots = new ReplicaSlots(task);
+        if (task.request.weight() == BalanceWeight.BYTES) {
+            findings.sizes(task.cluster);
+        }
+        Drops drops = new Drops(slots);
+        drops.run();
+        BrokerHeaps emptiest = new BrokerHeaps(
+                task,
+                broker -> slots.count(broker) < task.brokerCap ? slots.count(broker) / task.capacity[broker] : 1e300);
+        new HoleFilling(slots, emptiest, findings).run();
+        if (findings.areFatal()) {
+            return failed();
+        }
+        Run run = Run.of(slots, null);
+        boolean isForced = run.layout.open.stream().anyMatch(run.layout::isChanged);
+        if (!run.objective.traffic.isEmpty()) {
+            run.search.balanceLeaders();
+        }
+        Imbalance before = Imbalance.ofReplicas(run.layout, run.objective);
+        run.moveReplicas();
+        ReplicaMap after;
+        if (isForced || Imbalance.ofReplicas(run.layout, run.objective).isClearlyLessThan(before, run.order.length)) {
+            after = run.finish();
+        } else {
+            run = Run.of(new ReplicaSlots(task), null);
+            after = run.reorder();
+        }
+        findings.racks(run.layout.slots);
+        findings.replicasPerBroker(run.layout.slots);
+        if (findings.areFatal()) {
+            return failed();
+        }
+        SpreadWarnings.add(run.layout, run.objective, findings);
+        return new Placement(after, SpreadBound.of(run.layout, run.objective, drops), findings.warnings(), List.of());
+    }
+
+    private Placement failed() {
+        return Placement.failed(task.cluster, findings.warnings(), findings.problems());
+    }
+
+    /** A search from one placement. */
+    private record Run(Layout layout, Objective objective, MoveRules rules, Search search, int[] order) {
+        static Run of(ReplicaSlots slots, long @Nullable [] room) {
+            Layout layout = new Layout(slots);
+            Objective objective = new Objective(layout);
+            int[] order = Search.order(layout, objective);
+            MoveRules rules = new MoveRules(slots, room);
+            return new Run(layout, objective, rules, Search.of(layout, objective, rules, order), order);
+        }
+
+        /** Changes leaders only, if that is worth it. */
+        ReplicaMap reorder() {
+            Imbalance before = Imbalance.ofLeaders(layout, objective);
+            search.balanceLeaders();
+            ReplicaMap after = finish();
+            boolean isAsked = layout.task.request.goal() instanceof ReassignmentGoal.EvacuateLeadership;
+            return isAsked || Imbalance.ofLeaders(layout, objective).isClearlyLessThan(before, order.length)
+                    ? after
+                    : layout.task.cluster;
+        }
+
+        void moveReplicas() {
+            search.balanceReplicas();
+            Counted replicas = new Counted.Replicas(layout, objective, rules);
+            chain(replicas, objective.evenReplicas);
+            new Detours(layout, objective, replicas).remove();
+        }
+
+        private void chain(Counted counted, boolean evensTotals) {
+            Chains chains = new Chains(layout, counted);
+            if (objective.spreadsTopics) {
+                chains.spreadTopics(order);
+            }
+            if (evensTotals) {
+                search.evenTotals(counted.totals());
+                chains.evenTotals(order);
+            }
+        }
+
+        ReplicaMap finish() {
+            ReplicaMap placed = layout.slots.result();
+            if (layout.task.keepsOrder()) {
+                return placed;
+            }
+            search.spreadLeaders();
+            chain(new Counted.Leaders(layout, objective), objective.evenLeaders);
+            ReplicaOrder lists = ReplicaOrder.of(placed);
+            for (int partition : order) {
+                lists.bringToFront(partition, layout.leader[partition]);
+            }
+            new FailoverOrder(layout, objective, lists).run(order);
+            return layout.task.with(lists.firstSlot, lists.slots);
+        }
+    }
+}

@@ -1,0 +1,81 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.reassignment.plan.internal.spread;
+
+import io.quorate.reassignment.plan.BalanceWeight;
+import io.quorate.reassignment.plan.MovementPolicy;
+import io.quorate.reassignment.plan.PlanWarning;
+import io.quorate.reassignment.plan.ReassignmentGoal;
+import io.quorate.reassignment.plan.internal.placement.PlacementFindings;
+import io.quorate.reassignment.plan.internal.placement.PlacementTask;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.DoubleSummaryStatistics;
+import java.util.IntSummaryStatistics;
+import java.util.Locale;
+import java.util.stream.IntStream;
+
+/** Says where a plan misses the balance that its request asks for. */
+final class SpreadWarnings {
+    private static final double TOO_BUSY = 1.2;
+
+    private SpreadWarnings() {}
+
+    private static void traffic(Layout layout, Objective objective, PlacementFindings findings) {
+        Load out = objective.outbound;
+        IntStream.range(0, out.total.length)
+                .filter(broker -> !objective.traffic.isEmpty()
+                        && out.share[broker] > 0
+                        && out.total[broker] > TOO_BUSY * out.share[broker])
+                .boxed()
+                .max(Comparator.comparingDouble(broker -> out.total[broker] / out.share[broker]))
+                .ifPresent(broker -> findings.warn(
+                        PlanWarning.Kind.BALANCE,
+                        String.format(
+                                Locale.ROOT,
+                                "Broker %d still sends %.1f times its share of bytes: single partitions are too busy, or the request does not let enough of them move.",
+                                layout.task.cluster.brokers().get(broker).id(),
+                                out.total[broker] / out.share[broker])));
+    }
+
+    static void add(Layout layout, Objective objective, PlacementFindings findings) {
+        PlacementTask task = layout.task;
+        traffic(layout, objective, findings);
+        // Named topics are not expected to even out what other topics leave.
+        if (!task.copies()
+                || task.request.goal() instanceof ReassignmentGoal.MoveTopics
+                || task.request.movement() == MovementPolicy.FORCED_ONLY) {
+            return;
+        }
+        int[] receivers = IntStream.range(0, task.brokerCount())
+                .filter(broker -> task.receives[broker])
+                .toArray();
+        Load count = objective.replicaCount;
+        if (objective.evenReplicas && Arrays.stream(receivers).anyMatch(broker -> count.excess(broker) != 0)) {
+            IntSummaryStatistics counts =
+                    Arrays.stream(receivers).map(layout.slots::count).summaryStatistics();
+            findings.warn(
+                    PlanWarning.Kind.BALANCE,
+                    "Brokers that may receive replicas end with " + counts.getMin() + " to " + counts.getMax()
+                            + ", which is not their share: spreading each topic comes first, and"
+                            + " partitions that are pinned, out of scope or limited do not move.");
+        }
+        if (objective.spreadsTopics && task.request.weight() == BalanceWeight.BYTES) {
+            Load disk = objective.disk;
+            DoubleSummaryStatistics usage = Arrays.stream(receivers)
+                    .filter(broker -> disk.share[broker] > 0)
+                    .mapToDouble(broker -> disk.total[broker] / disk.share[broker])
+                    .summaryStatistics();
+            if (Math.max(1 - usage.getMin(), usage.getMax() - 1)
+                    > task.request.limits().byteTolerance()) {
+                findings.warn(
+                        PlanWarning.Kind.BALANCE,
+                        String.format(
+                                Locale.ROOT,
+                                "Brokers end with %.1f %% to %.1f %% of their share of bytes, outside the tolerance: spreading each topic comes first,"
+                                        + " partitions are not divisible, and those that are pinned, out of scope or limited do not move.",
+                                100 * usage.getMin(),
+                                100 * usage.getMax()));
+            }
+        }
+    }
+}

@@ -1,0 +1,149 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.reassignment.plan.internal.targeted;
+
+import io.quorate.reassignment.plan.LogDirMove;
+import io.quorate.reassignment.plan.LogDirRoom;
+import io.quorate.reassignment.plan.PlacementBroker;
+import io.quorate.reassignment.plan.PlanWarning;
+import io.quorate.reassignment.plan.ReassignmentRequest;
+import io.quorate.reassignment.plan.ReplicaMap;
+import io.quorate.reassignment.plan.internal.placement.Placement;
+import io.quorate.reassignment.plan.internal.placement.PlacementTask;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.TopicPartition;
+
+/**
+ * Moves replicas between the log dirs of a broker until none holds more than its share and the tolerance. The share goes by the
+ * size of the disks where it is known. Nothing crosses the network, and as few bytes are copied as can be found ({@link Cover}).
+ */
+public final class LogDirBalance {
+    private final ReplicaMap cluster;
+    private final ReassignmentRequest request;
+    private final Shedding shedding = new Shedding();
+    private final List<LogDirMove> moves = new ArrayList<>();
+    private final TreeSet<Integer> named = new TreeSet<>();
+    private final TreeSet<Integer> stay = new TreeSet<>();
+
+    private LogDirBalance(ReplicaMap cluster, ReassignmentRequest request) {
+        this.cluster = cluster;
+        this.request = request;
+    }
+
+    public static Placement place(ReplicaMap cluster, ReassignmentRequest request, Set<Integer> brokers) {
+        LogDirBalance balance = new LogDirBalance(cluster, request);
+        List<List<Integer>> slots = balance.slots(brokers);
+        for (int broker = 0; broker < slots.size(); broker++) {
+            balance.even(broker, slots.get(broker));
+        }
+        List<PlanWarning> warnings = balance.stay.isEmpty()
+                ? List.of()
+                : List.of(new PlanWarning(
+                        PlanWarning.Kind.BALANCE,
+                        "Brokers " + balance.stay
+                                + " keep a log dir above its share: partitions are not divisible, and what is"
+                                + " pinned stays."));
+        return new Placement(
+                cluster, balance.shedding.bound(List.copyOf(balance.named)), warnings, List.of(), balance.moves);
+    }
+
+    /** The replicas of each broker that is asked for. */
+    private List<List<Integer>> slots(Set<Integer> brokers) {
+        List<List<Integer>> slots = new ArrayList<>();
+        for (PlacementBroker broker : cluster.brokers()) {
+            boolean wanted = (brokers.isEmpty() || brokers.contains(broker.id()))
+                    && broker.status() != PlacementBroker.Status.OFFLINE
+                    && broker.logDirs().size() > 1;
+            slots.add(wanted ? new ArrayList<>() : List.of());
+        }
+        for (int partition = 0; partition < cluster.partitionCount(); partition++) {
+            for (int slot = cluster.firstSlot(partition); slot < cluster.firstSlot(partition + 1); slot++) {
+                int broker = cluster.brokerAt(slot);
+                if (cluster.logDirAt(slot) >= 0 && slots.get(broker) instanceof ArrayList<Integer> known) {
+                    known.add(slot);
+                }
+            }
+        }
+        return slots;
+    }
+
+    private void even(int broker, List<Integer> slots) {
+        PlacementBroker found = cluster.brokers().get(broker);
+        long[] room = room(found.logDirs(), slots);
+        IntStream.range(0, room.length)
+                .filter(dir -> room[dir] < 0)
+                .boxed()
+                .sorted(Comparator.comparing(dir -> room[dir]))
+                .toList()
+                .forEach(dir -> {
+                    int[] there = slots.stream()
+                            .filter(slot -> cluster.logDirAt(slot) == dir && size(slot) > 0 && mayMove(slot))
+                            .sorted(Comparator.comparing(this::size))
+                            .mapToInt(Integer::intValue)
+                            .toArray();
+                    long[] sizes = Arrays.stream(there).mapToLong(this::size).toArray();
+                    long left = shedding.shed(there, sizes, -room[dir], slot -> move(slot, found, room));
+                    named.add(found.id());
+                    if (left > 0) {
+                        stay.add(found.id());
+                    }
+                });
+    }
+
+    /** How many bytes each log dir may get, below 0 if it has to give; those that are cordoned do neither. */
+    private long[] room(List<LogDirRoom> dirs, List<Integer> slots) {
+        boolean sized = dirs.stream().allMatch(dir -> dir.totalBytes().isPresent());
+        double[] weight = dirs.stream()
+                .mapToDouble(
+                        dir -> dir.cordoned() ? 0 : sized ? dir.totalBytes().orElse(0) : 1)
+                .toArray();
+        long[] bytes = new long[dirs.size()];
+        slots.forEach(slot -> bytes[cluster.logDirAt(slot)] += size(slot));
+        long all = IntStream.range(0, bytes.length)
+                .filter(dir -> weight[dir] > 0)
+                .mapToLong(dir -> bytes[dir])
+                .sum();
+        double most = all / Arrays.stream(weight).sum() * (1 + request.limits().byteTolerance());
+        long[] room = new long[dirs.size()];
+        for (int dir = 0; dir < room.length; dir++) {
+            OptionalLong usable = dirs.get(dir).usableBytes();
+            long free = usable.isPresent() ? usable.getAsLong() - usable.getAsLong() / 10 : Long.MAX_VALUE;
+            room[dir] = weight[dir] > 0 ? Math.min((long) (most * weight[dir]) - bytes[dir], free) : 0;
+        }
+        return room;
+    }
+
+    private boolean move(int slot, PlacementBroker broker, long[] room) {
+        int to = 0;
+        for (int dir = 1; dir < room.length; dir++) {
+            to = room[dir] > room[to] ? dir : to;
+        }
+        if (room[to] < size(slot)) {
+            return false;
+        }
+        room[to] -= size(slot);
+        TopicPartition name = cluster.name(PlacementTask.partitionAt(cluster, slot));
+        moves.add(new LogDirMove(
+                name.topic(),
+                name.partition(),
+                broker.id(),
+                broker.logDirs().get(to).path()));
+        return true;
+    }
+
+    private long size(int slot) {
+        return Math.max(0, cluster.size(PlacementTask.partitionAt(cluster, slot)));
+    }
+
+    private boolean mayMove(int slot) {
+        int partition = PlacementTask.partitionAt(cluster, slot);
+        ReplicaMap.Topic topic = cluster.topics().get(cluster.topicOf(partition));
+        return request.inScope(topic.name()) && !request.isPinned(topic.name(), partition - topic.firstPartition());
+    }
+}

@@ -1,0 +1,210 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.reassignment.plan.internal.targeted;
+
+import io.quorate.reassignment.plan.LogDirRoom;
+import io.quorate.reassignment.plan.PlacementStrategy;
+import io.quorate.reassignment.plan.PlanProblem;
+import io.quorate.reassignment.plan.PlanWarning;
+import io.quorate.reassignment.plan.ReassignmentGoal;
+import io.quorate.reassignment.plan.ReplicaMap;
+import io.quorate.reassignment.plan.internal.placement.BrokerHeaps;
+import io.quorate.reassignment.plan.internal.placement.Placement;
+import io.quorate.reassignment.plan.internal.placement.PlacementFindings;
+import io.quorate.reassignment.plan.internal.placement.PlacementTask;
+import io.quorate.reassignment.plan.internal.placement.ReplicaSlots;
+import io.quorate.reassignment.plan.internal.spread.SpreadPlacement;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
+
+/**
+ * Takes replicas from brokers, or disks, that are above a limit, to brokers that stay below it. Nothing else moves, and nobody
+ * gets more than the limit. The fullest give first, each the replicas that hold the fewest bytes and are enough ({@link Cover}).
+ */
+public final class Relief {
+    private final PlacementTask task;
+    private final ReplicaSlots slots;
+    private final PlacementFindings findings = new PlacementFindings();
+
+    /** Where the units of each broker begin: a unit is a log dir, or the broker. */
+    private final int[] firstUnit;
+
+    /** The bytes that each unit has above the limit, or 0. */
+    private final long[] above;
+
+    /** The bytes that each broker may get. */
+    private final long[] room;
+
+    private Relief(PlacementTask task) {
+        this.task = task;
+        this.slots = new ReplicaSlots(task);
+        this.room = new long[task.brokerCount()];
+        this.firstUnit = new int[task.brokerCount() + 1];
+        boolean disks = task.request.goal() instanceof ReassignmentGoal.RelieveDisks;
+        for (int broker = 0; broker < room.length; broker++) {
+            firstUnit[broker + 1] = firstUnit[broker] + (disks ? dirs(broker).size() : 1);
+        }
+        this.above = new long[firstUnit[room.length]];
+    }
+
+    public static Placement place(PlacementTask task) {
+        Relief relief = new Relief(task);
+        return task.request.goal() instanceof ReassignmentGoal.RelieveDisks disks
+                ? relief.disks(disks.mostUsed())
+                : relief.brokers(((ReassignmentGoal.RelieveBrokers) task.request.goal()).mostOfShare());
+    }
+
+    private List<LogDirRoom> dirs(int broker) {
+        return task.cluster.brokers().get(broker).logDirs();
+    }
+
+    private Placement disks(double mostUsed) {
+        boolean known = false;
+        for (int broker = 0; broker < room.length; broker++) {
+            room[broker] = dirs(broker).isEmpty() ? 0 : Long.MAX_VALUE;
+            for (int dir = 0; dir < dirs(broker).size(); dir++) {
+                OptionalLong left = roomUpTo(dirs(broker).get(dir), mostUsed);
+                known |= left.isPresent();
+                above[firstUnit[broker] + dir] = Math.max(0, -left.orElse(0));
+                // A broker chooses the log dir by itself, so each must have room. One that is cordoned gets nothing.
+                if (!dirs(broker).get(dir).cordoned()) {
+                    room[broker] = Math.min(room[broker], Math.max(0, left.orElse(0)));
+                }
+            }
+        }
+        return known
+                ? shed()
+                : failed(List.of(new PlanProblem.NotSeen(
+                        "the sizes of disks",
+                        "no broker tells how large its disks are (Kafka 3.3). Ask for RelieveBrokers instead.")));
+    }
+
+    /** How many bytes can be written until so much of the disk is used, negative if more is; empty where that is not known. */
+    private static OptionalLong roomUpTo(LogDirRoom dir, double share) {
+        if (dir.usableBytes().isEmpty() || dir.totalBytes().isEmpty()) {
+            return OptionalLong.empty();
+        }
+        long total = dir.totalBytes().getAsLong();
+        return OptionalLong.of(
+                (long) (share * total) - total + dir.usableBytes().getAsLong());
+    }
+
+    private Placement brokers(double mostOfShare) {
+        double bytes = 0;
+        double capacity = 0;
+        for (int broker = 0; broker < room.length; broker++) {
+            bytes += slots.bytes(broker);
+            capacity += task.isOnline(broker) ? task.capacity[broker] : 0;
+        }
+        for (int broker = 0; broker < room.length; broker++) {
+            long left = task.isOnline(broker)
+                    ? (long) (mostOfShare * bytes * task.capacity[broker] / capacity) - slots.bytes(broker)
+                    : 0;
+            above[broker] = Math.max(0, -left);
+            room[broker] = Math.max(0, left);
+        }
+        return shed();
+    }
+
+    private Placement shed() {
+        int[][] there = there();
+        BrokerHeaps heaps = new BrokerHeaps(
+                task, broker -> slots.count(broker) < task.brokerCap ? -(double) room[broker] : Double.MAX_VALUE);
+        Shedding shedding = new Shedding();
+        TreeSet<Integer> relieved = new TreeSet<>();
+        TreeSet<Integer> stay = new TreeSet<>();
+        List<Integer> fullestFirst = IntStream.range(0, above.length)
+                .filter(unit -> above[unit] > 0)
+                .boxed()
+                .sorted(Comparator.comparing(unit -> -above[unit]))
+                .toList();
+        for (int unit : fullestFirst) {
+            long[] sizes = Arrays.stream(there[unit])
+                    .mapToLong(slot -> slots.size(partitionOf(slot)))
+                    .toArray();
+            long left = shedding.shed(there[unit], sizes, above[unit], slot -> move(slot, heaps));
+            int broker = task.cluster.brokers().get(brokerOf(unit)).id();
+            (left > 0 ? stay : relieved).add(broker);
+        }
+        if (!stay.isEmpty()) {
+            findings.warn(
+                    PlanWarning.Kind.BALANCE,
+                    "Brokers " + stay
+                            + " stay above the limit: what they hold is pinned, too large, or would put others above"
+                            + " it. Add brokers, or allow more.");
+        }
+        ReplicaMap after = task.request.strategy() == PlacementStrategy.TOTALS_ONLY || slots.moves() == 0
+                ? slots.result()
+                : SpreadPlacement.spread(slots, room);
+        findings.racks(slots);
+        relieved.addAll(stay);
+        return findings.areFatal()
+                ? failed(findings.problems())
+                : new Placement(after, shedding.bound(List.copyOf(relieved)), findings.warnings(), List.of());
+    }
+
+    /** The slots that may leave each unit that is above the limit, from small to large. */
+    private int[][] there() {
+        List<List<Integer>> found = new ArrayList<>();
+        for (long bytes : above) {
+            found.add(bytes > 0 ? new ArrayList<>() : List.of());
+        }
+        for (int partition = 0; partition < task.cluster.partitionCount(); partition++) {
+            for (int slot = slots.first(partition); slot < slots.end(partition); slot++) {
+                int unit = unitOf(slot);
+                if (unit >= 0 && above[unit] > 0 && slots.size(partition) > 0 && !task.frozen.get(partition)) {
+                    found.get(unit).add(slot);
+                }
+            }
+        }
+        return found.stream()
+                .map(unit -> unit.stream()
+                        .sorted(Comparator.comparing(slot -> slots.size(partitionOf(slot))))
+                        .mapToInt(Integer::intValue)
+                        .toArray())
+                .toArray(int[][]::new);
+    }
+
+    private int unitOf(int slot) {
+        int broker = slots.now(slot);
+        int units = firstUnit[broker + 1] - firstUnit[broker];
+        // The slots of a cluster whose factors stay are its own.
+        int dir = units == 1 ? 0 : task.cluster.logDirAt(slot);
+        return dir < 0 || units == 0 ? -1 : firstUnit[broker] + dir;
+    }
+
+    private int brokerOf(int unit) {
+        int broker = 0;
+        while (firstUnit[broker + 1] <= unit) {
+            broker++;
+        }
+        return broker;
+    }
+
+    private int partitionOf(int slot) {
+        return PlacementTask.partitionAt(task.cluster, slot);
+    }
+
+    private boolean move(int slot, BrokerHeaps heaps) {
+        int partition = partitionOf(slot);
+        int from = slots.now(slot);
+        long size = slots.size(partition);
+        int to = heaps.inPlaceOf(
+                from, partition, slots, Math.nextUp(-(double) size), broker -> slots.mayTake(partition, broker));
+        if (to < 0) {
+            return false;
+        }
+        slots.put(partition, slot, to);
+        room[to] -= size;
+        heaps.changed(to);
+        return true;
+    }
+
+    private Placement failed(List<PlanProblem> problems) {
+        return Placement.failed(task.cluster, findings.warnings(), problems);
+    }
+}
