@@ -5,40 +5,46 @@ import io.quorate.Quorate;
 import io.quorate.reassignment.durability.DurabilityPlan;
 import io.quorate.reassignment.durability.DurabilityPlanner;
 import io.quorate.reassignment.durability.DurabilityPolicy;
+import io.quorate.reassignment.execute.AdmissionLimits;
 import io.quorate.reassignment.execute.DurabilityExecution;
 import io.quorate.reassignment.execute.DurabilityExecutor;
 import io.quorate.reassignment.execute.ReassignmentExecution;
 import io.quorate.reassignment.execute.ReassignmentExecutor;
+import io.quorate.reassignment.journal.ReassignmentJournal;
 import io.quorate.reassignment.plan.ReassignmentGoal;
 import io.quorate.reassignment.plan.ReassignmentPlan;
 import io.quorate.reassignment.plan.ReassignmentPlanner;
 import io.quorate.reassignment.plan.ReassignmentRequest;
+import io.quorate.reassignment.progress.ReassignmentListener;
+import io.quorate.reassignment.throttle.DataRate;
+import io.quorate.reassignment.throttle.TimeWindow;
 import java.util.Objects;
+import java.util.function.Consumer;
 
 /**
  * Moves replicas and leaders between brokers: {@code plan} shows what would move, {@code start} moves it while clients continue
  * working.
  *
  * <pre>{@code
- * Reassignments reassignments = Reassignments.of(Quorate.using(admin));
+ * Reassignments moves = Reassignments.of(quorate)
+ *         .throttle(DataRate.ofMegabytesPerSecond(50))
+ *         .journal(FileJournal.in(Path.of("reassignments")));
  *
- * ReassignmentPlan plan = reassignments.plan(new ReassignmentGoal.AddBrokers(Set.of(4)));
- * System.out.println(plan.describe());                           // nothing has been changed yet
- *
- * try (ReassignmentExecution run = reassignments.start(plan)) {
- *     System.out.println(run.await(Duration.ofHours(6)).throwIfFailed().describe());
- * }
+ * moves.start(moves.plan(ReassignmentGoal.addBrokers(4))).await(Duration.ofHours(6)).throwIfFailed();
  * }</pre>
  *
- * <p>A run that is started here has no throttle, and its journal is lost with the process. For both, and for a listener, use
- * {@link ReassignmentExecutor#builder(Quorate)} or {@link DurabilityExecutor#builder(Quorate)}; they take the same plans.
+ * <p>Each setting returns a new instance, and applies to both kinds of plan. For timeouts and other settings, use {@link
+ * ReassignmentExecutor#builder(Quorate)} or {@link DurabilityExecutor#builder(Quorate)}; they take the same plans.
  *
- * <p>Needs Kafka 2.4. Thread-safe.
+ * <p>Needs Kafka 2.4. Immutable and thread-safe.
  */
 public final class Reassignments {
     private final Quorate quorate;
 
-    private Reassignments(Quorate quorate) {
+    private final Consumer<ReassignmentExecutor.Builder> settings;
+
+    private Reassignments(Quorate quorate, Consumer<ReassignmentExecutor.Builder> settings) {
+        this.settings = settings;
         this.quorate = Objects.requireNonNull(quorate, "quorate");
     }
 
@@ -49,7 +55,63 @@ public final class Reassignments {
      * @return the entry to planning and moving
      */
     public static Reassignments of(Quorate quorate) {
-        return new Reassignments(quorate);
+        return new Reassignments(quorate, executor -> {});
+    }
+
+    /**
+     * Sets how much each broker may send and receive for the moves. If not set, nothing is throttled.
+     *
+     * @param rate at least 1 MB/s, and more than producers write to the moving partitions
+     * @return a copy with this setting
+     */
+    public Reassignments throttle(DataRate rate) {
+        Objects.requireNonNull(rate, "rate");
+        return new Reassignments(quorate, settings.andThen(executor -> executor.throttle(rate)));
+    }
+
+    /**
+     * Sets the journal with which another process adopts the copies and restores the throttle after a crash. If not set, each run has its
+     * own in memory. One run at a time owns the journal of a cluster.
+     *
+     * @param journal the journal
+     * @return a copy with this setting
+     */
+    public Reassignments journal(ReassignmentJournal journal) {
+        Objects.requireNonNull(journal, "journal");
+        return new Reassignments(quorate, settings.andThen(executor -> executor.journal(journal)));
+    }
+
+    /**
+     * Sets the listener, in place of an earlier one. Of a durability plan it hears the moves of replicas and the waits for the window.
+     *
+     * @param listener called on the thread of the run
+     * @return a copy with this setting
+     */
+    public Reassignments listener(ReassignmentListener listener) {
+        Objects.requireNonNull(listener, "listener");
+        return new Reassignments(quorate, settings.andThen(executor -> executor.listener(listener)));
+    }
+
+    /**
+     * Sets the hours in which runs may change the cluster. If not set, all day.
+     *
+     * @param window outside it nothing is started, and running copies are throttled even if no throttle is set
+     * @return a copy with this setting
+     */
+    public Reassignments window(TimeWindow window) {
+        Objects.requireNonNull(window, "window");
+        return new Reassignments(quorate, settings.andThen(executor -> executor.window(window)));
+    }
+
+    /**
+     * Sets how much is copied at the same time, for example one topic. If not set, {@link AdmissionLimits#defaults()}.
+     *
+     * @param limits the limits
+     * @return a copy with this setting
+     */
+    public Reassignments limits(AdmissionLimits limits) {
+        Objects.requireNonNull(limits, "limits");
+        return new Reassignments(quorate, settings.andThen(executor -> executor.limits(limits)));
     }
 
     /**
@@ -96,10 +158,14 @@ public final class Reassignments {
      * @return the run: wait for it, pause it, cancel it
      * @throws io.quorate.reassignment.execute.PlanRejectedException if the plan has problems or cannot be carried out now
      * @throws io.quorate.reassignment.execute.StalePlanException if the plan is for another cluster
+     * @throws IllegalArgumentException if a throttle is below 1 MB/s
+     * @throws io.quorate.reassignment.journal.JournalOwnershipException if another run owns the journal
      * @throws io.quorate.observe.ClusterObservationException if no broker answers
      */
     public ReassignmentExecution start(ReassignmentPlan plan) {
-        return ReassignmentExecutor.builder(quorate).build().start(plan);
+        ReassignmentExecutor.Builder executor = ReassignmentExecutor.builder(quorate);
+        settings.accept(executor);
+        return executor.build().start(plan);
     }
 
     /**
@@ -109,9 +175,10 @@ public final class Reassignments {
      * @return the run: wait for it, or cancel it
      * @throws io.quorate.reassignment.execute.PlanRejectedException if the plan has problems
      * @throws io.quorate.reassignment.execute.StalePlanException if the plan is for another cluster
+     * @throws IllegalArgumentException if a throttle is below 1 MB/s
      * @throws io.quorate.observe.ClusterObservationException if no broker answers
      */
     public DurabilityExecution start(DurabilityPlan plan) {
-        return DurabilityExecutor.builder(quorate).build().start(plan);
+        return DurabilityExecutor.builder(quorate).replicas(settings).build().start(plan);
     }
 }

@@ -3,7 +3,6 @@ package io.quorate.reassignment;
 
 import io.quorate.Quorate;
 import io.quorate.reassignment.execute.ReassignmentExecution;
-import io.quorate.reassignment.execute.ReassignmentExecutor;
 import io.quorate.reassignment.journal.FileJournal;
 import io.quorate.reassignment.plan.ReassignmentGoal;
 import io.quorate.reassignment.plan.ReassignmentPlan;
@@ -12,7 +11,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Scanner;
-import java.util.Set;
 import org.apache.kafka.clients.admin.Admin;
 
 /** The tool that docs/reassignment.md shows. */
@@ -21,19 +19,17 @@ public final class AddBrokerTool {
     public static void main(String[] args) {
         Scanner answers = new Scanner(System.in, "UTF-8");
         try (Admin admin = Admin.create(Map.of("bootstrap.servers", args[0]))) {
-            Quorate quorate = Quorate.using(admin);
-            ReassignmentPlan plan =
-                    Reassignments.of(quorate).plan(new ReassignmentGoal.AddBrokers(Set.of(Integer.valueOf(args[1]))));
+            Reassignments moves = Reassignments.of(Quorate.using(admin))
+                    .throttle(DataRate.ofMegabytesPerSecond(50))
+                    .journal(FileJournal.in(Path.of("reassignment-journal")))
+                    .listener(event -> System.out.println(event.describe()));
+            ReassignmentPlan plan = moves.plan(ReassignmentGoal.addBrokers(Integer.parseInt(args[1])));
             System.out.println(plan.describe() + "\nDo it? [yes]");
             if (!answers.nextLine().equals("yes")) {
                 return;
             }
-            ReassignmentExecutor executor = ReassignmentExecutor.builder(quorate)
-                    .throttle(DataRate.ofMegabytesPerSecond(50))
-                    .journal(FileJournal.in(Path.of("reassignment-journal")))
-                    .listener(event -> System.out.println(event.describe()))
-                    .build();
-            try (ReassignmentExecution run = executor.start(plan)) {
+
+            try (ReassignmentExecution run = moves.start(plan)) {
                 Thread cancel = new Thread(() -> {
                     answers.nextLine();
                     run.cancel();

@@ -17,7 +17,8 @@ import org.junit.jupiter.api.TestClassOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * All cases that need no more than three nodes, on one cluster. The order matters: durability wants no topics of others, and the
+ * All cases that need no more than three nodes, on one cluster. The order matters: durability and a new broker want no
+ * topics of others, and the
  * released run leaves throttles, as it found them.
  */
 @TestClassOrder(ClassOrderer.OrderAnnotation.class)
@@ -32,6 +33,15 @@ class ThreeBrokersIT {
     class Durability extends DurabilityRefusalCases {
         @Override
         protected TestCluster cluster() {
+            return KAFKA.cluster();
+        }
+    }
+
+    @Nested
+    @Order(0)
+    class Facade extends ReassignmentsCases {
+        @Override
+        TestCluster cluster() {
             return KAFKA.cluster();
         }
     }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.execute;
 
+import io.quorate.reassignment.internal.admission.MoveOrder;
 import io.quorate.reassignment.internal.admission.Slots;
 import io.quorate.reassignment.internal.moves.Route.Pace;
 import io.quorate.reassignment.internal.run.RunContext;
@@ -17,6 +18,7 @@ public final class AdmissionLimits {
     private final int startsPerSecond;
     private final Pace pace;
     private final Order order;
+    private final boolean oneTopicAtATime;
 
     /** In which order moves of the same urgency are made. Repairs always come first, and under-replicated ones last. */
     public enum Order {
@@ -37,6 +39,7 @@ public final class AdmissionLimits {
         this.startsPerSecond = builder.startsPerSecond;
         this.pace = builder.pace;
         this.order = builder.order;
+        this.oneTopicAtATime = builder.oneTopicAtATime;
     }
 
     /** {@return the default limits, as listed in {@link Builder}} */
@@ -52,7 +55,13 @@ public final class AdmissionLimits {
     RunContext.Limits forRun(Optional<Pace> otherPace, Duration stalledAfter, Duration brokerGrace, boolean reroutes) {
         Comparator<Long> bySize = order == Order.SMALL_FIRST ? Comparator.naturalOrder() : Comparator.reverseOrder();
         return new RunContext.Limits(
-                slots, startsPerSecond, otherPace.orElse(pace), bySize, stalledAfter, brokerGrace, reroutes);
+                slots,
+                startsPerSecond,
+                otherPace.orElse(pace),
+                new MoveOrder.Policy(bySize, oneTopicAtATime),
+                stalledAfter,
+                brokerGrace,
+                reroutes);
     }
 
     /** Builds {@link AdmissionLimits}. Not thread-safe. */
@@ -64,6 +73,7 @@ public final class AdmissionLimits {
         private long bytesIntoBroker = Long.MAX_VALUE;
         private int startsPerSecond = 1_000;
         private boolean countsSmall;
+        private boolean oneTopicAtATime;
         private Pace pace = Pace.ONE_REPLICA_AT_A_TIME;
         private Order order = Order.SMALL_FIRST;
 
@@ -159,6 +169,17 @@ public final class AdmissionLimits {
          */
         public Builder order(Order first) {
             this.order = Objects.requireNonNull(first, "first");
+            return this;
+        }
+
+        /**
+         * Moves the partitions of one topic, and starts the next topic when none of them is in flight and no more of them can start. If not
+         * set, topics move together, which is faster.
+         *
+         * @return this builder
+         */
+        public Builder oneTopicAtATime() {
+            this.oneTopicAtATime = true;
             return this;
         }
 

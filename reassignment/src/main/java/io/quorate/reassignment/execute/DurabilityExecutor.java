@@ -97,9 +97,12 @@ public final class DurabilityExecutor {
         }
         executor.observe(plan.clusterId(), Set.of());
         if (plan.needsAllTopics()) {
-            executor.visibility().gap().ifPresent(gap -> {
-                throw new PlanRejectedException(List.of(gap.cause()));
-            });
+            executor.control()
+                    .retryOnce(executor.leftovers().gateway()::topicVisibility)
+                    .gap()
+                    .ifPresent(gap -> {
+                        throw new PlanRejectedException(List.of(gap.cause()));
+                    });
         }
         DurabilityRun run = new DurabilityRun(plan, executor, executor.control(), listener);
         return new DurabilityExecution(run, RunThread.start("quorate-durability-" + plan.clusterId(), run::run));
@@ -177,7 +180,7 @@ public final class DurabilityExecutor {
 
         /**
          * Sets whatever else can be set about moving replicas: the journal that lets another process restore the throttle,
-         * limits, who hears of each move. If not set, the defaults of {@link ReassignmentExecutor}.
+         * a time window (which holds back every step), limits, who hears of each move. If not set, the defaults of {@link ReassignmentExecutor}.
          *
          * @param more gets the builder of the executor that moves them
          * @return this builder

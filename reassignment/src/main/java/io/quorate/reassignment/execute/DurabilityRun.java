@@ -166,6 +166,10 @@ final class DurabilityRun {
 
     /** Returns false if the run was asked to stop. */
     private boolean run(List<Position> together) {
+        // A replica change waits in its own loop, which also slows down the copies that it adopts.
+        if (!(together.get(0).step() instanceof ReplicaChange)) {
+            awaitWindow(together.get(0));
+        }
         if (control.requested() != null) {
             return false;
         }
@@ -190,6 +194,16 @@ final class DurabilityRun {
         return done;
     }
 
+    private void awaitWindow(Position position) {
+        RunReporter reporter = new RunReporter(executor.listener());
+        control.awaitWindow(reasons -> {
+            reporter.holding(reasons);
+            if (!reasons.isEmpty()) {
+                tell(new DurabilityEvent.StepWaiting(position, reasons));
+            }
+        });
+    }
+
     private boolean carryOut(List<Position> together, Position first) {
         DurabilityStep step = first.step();
         List<DurabilityStep> steps = together.stream().map(Position::step).toList();
@@ -199,6 +213,7 @@ final class DurabilityRun {
                             moves -> refuseUnfinished(step, move(moves, new StepMeter(together, moves, this::tell))));
         } else if (step instanceof DurabilityStep.SpreadLeaders leaders) {
             replicas.reorder(leaders).ifPresent(moves -> move(moves, event -> {}));
+            awaitWindow(first);
             if (control.requested() == null) {
                 List<String> left = new LeaderElection(gateway, control).run(leaders.elections());
                 int all = leaders.elections().size();

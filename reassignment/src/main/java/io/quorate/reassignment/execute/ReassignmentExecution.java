@@ -56,7 +56,8 @@ public final class ReassignmentExecution implements AutoCloseable {
      * enough in sync is not cancelled, because it would lose its leader; it continues, and returns when it can. Returns at
      * once; {@link #await} tells when it is done. Does nothing after the end.
      *
-     * <p>If the process ends meanwhile, starting the same plan again continues going back.
+     * <p>If the process ends meanwhile, starting the same plan again continues going back. Outside a time window, what is in flight
+     * is cancelled at once, and copying back waits for the window.
      */
     public void cancel() {
         context.control().stop(RunControl.Stop.CANCEL);

@@ -3,7 +3,6 @@ package io.quorate.reassignment.execute;
 
 import io.quorate.Quorate;
 import io.quorate.cluster.ClusterState;
-import io.quorate.cluster.TopicVisibility;
 import io.quorate.internal.Durations;
 import io.quorate.observe.Section;
 import io.quorate.reassignment.internal.ending.Leftovers;
@@ -22,11 +21,11 @@ import io.quorate.reassignment.journal.JournalState;
 import io.quorate.reassignment.journal.MemoryJournal;
 import io.quorate.reassignment.journal.PlanId;
 import io.quorate.reassignment.journal.ReassignmentJournal;
-import io.quorate.reassignment.plan.PlanProblem;
 import io.quorate.reassignment.plan.ReassignmentPlan;
 import io.quorate.reassignment.progress.ReassignmentListener;
 import io.quorate.reassignment.throttle.DataRate;
 import io.quorate.reassignment.throttle.ThrottleGateway;
+import io.quorate.reassignment.throttle.TimeWindow;
 import io.quorate.time.Time;
 import java.time.Duration;
 import java.util.List;
@@ -58,8 +57,8 @@ public final class ReassignmentExecutor {
     private final ReassignmentListener listener;
     private final Leftovers leftovers;
     private final RunContext.Limits limits;
-    private final Optional<DataRate> throttle;
-    private final DataRate lowestThrottle;
+    private final ThrottleKeeper.Rates rates;
+    private final Optional<TimeWindow> window;
     private final Duration pollInterval;
     private final Duration stallTimeout;
     private final StartCheck startCheck;
@@ -69,11 +68,11 @@ public final class ReassignmentExecutor {
         this.listener = builder.listener;
         this.leftovers = new Leftovers(gateway, builder.throttles, builder.journal, builder.time);
         this.limits = builder.limits.forRun(builder.pace, builder.stalledAfter, builder.brokerGrace, builder.reroutes);
-        this.throttle = builder.throttle;
-        this.lowestThrottle = builder.lowestThrottle;
+        this.rates = new ThrottleKeeper.Rates(builder.throttle, builder.lowestThrottle);
+        this.window = builder.window;
         this.pollInterval = builder.pollInterval;
         this.stallTimeout = builder.stallTimeout;
-        this.startCheck = new StartCheck(leftovers, builder.foreign, throttle.isPresent());
+        this.startCheck = new StartCheck(leftovers, builder.foreign, builder.throttle.isPresent());
     }
 
     /**
@@ -139,20 +138,14 @@ public final class ReassignmentExecutor {
      */
     public void unregister(int broker) {
         try {
-            control().retryOnce(() -> {
-                Unregistration.run(gateway, broker);
-                return broker;
-            });
+            Unregistration.runRetrying(gateway, control(), broker);
         } catch (HaltException | KafkaException e) {
             throw OperationHaltedException.translate("unregistering broker " + broker, e);
         }
     }
 
     ReassignmentRun prepare(ReassignmentPlan plan) {
-        if (!plan.problems().isEmpty()) {
-            throw new PlanRejectedException(
-                    plan.problems().stream().map(PlanProblem::describe).toList());
-        }
+        StartCheck.refuseProblems(plan);
         try {
             ClusterState state = observe(plan.clusterId(), Set.of(Section.REASSIGNMENTS));
             StartCheck.Result found = startCheck.run(plan, state, control());
@@ -182,7 +175,7 @@ public final class ReassignmentExecutor {
                 also.onEvent(event);
                 listener.onEvent(event);
             });
-            var keeper = new ThrottleKeeper(leftovers.throttles(), session, lowestThrottle, throttle, reporter);
+            var keeper = new ThrottleKeeper(leftovers.throttles(), session, rates, control, reporter);
             return new ReassignmentRun(
                     new RunContext(plan, gateway, session, control, limits, keeper, reporter), table);
         } catch (Throwable e) {
@@ -194,19 +187,16 @@ public final class ReassignmentExecutor {
     /** Reads the cluster, and refuses it if a plan was made for another one. */
     ClusterState observe(String clusterId, Set<Section> sections) {
         ClusterState state = control().retryOnce(() -> gateway.observe(sections, name -> false));
-        if (!state.clusterId().equals(clusterId)) {
-            throw new StalePlanException(
-                    List.of("it is for cluster " + clusterId + ", and this is cluster " + state.clusterId()));
-        }
+        StartCheck.refuseOtherCluster(clusterId, state);
         return state;
     }
 
-    TopicVisibility visibility() {
-        return control().retryOnce(gateway::topicVisibility);
+    RunControl control() {
+        return new RunControl(leftovers.time(), stallTimeout, pollInterval, window);
     }
 
-    RunControl control() {
-        return new RunControl(leftovers.time(), stallTimeout, pollInterval);
+    ReassignmentListener listener() {
+        return listener;
     }
 
     Leftovers leftovers() {
@@ -223,6 +213,7 @@ public final class ReassignmentExecutor {
         private AdmissionLimits limits = AdmissionLimits.defaults();
         private Optional<Pace> pace = Optional.empty();
         private Optional<DataRate> throttle = Optional.empty();
+        private Optional<TimeWindow> window = Optional.empty();
         private DataRate lowestThrottle = DataRate.ofMegabytesPerSecond(1);
         private Duration pollInterval = Duration.ofMillis(500);
         private Duration stallTimeout = Duration.ofMinutes(10);
@@ -304,6 +295,17 @@ public final class ReassignmentExecutor {
         }
 
         /**
+         * Sets the hours in which replicas may move. If not set, all day.
+         *
+         * @param hours outside them nothing is started, and running copies are throttled even if the run has no throttle
+         * @return this builder
+         */
+        public Builder window(TimeWindow hours) {
+            this.window = Optional.of(hours);
+            return this;
+        }
+
+        /**
          * Sets the lowest throttle that is accepted: a throttle below what producers write never lets a replica catch up. If
          * not set, 1 MB/s.
          *
@@ -330,7 +332,7 @@ public final class ReassignmentExecutor {
 
         /**
          * Sets how long nothing may move before a run gives up and cancels what hangs. Time in which it is paused, or waits
-         * for the health of the cluster or for reassignments of others, does not count. If not set, 10 minutes.
+         * for its window, a restart, the health of the cluster or other reassignments, does not count. If not set, 10 minutes.
          *
          * @param timeout more than zero
          * @return this builder
@@ -354,8 +356,8 @@ public final class ReassignmentExecutor {
         }
 
         /**
-         * Sets how long a broker may be away, as in a restart, until what is copied to it is cancelled and goes elsewhere. If
-         * not set, 30 s.
+         * Sets how long a broker may be away until its copies are cancelled and go elsewhere. If not set, 30 s. A second is added for each MB
+         * that it would have to copy again, up to 30 minutes, unless a partition at {@code min.insync.replicas} waits for it.
          *
          * @param grace more than zero
          * @return this builder
@@ -385,6 +387,7 @@ public final class ReassignmentExecutor {
          */
         public ReassignmentExecutor build() {
             throttle.ifPresent(rate -> ThrottleKeeper.check(rate, lowestThrottle));
+            window.flatMap(TimeWindow::rateOutside).ifPresent(rate -> ThrottleKeeper.check(rate, lowestThrottle));
             return new ReassignmentExecutor(this);
         }
     }

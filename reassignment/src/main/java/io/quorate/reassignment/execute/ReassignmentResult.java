@@ -35,9 +35,9 @@ public record ReassignmentResult(
         implements OperationResult {
     /** How a run ended. */
     public enum Outcome {
-        /** Every partition that still exists has the replicas of the plan. */
+        /** The goal holds on the cluster, as read back at the end. Topics that were deleted meanwhile do not count. */
         COMPLETED,
-        /** It came to its end, and some partitions do not have the replicas of the plan. Nothing of it is in flight. */
+        /** It came to its end, and the goal does not hold. Nothing of it is in flight. */
         INCOMPLETE,
         /** It was cancelled: every partition that it touched has the replicas of before, in their order. */
         CANCELLED,

@@ -13,8 +13,10 @@ import io.quorate.reassignment.internal.ending.Cleanup;
 import io.quorate.reassignment.internal.ending.GoalCheck;
 import io.quorate.reassignment.internal.ending.InFlightCancellation;
 import io.quorate.reassignment.internal.ending.Leftovers;
+import io.quorate.reassignment.internal.ending.PlacementCheck;
 import io.quorate.reassignment.internal.moves.MoveTable;
 import io.quorate.reassignment.internal.moves.ProgressMeter;
+import io.quorate.reassignment.internal.moves.Route;
 import io.quorate.reassignment.internal.run.CallErrors;
 import io.quorate.reassignment.internal.run.HaltException;
 import io.quorate.reassignment.internal.run.LogDirPlacement;
@@ -35,6 +37,7 @@ import io.quorate.reassignment.progress.ReassignmentProgress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -68,6 +71,9 @@ final class ReassignmentRun {
 
     /** Cordons that this plan did not set, and so does not remove. */
     private final Set<Integer> cordonedBefore = new TreeSet<>();
+
+    /** Drained brokers that host nothing at all. The others stay in use. */
+    private final Set<Integer> emptied = new HashSet<>();
 
     private MoveTable table;
 
@@ -109,6 +115,7 @@ final class ReassignmentRun {
             end = end();
             Leftovers.forgetIfSettled(journal);
         } finally {
+            context.throttle().releaseClaim();
             // Whatever is thrown, nobody who polls the progress or listens is left waiting.
             took = Duration.ofNanos(context.nanos() - began);
             progress = context.reporter()
@@ -205,19 +212,28 @@ final class ReassignmentRun {
         facts.addAll(refused.get());
         context.reporter().enter(ReassignmentPhase.CHECKING);
         Optional<BrokerDrain.Remainder> remainder = emptyBrokers();
-        goal.checkVisibility(table);
+        boolean allVisible = goal.checkVisibility(table);
         remainder.ifPresent(found -> facts.addAll(found.facts()));
+        remainder
+                .filter(found -> allVisible)
+                .ifPresent(found -> emptied.addAll(Route.without(drain.leaving(), found.inUse())));
         // A recreated topic exists without the planned replicas. A drain has checked the new topic as well.
-        boolean stale =
-                table.count(MoveState.SKIPPED_RECREATED) > 0 && drain.leaving().isEmpty();
-        boolean empty = remainder
-                .map(BrokerDrain.Remainder::isEmpty)
-                .orElse(drain.leaving().isEmpty());
-        return stopped()
-                .orElse(
-                        arrived() && led && empty && !stale && refused.get().isEmpty()
-                                ? Outcome.COMPLETED
-                                : Outcome.INCOMPLETE);
+        boolean stale = table.count(MoveState.SKIPPED_RECREATED) > 0 && !drain.applies();
+        boolean empty = remainder.map(BrokerDrain.Remainder::isEmpty).orElse(!drain.applies());
+        boolean done = arrived() && led && empty && !stale && refused.get().isEmpty();
+        Outcome outcome = done ? checkPlacement() : Outcome.INCOMPLETE;
+        return stopped().orElse(outcome);
+    }
+
+    private Outcome checkPlacement() {
+        List<String> violations = new PlacementCheck(context, table).run();
+        if (violations.isEmpty()) {
+            return Outcome.COMPLETED;
+        }
+        if (!context.control().isAborted()) {
+            facts.addAll(violations);
+        }
+        return context.control().requested() == Stop.DRAIN ? Outcome.DRAINED : Outcome.INCOMPLETE;
     }
 
     private boolean arrived() {
@@ -236,7 +252,7 @@ final class ReassignmentRun {
 
     /** Reads back that brokers that go hold nothing, and moves what has landed there since the plan was made. */
     private Optional<BrokerDrain.Remainder> emptyBrokers() {
-        if (drain.leaving().isEmpty()) {
+        if (!drain.applies()) {
             return Optional.empty();
         }
         // One that was away at the beginning may have come back since.
@@ -293,7 +309,8 @@ final class ReassignmentRun {
     }
 
     private List<String> cleanUp(Outcome outcome) {
-        Cleanup cleanup = new Cleanup(context, this::online);
+        Set<Integer> retired = outcome == Outcome.COMPLETED ? emptied : Set.of();
+        Cleanup cleanup = new Cleanup(context, this::online, retired);
         List<String> pending =
                 switch (outcome) {
                     case DETACHED -> List.of();
@@ -301,7 +318,9 @@ final class ReassignmentRun {
                     case CANCELLED, DRAINED -> cleanup.run(Optional.of(JournalRecord.Ended.Outcome.CANCELLED));
                     case INCOMPLETE, FAILED -> cleanup.run(Optional.empty());
                 };
-        (outcome == Outcome.COMPLETED || outcome == Outcome.DETACHED ? cordoned : cordonedBefore)
+        cordoned.stream()
+                .filter(broker ->
+                        outcome == Outcome.DETACHED || retired.contains(broker) || cordonedBefore.contains(broker))
                 .forEach(broker -> facts.add("broker " + broker
                         + " stays cordoned; delete its cordoned.log.dirs to let it receive replicas again"));
         facts.addAll(context.throttle().keptRates());

@@ -215,6 +215,13 @@ public final class ThrottleLease {
         return taken ? renew() : new ThrottleStatus(Map.of(), List.of());
     }
 
+    /** {@return whether a broker may have a rate of this lease} */
+    public synchronized boolean holdsRates() {
+        return configs.owed().stream()
+                .anyMatch(resource -> resource.type() == ConfigResource.Type.BROKER
+                        && online.contains(Integer.valueOf(resource.name())));
+    }
+
     /** {@return the rate: how much each broker may send, and how much receive} */
     public synchronized DataRate rate() {
         return rates.current();

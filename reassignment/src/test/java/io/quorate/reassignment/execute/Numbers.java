@@ -25,7 +25,7 @@ import org.apache.kafka.common.serialization.IntegerDeserializer;
 import org.apache.kafka.common.serialization.IntegerSerializer;
 
 /** Writes the numbers from 0 on, one after the other, with {@code acks=all}, and reads back which arrived. */
-final class Numbers implements AutoCloseable {
+public final class Numbers implements AutoCloseable {
     private final Map<String, Object> client;
     private final String topic;
     private final KafkaProducer<Integer, Integer> producer;
@@ -101,7 +101,7 @@ final class Numbers implements AutoCloseable {
     }
 
     /** Writes megabytes, so that copying takes a moment. */
-    static void fill(Map<String, Object> client, String topic, int partitions, int megabytes) throws Exception {
+    public static void fill(Map<String, Object> client, String topic, int partitions, int megabytes) throws Exception {
         byte[] block = "x".repeat(100_000).getBytes(StandardCharsets.UTF_8);
         Map<String, Object> configs = new HashMap<>(client);
         try (KafkaProducer<byte[], byte[]> producer =

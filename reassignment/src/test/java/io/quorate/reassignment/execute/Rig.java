@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
@@ -24,6 +25,7 @@ final class Rig {
     final MemoryJournal journal;
     final List<ReassignmentEvent> events = new ArrayList<>();
     final ManualTime time = ManualTime.startingAt(States.NOW);
+    Optional<DataRate> throttle = Optional.of(DataRate.ofMegabytesPerSecond(10));
     private Consumer<ReassignmentEvent> listener = event -> {};
     private UnaryOperator<ReassignmentExecutor.Builder> settings = builder -> builder;
     private @Nullable RunContext running;
@@ -49,17 +51,16 @@ final class Rig {
     }
 
     ReassignmentResult run(ControllerModel cluster, ReassignmentPlan plan) {
-        ReassignmentRun prepared = settings.apply(ReassignmentExecutor.builder(cluster, cluster.throttles)
-                        .journal(killing)
-                        .time(time)
-                        .throttle(DataRate.ofMegabytesPerSecond(10))
-                        .stallTimeout(Duration.ofMinutes(5))
-                        .listener(event -> {
-                            events.add(event);
-                            listener.accept(event);
-                        }))
-                .build()
-                .prepare(plan);
+        ReassignmentExecutor.Builder builder = ReassignmentExecutor.builder(cluster, cluster.throttles)
+                .journal(killing)
+                .time(time)
+                .stallTimeout(Duration.ofMinutes(5))
+                .listener(event -> {
+                    events.add(event);
+                    listener.accept(event);
+                });
+        throttle.ifPresent(builder::throttle);
+        ReassignmentRun prepared = settings.apply(builder).build().prepare(plan);
         running = prepared.context();
         return prepared.run();
     }

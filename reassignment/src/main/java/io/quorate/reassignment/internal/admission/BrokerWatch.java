@@ -14,10 +14,17 @@ public final class BrokerWatch {
     /** Who is seen for so long is back for sure: brokers hear of each other within moments. */
     private static final Duration BACK = Duration.ofSeconds(5);
 
+    /** An absent receiver is waited for as long as its copies would take again at this rate, the lowest default throttle. */
+    private static final long BYTES_PER_SECOND = 1_000_000;
+
+    /** Enough for log recovery after a crash; meanwhile the copies hold the slots of their leaders. */
+    private static final Duration MAX_EXTRA_GRACE = Duration.ofMinutes(30);
+
     private final Map<Integer, Long> since = new HashMap<>();
     private final Set<Integer> goneBefore;
     private final Duration grace;
     private Set<Integer> online = Set.of();
+    private Map<Integer, Long> received = Map.of();
     private boolean looked;
     private long now;
 
@@ -48,6 +55,17 @@ public final class BrokerWatch {
         goneBefore.removeIf(node -> isSteady(node, BACK));
     }
 
+    /** Takes the bytes that each broker would lose if its copies were cancelled. */
+    public void received(Map<Integer, Long> bytes) {
+        received = Map.copyOf(bytes);
+    }
+
+    /** Returns how long a broker may be away until it is lost. */
+    public Duration grace(int node) {
+        return grace.plusSeconds(
+                Math.min(received.getOrDefault(node, 0L) / BYTES_PER_SECOND, MAX_EXTRA_GRACE.toSeconds()));
+    }
+
     /** Returns those that the last look has shown. */
     public Set<Integer> online() {
         return online;
@@ -58,7 +76,9 @@ public final class BrokerWatch {
         Set<Integer> lost = new TreeSet<>();
         for (int node : brokers) {
             if (!online.contains(node)
-                    && (goneBefore.contains(node) || now - since.computeIfAbsent(node, id -> now) >= grace.toNanos())) {
+                    && (goneBefore.contains(node)
+                            || now - since.computeIfAbsent(node, id -> now)
+                                    >= grace(node).toNanos())) {
                 lost.add(node);
             }
         }

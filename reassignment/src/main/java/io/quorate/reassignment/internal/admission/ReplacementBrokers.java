@@ -38,11 +38,12 @@ public final class ReplacementBrokers {
     public static ReplacementBrokers of(ReassignmentPlan plan) {
         ReplacementBrokers brokers = new ReplacementBrokers();
         ReassignmentRequest request = plan.request();
+        Set<Integer> named = namedReceivers(request);
         for (PlacementBroker broker : plan.before().brokers()) {
             boolean receives = broker.status() == PlacementBroker.Status.AVAILABLE
                     && !request.excluded().contains(broker.id())
                     && !leaving(request.goal()).contains(broker.id());
-            if (receives && (newcomers(request).isEmpty() || newcomers(request).contains(broker.id()))) {
+            if (receives && (named.isEmpty() || named.contains(broker.id()))) {
                 brokers.allowed.add(broker.id());
             }
         }
@@ -58,7 +59,11 @@ public final class ReplacementBrokers {
         return goal instanceof ReassignmentGoal.ReplaceBroker replace ? Set.of(replace.broker()) : Set.of();
     }
 
-    private static Set<Integer> newcomers(ReassignmentRequest request) {
+    /** Returns the only brokers that may receive; empty if any may. */
+    private static Set<Integer> namedReceivers(ReassignmentRequest request) {
+        if (request.goal() instanceof ReassignmentGoal.MoveTopics move) {
+            return move.brokers();
+        }
         return request.goal() instanceof ReassignmentGoal.AddBrokers add
                         && request.movement() == MovementPolicy.NEW_BROKERS_ONLY
                 ? add.brokers()

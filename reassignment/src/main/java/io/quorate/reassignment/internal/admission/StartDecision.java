@@ -78,8 +78,9 @@ public record StartDecision(
             }
         }
         found.start().sort(Comparator.comparingInt(candidate -> order.rank(candidate.move())));
-        List<Candidate> chosen =
-                Admission.choose(found.start(), traffic, most, step -> fitsOnDisk(step, view, traffic, found));
+        List<Candidate> chosen = order.choose(
+                found.start(),
+                steps -> Admission.choose(steps, traffic, most, step -> fitsOnDisk(step, view, traffic, found)));
         return new Decision(chosen, found.redirected(), found.impossible(), found.reasons(), single);
     }
 

@@ -17,7 +17,8 @@ import io.quorate.reassignment.journal.JournalRecord;
 import io.quorate.reassignment.journal.JournalSession;
 import io.quorate.reassignment.journal.JournalState;
 import io.quorate.reassignment.plan.PartitionMove;
-import io.quorate.reassignment.progress.ReassignmentEvent;
+import io.quorate.reassignment.plan.ReassignmentGoal;
+import io.quorate.reassignment.plan.ReassignmentRequest;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -26,7 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Supplier;
+import java.util.function.IntPredicate;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -34,14 +35,39 @@ import org.apache.kafka.common.errors.InvalidConfigurationException;
 
 /**
  * Keeps new partitions from brokers that are being emptied, where they can do that (KIP-1066): with binaries of Kafka 4.3 and
- * a {@code metadata.version} of 4.3. Where they cannot, a last look at the end finds what has landed there.
+ * a {@code metadata.version} of 4.3. Where they cannot, a last look at the end finds what has landed there. {@code MoveTopics} gets
+ * the same last look, and no cordon.
  */
 public record BrokerDrain(RunContext context, Set<Integer> leaving) {
     /** All log dirs of a broker. */
     private static final String ALL = "*";
 
-    /** What the brokers still hold, and the moves for partitions that were created or grown since the plan was made. */
-    public record Remainder(boolean isEmpty, List<String> facts, MoveTable moves) {}
+    private static final int MAX_FACTS = 3;
+
+    /**
+     * What is still misplaced, and the moves for partitions that were created or grown since the plan was made.
+     *
+     * @param inUse the brokers that host any replica, in scope or not
+     */
+    public record Remainder(boolean isEmpty, List<String> facts, MoveTable moves, Set<Integer> inUse) {}
+
+    /** Whether the goal forbids replicas on certain brokers. */
+    public boolean applies() {
+        return !leaving.isEmpty() || context.plan().request().goal() instanceof ReassignmentGoal.MoveTopics;
+    }
+
+    /** Returns the replicas of a partition that the goal forbids. */
+    private List<Integer> misplaced(TopicPartition name, List<Integer> replicas) {
+        ReassignmentRequest request = context.plan().request();
+        if (!request.inScope(name.topic())) {
+            return List.of();
+        }
+        if (request.goal() instanceof ReassignmentGoal.MoveTopics move) {
+            boolean covered = move.topics().contains(name.topic()) && !request.isPinned(name.topic(), name.partition());
+            return covered ? Route.without(replicas, move.brokers()) : List.of();
+        }
+        return replicas.stream().filter(leaving::contains).toList();
+    }
 
     /** Cordons those that are alive, and returns those that are cordoned now. The previous value is journalled first. */
     public Set<Integer> cordon(Set<Integer> online) {
@@ -85,10 +111,14 @@ public record BrokerDrain(RunContext context, Set<Integer> leaving) {
                 || (kind == AdminErrors.Kind.REJECTED && error instanceof InvalidConfigurationException);
     }
 
-    /** Restores the previous values. Returns a sentence for each broker that stays cordoned, with its error. */
-    public static Map<String, KafkaException> uncordon(ClusterGateway gateway, JournalSession journal) {
+    /** Restores the previous values of some brokers. Returns a sentence for each that stays cordoned, with its error. */
+    public static Map<String, KafkaException> uncordon(
+            ClusterGateway gateway, JournalSession journal, IntPredicate brokers) {
         Map<String, KafkaException> pending = new LinkedHashMap<>();
         for (JournalRecord.CordonPreImage image : JournalState.of(journal).cordonsOwed()) {
+            if (!brokers.test(image.nodeId())) {
+                continue;
+            }
             try {
                 gateway.cordon(image.nodeId(), image.before());
             } catch (KafkaException e) {
@@ -104,24 +134,9 @@ public record BrokerDrain(RunContext context, Set<Integer> leaving) {
 
     /** Waits for other reassignments that involve these brokers: until they end, replica lists hold old and new replicas. */
     public void awaitOtherReassignments() {
-        Supplier<RunControl.Look> poll = () -> {
-            var ongoing = context.gateway()
-                    .observe(Set.of(Section.REASSIGNMENTS), name -> false)
-                    .reassignments();
-            List<String> missing = RunControl.unseen(ongoing);
-            ongoing.orElse(List.of()).stream()
-                    .filter(found ->
-                            context.plan().request().inScope(found.partition().topic()))
-                    .filter(found -> found.replicas().stream().anyMatch(leaving::contains))
-                    .forEach(found -> missing.add(
-                            found.partition() + " is being reassigned to " + found.target() + " by another client"));
-            return new RunControl.Look(missing);
-        };
-        context.control()
-                .until(
-                        "emptying brokers " + leaving,
-                        why -> context.reporter().tell(new ReassignmentEvent.Holding(why)),
-                        poll);
+        new OtherReassignments(context, found -> !misplaced(found.partition(), found.replicas())
+                        .isEmpty())
+                .await("checking where the replicas are");
     }
 
     /** Reads the whole cluster. Moves of the plan that failed are not tried again. */
@@ -133,27 +148,32 @@ public record BrokerDrain(RunContext context, Set<Integer> leaving) {
         Map<String, Uuid> topicIds = new HashMap<>();
         List<String> unseen = RunControl.unseen(state.topics());
         boolean isEmpty = unseen.isEmpty();
+        List<String> facts = new ArrayList<>();
         for (Topic topic : state.topics().orElse(Map.of()).values()) {
             topicIds.put(topic.name(), topic.id());
-            boolean inScope = context.plan().request().inScope(topic.name());
+
             for (Partition partition : topic.partitions()) {
                 TopicPartition name = topic.topicPartition(partition.index());
                 List<Integer> now = partition.replicas();
                 now.forEach(node -> held.merge(node, 1, Integer::sum));
-                if (inScope && now.stream().anyMatch(leaving::contains)) {
+                List<Integer> misplaced = misplaced(name, now);
+                if (!misplaced.isEmpty()) {
                     isEmpty = false;
+                    if (leaving.isEmpty() && facts.size() < MAX_FACTS) {
+                        facts.add(name + " still has replicas on brokers " + misplaced);
+                    }
                     if (planned.find(name) < 0
                             || !planned.topic(topic.name()).id().equals(topic.id())) {
-                        others.replace(Route.of(now, now), leaving, state)
+                        others.replace(Route.of(now, now), Set.copyOf(misplaced), state)
                                 .ifPresent(target -> moves.add(new PartitionMove(name, now, target)));
                     }
                 }
             }
         }
-        List<String> facts = leaving.stream()
+        leaving.stream()
                 .sorted()
                 .map(node -> "broker " + node + " hosts " + held.getOrDefault(node, 0) + " replicas")
-                .toList();
-        return new Remainder(isEmpty, unseen.isEmpty() ? facts : unseen, MoveTable.of(moves, topicIds));
+                .forEach(facts::add);
+        return new Remainder(isEmpty, unseen.isEmpty() ? facts : unseen, MoveTable.of(moves, topicIds), held.keySet());
     }
 }

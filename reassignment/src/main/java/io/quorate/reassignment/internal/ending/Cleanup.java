@@ -15,8 +15,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 
-/** Restores the throttles and cordons of a run that has ended, and records the end in the journal. */
-public record Cleanup(RunContext context, Supplier<Set<Integer>> online) {
+/** Restores the throttles and cordons of a run that has ended, and records the end in the journal. {@code emptied} brokers stay
+ * cordoned: they are about to go. */
+public record Cleanup(RunContext context, Supplier<Set<Integer>> online, Set<Integer> emptied) {
     private static final int MAX_ATTEMPTS = 20;
 
     private record Attempt(List<String> pending, boolean refused) {}
@@ -28,20 +29,19 @@ public record Cleanup(RunContext context, Supplier<Set<Integer>> online) {
             var status = context.throttle().release(online);
             return new Attempt(ThrottleKeeper.owed(status), context.throttle().wasRefused());
         }));
-        // Drained brokers stay cordoned: they are empty, and about to go.
-        if (!end.equals(Optional.of(JournalRecord.Ended.Outcome.FINISHED))) {
-            pending.addAll(retry("brokers may still be cordoned", () -> {
-                var failures = BrokerDrain.uncordon(context.gateway(), context.journal());
-                return new Attempt(
-                        List.copyOf(failures.keySet()),
-                        failures.values().stream().anyMatch(CallErrors::isFatal));
-            }));
-        }
+        List<String> cordons = retry("brokers may still be cordoned", () -> {
+            var failures =
+                    BrokerDrain.uncordon(context.gateway(), context.journal(), broker -> !emptied.contains(broker));
+            return new Attempt(
+                    List.copyOf(failures.keySet()), failures.values().stream().anyMatch(CallErrors::isFatal));
+        });
+        pending.addAll(cordons);
         // Last: FINISHED drops the previous values of cordons, which a run that resumes this one would need.
-        end.ifPresent(outcome -> pending.addAll(retry("the journal lacks the end of the run", () -> {
-            context.journal().append(new JournalRecord.Ended(outcome, context.now()));
-            return new Attempt(List.of(), false);
-        })));
+        end.filter(outcome -> cordons.isEmpty() || outcome != JournalRecord.Ended.Outcome.FINISHED)
+                .ifPresent(outcome -> pending.addAll(retry("the journal lacks the end of the run", () -> {
+                    context.journal().append(new JournalRecord.Ended(outcome, context.now()));
+                    return new Attempt(List.of(), false);
+                })));
         return pending;
     }
 

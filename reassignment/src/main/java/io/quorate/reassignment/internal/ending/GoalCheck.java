@@ -32,18 +32,18 @@ public record GoalCheck(RunContext context, List<String> facts) {
     private static final int MAX_POLLS = 15;
     private static final int MAX_FACTS = 3;
 
-    /** Ends the run if hidden topics put its goal in doubt. Other goals are marked as partial. */
-    public void checkVisibility(MoveTable table) {
+    /** Ends the run if hidden topics put its goal in doubt. Other goals are marked as partial. Returns whether none is hidden. */
+    public boolean checkVisibility(MoveTable table) {
         ReassignmentRequest request = context.plan().request();
         boolean anyMissing = table.count(MoveState.SKIPPED_DELETED) > 0;
         if (request.goal() instanceof ReassignmentGoal.ExplicitTarget && !anyMissing) {
-            return;
+            return true;
         }
         TopicVisibility visibility = context.control()
                 .complete("checking for hidden topics", context.gateway()::topicVisibility)
                 .orElse(null);
         if (visibility == null || visibility.gap().isEmpty()) {
-            return;
+            return visibility != null;
         }
         // A topic that became hidden is missing from listings, just as a deleted one is.
         boolean plannedIsHidden = anyMissing
@@ -51,7 +51,9 @@ public record GoalCheck(RunContext context, List<String> facts) {
                         .anyMatch(topic -> visibility.hiddenTopics().contains(topic.name()));
         boolean wholeBrokers = request.goal().isAboutWholeBrokers();
         boolean omits = request.omittedTopics(visibility).isPresent();
-        if (plannedIsHidden || (wholeBrokers && omits)) {
+        boolean namedIsHidden = request.goal() instanceof ReassignmentGoal.MoveTopics move
+                && move.topics().stream().anyMatch(visibility.hiddenTopics()::contains);
+        if (plannedIsHidden || namedIsHidden || (wholeBrokers && omits)) {
             throw new HaltException(
                     "checking for hidden topics", List.of(visibility.gap().get().cause()));
         }
@@ -60,10 +62,15 @@ public record GoalCheck(RunContext context, List<String> facts) {
         if ((omits || wholeBrokers) && !facts.contains(fact)) {
             facts.add(fact);
         }
+        return visibility.hiddenTopics().isEmpty();
     }
 
     /** Elects preferred leaders where a move has changed them. A cluster without the API elects them in its own time. */
     public void electMoved(MoveTable table) {
+        electIfSupported(moved(table));
+    }
+
+    private static Set<TopicPartition> moved(MoveTable table) {
         Set<TopicPartition> elections = new HashSet<>();
         for (int move = 0; move < table.size(); move++) {
             Route route = table.route(move);
@@ -72,6 +79,10 @@ public record GoalCheck(RunContext context, List<String> facts) {
                 elections.add(table.partition(move));
             }
         }
+        return elections;
+    }
+
+    private void electIfSupported(Set<TopicPartition> elections) {
         try {
             elect(elections);
         } catch (KafkaException e) {
@@ -94,7 +105,10 @@ public record GoalCheck(RunContext context, List<String> facts) {
                             && partition.isr().contains(partition.preferredLeader()),
                     table);
         }
-        electMoved(table);
+        Set<TopicPartition> elections = moved(table);
+        if (awaitWindow(elections)) {
+            electIfSupported(elections);
+        }
         return true;
     }
 
@@ -105,6 +119,9 @@ public record GoalCheck(RunContext context, List<String> facts) {
                 .filter(move -> table.state(move) == MoveState.DONE)
                 .mapToObj(table::partition)
                 .forEach(elections::add);
+        if (!awaitWindow(elections)) {
+            return false;
+        }
         elect(elections);
         var left = context.control().retry(MAX_POLLS, () -> find(wronglyLed), Map::isEmpty);
         left.entrySet().stream()
@@ -118,6 +135,14 @@ public record GoalCheck(RunContext context, List<String> facts) {
                     + ". Each needs another replica in sync; then plan again, or exclude them from the request.");
         }
         return left.isEmpty();
+    }
+
+    /** A leader change interrupts clients, so it waits for the time window, too. Returns false if the run was aborted. */
+    private boolean awaitWindow(Set<TopicPartition> elections) {
+        if (!elections.isEmpty()) {
+            context.control().awaitWindow(context.reporter()::holding);
+        }
+        return !context.control().isAborted();
     }
 
     private Map<TopicPartition, Partition> find(Predicate<Partition> wanted) {

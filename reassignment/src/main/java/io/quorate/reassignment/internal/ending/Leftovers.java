@@ -64,7 +64,7 @@ public record Leftovers(ClusterGateway gateway, ThrottleGateway throttles, Reass
             cancel(session, wanted, state);
         }
         List<String> owed = ThrottleKeeper.owed(ThrottleLease.restore(throttles, session, state.onlineBrokers()));
-        owed.addAll(BrokerDrain.uncordon(gateway, session).keySet());
+        owed.addAll(BrokerDrain.uncordon(gateway, session, broker -> true).keySet());
         if (owed.isEmpty()) {
             session.append(new JournalRecord.Ended(JournalRecord.Ended.Outcome.CANCELLED, time.now()));
             forgetIfSettled(session);

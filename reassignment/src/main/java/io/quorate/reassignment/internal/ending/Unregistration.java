@@ -17,6 +17,13 @@ import java.util.Set;
 public final class Unregistration {
     private Unregistration() {}
 
+    public static void runRetrying(ClusterGateway gateway, RunControl control, int broker) {
+        control.retryOnce(() -> {
+            run(gateway, broker);
+            return broker;
+        });
+    }
+
     public static void run(ClusterGateway gateway, int broker) {
         ClusterState state = gateway.observe(Set.of(Section.TOPICS), name -> true);
         List<String> reasons = RunControl.unseen(state.topics());

@@ -55,7 +55,11 @@ public final class Adoption {
         return adopted;
     }
 
-    private static Predicate<TopicPartition> coveredBy(ReassignmentRequest request) {
+    /** Selects the partitions that a request is about. */
+    public static Predicate<TopicPartition> coveredBy(ReassignmentRequest request) {
+        if (request.goal() instanceof ReassignmentGoal.MoveTopics move) {
+            return name -> request.inScope(name.topic()) && move.topics().contains(name.topic());
+        }
         if (request.goal() instanceof ReassignmentGoal.ExplicitTarget target) {
             return target.placements().stream()
                     .map(placement -> new TopicPartition(placement.topic(), placement.partition()))

@@ -34,6 +34,7 @@ public final class ProgressMeter {
     private final Map<Integer, Flows> brokers = new TreeMap<>();
     private final Flow all = new Flow();
     private final Map<Integer, Copy> copies = new HashMap<>();
+    private long growth;
 
     /** The bytes that go one way. */
     private static final class Flow {
@@ -52,7 +53,8 @@ public final class ProgressMeter {
 
     private record Flows(Flow in, Flow out) {}
 
-    private record Copy(PartitionProgress progress, long grownAt) {}
+    /** {@code sizes} has the last reported size of each new replica, which is kept while its broker is away. */
+    private record Copy(PartitionProgress progress, long grownAt, Map<Integer, Long> sizes) {}
 
     public ProgressMeter(MoveTable table) {
         this.table = table;
@@ -96,21 +98,29 @@ public final class ProgressMeter {
         long whole = whole(move);
         expect(observed.route(), whole - known);
         List<Integer> copying = observed.reassignment().adding();
+        Copy before = copies.get(move);
+        Map<Integer, Long> sizes = new HashMap<>();
+        long grown = 0;
+        for (int node : copying) {
+            long last = before == null ? 0 : before.sizes.getOrDefault(node, 0L);
+            long size = size(dirs, node, observed.name());
+            sizes.put(node, size < 0 ? last : size);
+            grown += Math.max(0, size - last);
+        }
+        growth += grown;
         long step = 0;
         long done = 0;
         for (int node : observed.reassignment().replicas()) {
-            long has = copying.contains(node) ? Math.min(Math.max(0, size(dirs, node, observed.name())), whole) : whole;
+            long has = copying.contains(node) ? Math.min(sizes.getOrDefault(node, 0L), whole) : whole;
             step += copying.contains(node) ? has : 0;
             done += adding(observed.route()).contains(node) ? has : 0;
         }
         advance(move, done);
-        Copy before = copies.get(move);
-        long grownAt = before == null || step > before.progress.bytes() || !copying.equals(before.progress.adding())
-                ? nanos
-                : before.grownAt;
+        long grownAt =
+                before == null || grown > 0 || !copying.equals(before.progress.adding()) ? nanos : before.grownAt;
         Duration still = Duration.ofNanos(nanos - grownAt);
         var progress = new PartitionProgress(observed.name(), copying, step, whole * copying.size(), still);
-        copies.put(move, new Copy(progress, grownAt));
+        copies.put(move, new Copy(progress, grownAt, sizes));
     }
 
     /** Never goes back: what was cancelled was copied all the same. */
@@ -170,8 +180,23 @@ public final class ProgressMeter {
                 .toList();
     }
 
-    public long bytes() {
-        return all.done;
+    /** Rises whenever a new replica grows, also one that was started again and is below its earlier size. */
+    public long growth() {
+        return growth;
+    }
+
+    /** Returns what each broker has received of the copies in flight. One that a repair waits for is left out. */
+    public Map<Integer, Long> received() {
+        Map<Integer, Long> bytes = new HashMap<>();
+        Set<Integer> repairing = new HashSet<>();
+        copies.forEach((move, copy) -> {
+            copy.sizes.forEach((node, size) -> bytes.merge(node, size, Long::sum));
+            if (table.isRepair(move)) {
+                repairing.addAll(copy.sizes.keySet());
+            }
+        });
+        bytes.keySet().removeAll(repairing);
+        return bytes;
     }
 
     public ReassignmentProgress progress(Instant at, ReassignmentPhase phase) {

@@ -54,6 +54,11 @@ public final class AdminGateway implements ClusterGateway {
         this.assumesVisible = quorate.assumesAllTopicsVisible();
     }
 
+    @Override
+    public Object clusterKey(String clusterId) {
+        return clusterId;
+    }
+
     private ClusterObserver.Builder observer() {
         return ClusterObserver.builder(calls.admin()).callTimeout(calls.callTimeout());
     }

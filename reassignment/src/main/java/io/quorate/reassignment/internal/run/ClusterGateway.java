@@ -28,6 +28,11 @@ public interface ClusterGateway {
 
     ClusterState observe(Set<Section> sections, Predicate<String> topics);
 
+    /** Returns a value that is equal for all gateways to the same cluster. */
+    default Object clusterKey(String clusterId) {
+        return this;
+    }
+
     /** Checks whether the principal sees every topic. {@link #observe} does not, because polls use it. */
     TopicVisibility topicVisibility();
 

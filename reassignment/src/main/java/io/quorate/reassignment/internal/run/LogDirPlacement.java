@@ -76,8 +76,14 @@ public final class LogDirPlacement {
                 ask.stream().map(move -> move + " is still to be done").toList();
         Set<Integer> online = state.onlineBrokers();
         Set<Integer> brokers = ask.stream().map(LogDirMove::broker).collect(Collectors.toCollection(HashSet::new));
+        List<String> closed = context.control().windowReasons();
+        context.reporter().holding(ask.isEmpty() ? List.of() : closed);
+        if (!closed.isEmpty()) {
+            slowDown(brokers, online);
+            return new Look(missing, RunControl.WAITING, Optional.empty());
+        }
         var unthrottled = context.throttle()
-                .renew(lease -> lease.renewLogDirs(brokers, online))
+                .renew(lease -> lease.renewLogDirs(brokers, online), online)
                 .missing();
         brokers.retainAll(online);
         brokers.removeIf(id -> unthrottled.containsKey(new ConfigResource(ConfigResource.Type.BROKER, id.toString())));
@@ -94,6 +100,16 @@ public final class LogDirPlacement {
             }
         });
         return new Look(missing, List.of(missing, context.gateway().futureReplicaBytes(brokers)), Optional.empty());
+    }
+
+    /** The brokers are asked, too, because a killed process may have started copies. */
+    private void slowDown(Set<Integer> brokers, Set<Integer> online) {
+        Set<Integer> alive = brokers.stream().filter(online::contains).collect(Collectors.toSet());
+        if (inFlight.isEmpty() && (alive.isEmpty() || context.gateway().futureReplicaBytes(alive) == 0)) {
+            context.throttle().suspend(online);
+        } else {
+            context.throttle().renew(lease -> lease.renewLogDirs(brokers, online), online);
+        }
     }
 
     /** The same replica with the log dir that it is in now. */

@@ -28,7 +28,6 @@ import io.quorate.reassignment.internal.run.RunControl.Stop;
 import io.quorate.reassignment.plan.PartitionMove;
 import io.quorate.reassignment.plan.ReassignmentGoal;
 import io.quorate.reassignment.progress.MoveState;
-import io.quorate.reassignment.progress.PartitionProgress;
 import io.quorate.reassignment.progress.ReassignmentEvent;
 import io.quorate.reassignment.progress.ReassignmentPhase;
 import java.util.ArrayList;
@@ -38,6 +37,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
@@ -61,8 +61,10 @@ public final class MoveLoop {
     private final ReassignmentRequests requests;
     private final StartRate rate;
     private final Set<TopicPartition> wedged = new HashSet<>();
-    private final Set<TopicPartition> stalled = new HashSet<>();
-    private final boolean copies;
+    private final StallWatch stalls;
+    /** The brokers that send or receive copies. */
+    private final RateClaims.Claim claim;
+
     private HealthGate gate = HealthGate.open();
     private boolean first = true;
 
@@ -72,11 +74,17 @@ public final class MoveLoop {
         this.table = table;
         this.phase = phase;
         this.brokers = brokers;
-        this.copies = IntStream.range(0, table.size()).mapToObj(table::route).anyMatch(route -> !route.from()
-                .containsAll(route.to()));
+        Set<Integer> copying = IntStream.range(0, table.size())
+                .mapToObj(table::route)
+                .filter(route -> !route.from().containsAll(route.to()))
+                .flatMap(route -> route.own().stream())
+                .collect(Collectors.toSet());
+        this.claim =
+                new RateClaims.Claim(context.gateway().clusterKey(context.plan().clusterId()), copying);
         this.tracker = new MoveTracker(table);
-        this.order = new MoveOrder(table, context.limits().bySize());
+        this.order = new MoveOrder(table, context.limits().order());
         this.meter = new ProgressMeter(table);
+        this.stalls = new StallWatch(context, meter);
         this.view = new ClusterView(context.gateway(), context.plan().before());
         this.decision = new StartDecision(
                 table,
@@ -121,7 +129,7 @@ public final class MoveLoop {
         View cluster = view.look(topics::contains, now);
         long lookNanos = context.nanos() - now;
         ClusterState state = cluster.state();
-        if (copies) {
+        if (!claim.brokers().isEmpty()) {
             RunControl.requireLogDirs(state);
         }
         List<String> unseen = RunControl.unseen(state.reassignments());
@@ -138,11 +146,14 @@ public final class MoveLoop {
         seen.settled().forEach(this::settled);
         seen.standing().forEach(move -> meter.ended(move.number()));
         state.logDirs().value().ifPresent(dirs -> measure(seen.inFlight(), dirs, now));
+        brokers.received(meter.received());
         List<ObservedMove> inFlight = new ArrayList<>(seen.inFlight());
         inFlight.removeAll(cancelWhatCannotEnd(seen));
         List<String> holding = new ArrayList<>(gate.reasons());
         List<Candidate> chosen = admit(seen.standing(), cluster, holding);
-        Started started = requests.start(chosen, inFlight, brokers.online());
+        Optional<String> conflict = inFlight.isEmpty() ? throttleConflict(chosen, cluster) : Optional.empty();
+        conflict.ifPresent(holding::add);
+        Started started = requests.start(conflict.isPresent() ? List.of() : chosen, inFlight, brokers.online());
         rate.started(started.count());
         started.refused().forEach(this::settled);
         holding.addAll(started.reasons());
@@ -165,7 +176,18 @@ public final class MoveLoop {
                 ? new RunControl.News(() -> areInFlightAtMost(flying * 3 / 4), 0)
                 : new RunControl.News(() -> areInFlightAtMost(0), 20 * lookNanos);
         List<String> missing = table.isSettled() ? List.of() : missing(inFlight, holding);
-        return new Look(missing, mark(), flying > 0 ? Optional.of(news) : Optional.empty());
+        return new Look(
+                missing,
+                conflict.isPresent() ? RunControl.WAITING : mark(),
+                flying > 0 ? Optional.of(news) : Optional.empty());
+    }
+
+    /** Another run may have begun since this one was checked, for example while the time window was closed. */
+    private Optional<String> throttleConflict(List<Candidate> chosen, View cluster) {
+        var others = cluster.ongoing().all().stream()
+                .filter(found -> table.find(found.partition()) < 0)
+                .toList();
+        return context.throttle().conflict(claim, requests.steps(chosen), others, brokers.online());
     }
 
     private Set<String> topics() {
@@ -200,14 +222,7 @@ public final class MoveLoop {
     private void measure(List<ObservedMove> inFlight, Map<Integer, List<LogDir>> dirs, long now) {
         inFlight.forEach(move -> meter.measure(move, dirs, now));
         meter.tick(now);
-        Set<TopicPartition> still = new HashSet<>();
-        for (PartitionProgress copy : meter.notGrownFor(context.limits().stalledAfter())) {
-            still.add(copy.partition());
-            if (stalled.add(copy.partition())) {
-                reporter.tell(new ReassignmentEvent.Stalled(copy));
-            }
-        }
-        stalled.retainAll(still);
+        stalls.poll(now);
     }
 
     /** What can never end, or leads back to where the run comes from, is cancelled if it is its own; never overwritten. */
@@ -260,13 +275,25 @@ public final class MoveLoop {
 
     /** Returns what may start now, and adds to {@code holding} why the rest may not. */
     private List<Candidate> admit(List<ObservedMove> standing, View seen, List<String> holding) {
+        List<String> closed = context.control().windowReasons();
+        holding.addAll(closed);
         if (context.control().requested() == Stop.DRAIN) {
             holding.add("it was asked to drain");
         } else if (context.control().isPaused() && !isGoingBack()) {
             holding.add("it is paused");
         } else if (gate.opening() != HealthGate.Opening.CLOSED) {
-            Decision decided = decision.decide(
-                    standing, seen, gate.slots(context.limits().slots()), rate.allowed(context.nanos()));
+            // A rollback that only restores the order of replicas must not keep a cancelled run alive until the window
+            // opens.
+            List<ObservedMove> allowed = closed.isEmpty()
+                    ? standing
+                    : standing.stream()
+                            .filter(move -> isGoingBack()
+                                    && move.partition()
+                                            .replicas()
+                                            .containsAll(move.route().to()))
+                            .toList();
+            Decision decided =
+                    decision.decide(allowed, seen, gate.slots(context.limits().slots()), rate.allowed(context.nanos()));
             tell(decided);
             holding.addAll(decided.reasons());
             return decided.start();
@@ -322,14 +349,16 @@ public final class MoveLoop {
     }
 
     /**
-     * Whoever pauses a run, or waits for others or for the health of the cluster, is not to be called stalled. But going back
-     * always ends.
+     * Whoever pauses a run, or waits for others or for the health of the cluster, is not to be called stalled. A rollback
+     * waits only for the time window and for a restart.
      */
     private Object mark() {
         boolean waits = !isGoingBack()
                 && (context.control().isPaused()
                         || gate.opening() == HealthGate.Opening.CLOSED
                         || table.count(MoveState.WAITING_FOR_OTHERS) > 0);
-        return waits ? RunControl.WAITING : List.of(table.counts(), meter.bytes());
+        return waits || context.control().closedWindow().isPresent() || stalls.awaitsRestart(brokers, context.nanos())
+                ? RunControl.WAITING
+                : List.of(table.counts(), meter.growth());
     }
 }

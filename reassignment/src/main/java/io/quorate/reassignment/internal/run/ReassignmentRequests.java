@@ -75,18 +75,31 @@ public final class ReassignmentRequests {
         context.gateway().reassign(cancel, FactorChange.ALLOWED).values().forEach(CallErrors::throwIfFatal);
     }
 
-    /** Starts steps, and makes the throttle fit these and what is in flight. */
-    Started start(List<Candidate> chosen, List<ObservedMove> inFlight, Set<Integer> online) {
-        List<PartitionMove> steps = chosen.stream()
+    List<PartitionMove> steps(List<Candidate> chosen) {
+        return chosen.stream()
                 .map(step -> new PartitionMove(table.partition(step.move()), step.before(), step.target()))
                 .toList();
+    }
+
+    /** Starts steps, and makes the throttle fit these and what is in flight. */
+    Started start(List<Candidate> chosen, List<ObservedMove> inFlight, Set<Integer> online) {
+        List<PartitionMove> steps = steps(chosen);
+        if (steps.isEmpty()
+                && inFlight.isEmpty()
+                && context.control().closedWindow().isPresent()) {
+            context.throttle().suspend(online);
+            return new Started(0, List.of(), List.of());
+        }
         journal(context.journal(), JournalRecord.Intent.Action.REASSIGN, steps);
-        ThrottleStatus throttle = context.throttle().renew(lease -> {
-            List<InFlightMove> throttled = new ArrayList<>();
-            inFlight.forEach(move -> throttled.add(InFlightMove.of(move.reassignment())));
-            steps.forEach(step -> throttled.add(InFlightMove.of(step)));
-            return lease.renew(throttled, online);
-        });
+        ThrottleStatus throttle = context.throttle()
+                .renew(
+                        lease -> {
+                            List<InFlightMove> throttled = new ArrayList<>();
+                            inFlight.forEach(move -> throttled.add(InFlightMove.of(move.reassignment())));
+                            steps.forEach(step -> throttled.add(InFlightMove.of(step)));
+                            return lease.renew(throttled, online);
+                        },
+                        online);
         List<PartitionMove> covered = steps.stream()
                 .filter(step -> throttle.isComplete() || throttle.covers(InFlightMove.of(step), online))
                 .toList();

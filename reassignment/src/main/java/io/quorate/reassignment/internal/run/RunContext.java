@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.internal.run;
 
+import io.quorate.reassignment.internal.admission.MoveOrder;
 import io.quorate.reassignment.internal.admission.Slots;
 import io.quorate.reassignment.internal.moves.Route.Pace;
 import io.quorate.reassignment.journal.JournalSession;
 import io.quorate.reassignment.plan.ReassignmentPlan;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Comparator;
 
 /**
  * What all parts of a run share.
@@ -34,7 +34,7 @@ public record RunContext(
             Slots slots,
             int startsPerSecond,
             Pace pace,
-            Comparator<Long> bySize,
+            MoveOrder.Policy order,
             Duration stalledAfter,
             Duration brokerGrace,
             boolean reroutesExplicitTargets) {}

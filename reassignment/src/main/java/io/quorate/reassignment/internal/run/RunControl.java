@@ -7,6 +7,7 @@ import io.quorate.cluster.Observed;
 import io.quorate.error.OperationInterruptedException;
 import io.quorate.internal.poll.Poller;
 import io.quorate.observe.ClusterObservationException;
+import io.quorate.reassignment.throttle.TimeWindow;
 import io.quorate.time.Time;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -78,12 +79,18 @@ public final class RunControl {
     private final Time time;
     private final Duration stallTimeout;
     private final Duration poll;
+    private final Optional<TimeWindow> window;
     private volatile @Nullable Stop requested;
     private volatile boolean paused;
 
     private final long began;
 
     public RunControl(Time time, Duration stallTimeout, Duration poll) {
+        this(time, stallTimeout, poll, Optional.empty());
+    }
+
+    public RunControl(Time time, Duration stallTimeout, Duration poll, Optional<TimeWindow> window) {
+        this.window = window;
         this.time = time;
         this.stallTimeout = stallTimeout;
         this.poll = poll;
@@ -109,6 +116,35 @@ public final class RunControl {
 
     public Time time() {
         return time;
+    }
+
+    /** Returns the run's time window while it is closed. */
+    Optional<TimeWindow> closedWindow() {
+        return window.filter(hours -> !hours.contains(time.now()));
+    }
+
+    boolean hasWindow() {
+        return window.isPresent();
+    }
+
+    /** Returns why nothing may start now; empty if the window is open, or there is none. */
+    List<String> windowReasons() {
+        return closedWindow().stream()
+                .map(hours -> "outside the time window " + hours)
+                .toList();
+    }
+
+    /** Waits until the time window is open, or the run is asked to stop. {@code holding} hears when a wait begins and ends. */
+    public void awaitWindow(Consumer<List<String>> holding) {
+        List<String> reasons = windowReasons();
+        if (!reasons.isEmpty() && requested == null) {
+            holding.accept(reasons);
+            until(
+                    "waiting for the time window",
+                    missing -> {},
+                    () -> new Look(windowReasons(), WAITING, Optional.empty()));
+            holding.accept(List.of());
+        }
     }
 
     /**

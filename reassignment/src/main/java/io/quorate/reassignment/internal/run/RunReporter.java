@@ -75,7 +75,7 @@ public final class RunReporter {
     }
 
     /** Tells only when it has changed. */
-    void holding(List<String> reasons) {
+    public void holding(List<String> reasons) {
         if (!reasons.equals(holding)) {
             holding = List.copyOf(reasons);
             tell(new ReassignmentEvent.Holding(holding));

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.internal.run;
 
+import io.quorate.cluster.OngoingReassignment;
 import io.quorate.reassignment.journal.JournalSession;
 import io.quorate.reassignment.journal.JournalState;
+import io.quorate.reassignment.plan.PartitionMove;
 import io.quorate.reassignment.progress.ReassignmentEvent;
 import io.quorate.reassignment.throttle.ConfigChange;
 import io.quorate.reassignment.throttle.DataRate;
@@ -12,6 +14,7 @@ import io.quorate.reassignment.throttle.ThrottleLease;
 import io.quorate.reassignment.throttle.ThrottleStatus;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -20,6 +23,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.ConfigResource;
 import org.jspecify.annotations.Nullable;
@@ -33,23 +37,28 @@ public final class ThrottleKeeper {
     private final JournalSession journal;
     private final DataRate lowest;
     private final RunReporter reporter;
+    private final RunControl control;
     private volatile Optional<DataRate> wanted;
     private final Map<String, String> keptRates = new TreeMap<>();
     private @Nullable ThrottleLease lease;
     private boolean releasing;
+
+    /** Whether the last suspension restored everything, and nothing was set since. */
+    private boolean suspended;
+
     private Optional<KafkaException> fatal = Optional.empty();
 
-    /** Takes no throttle yet; without a rate never. */
+    /** The throttle that a run starts with, if any, and the lowest that it accepts. */
+    public record Rates(Optional<DataRate> initial, DataRate lowest) {}
+
+    /** Takes no throttle yet; without a rate, only outside the time window. */
     public ThrottleKeeper(
-            ThrottleGateway gateway,
-            JournalSession journal,
-            DataRate lowest,
-            Optional<DataRate> rate,
-            RunReporter reporter) {
+            ThrottleGateway gateway, JournalSession journal, Rates rates, RunControl control, RunReporter reporter) {
         this.gateway = new RecordingGateway(gateway);
         this.journal = journal;
-        this.lowest = lowest;
-        this.wanted = rate;
+        this.lowest = rates.lowest();
+        this.wanted = rates.initial();
+        this.control = control;
         this.reporter = reporter;
     }
 
@@ -68,23 +77,66 @@ public final class ThrottleKeeper {
         wanted = Optional.of(rate);
     }
 
-    /** Makes the throttle fit. A run without a rate has none, and everything may be copied. */
-    ThrottleStatus renew(Function<ThrottleLease, ThrottleStatus> renewal) {
-        Optional<DataRate> rate = wanted;
+    /** The rate that applies now: outside the time window, the lower of the two. */
+    private Optional<DataRate> rate() {
+        Optional<DataRate> outside =
+                control.closedWindow().map(window -> window.rateOutside().orElse(lowest));
+        return Stream.concat(wanted.stream(), outside.stream()).min(Comparator.naturalOrder());
+    }
+
+    /** Describes another throttled reassignment that must end before this run sets its first rate. */
+    Optional<String> conflict(
+            RateClaims.Claim claim, List<PartitionMove> steps, List<OngoingReassignment> others, Set<Integer> online) {
+        if (steps.isEmpty() || claim.brokers().isEmpty() || (lease != null && lease.holdsRates()) || rate().isEmpty()) {
+            return Optional.empty();
+        }
+        return RateClaims.take(this, claim).or(() -> ThrottleConflict.find(gateway, steps, others, online));
+    }
+
+    /** Lets other runs of this process set rates. Call it however the run ends. */
+    public void releaseClaim() {
+        RateClaims.release(this);
+    }
+
+    /** Makes the throttle fit. Without a rate, everything may be copied. */
+    ThrottleStatus renew(Function<ThrottleLease, ThrottleStatus> renewal, Set<Integer> online) {
+        Optional<DataRate> rate = rate();
         if (rate.isEmpty()) {
+            if (control.hasWindow()) {
+                // The rate of the closed window goes, also if a killed process has set it.
+                suspend(online);
+            }
             return new ThrottleStatus(Map.of(), List.of());
         }
-        ThrottleLease held = lease;
-        if (held == null) {
-            held = ThrottleLease.builder(gateway, journal, rate.get())
-                    .lowestRate(lowest)
-                    .build();
-            lease = held;
-        }
+        ThrottleLease held = lease(rate.get());
         if (!held.rate().equals(rate.get())) {
             tell(held.changeRate(rate.get()));
         }
-        ThrottleStatus status = tell(renewal.apply(held));
+
+        suspended = false;
+        return checked(renewal.apply(held));
+    }
+
+    /** Restores the previous values until the next renewal. A run that waits for hours must leave the brokers' rates to others. */
+    void suspend(Set<Integer> online) {
+        if (!suspended) {
+
+            suspended = checked(lease(lowest).release(online)).isComplete();
+        }
+        releaseClaim();
+    }
+
+    private ThrottleLease lease(DataRate firstRate) {
+        if (lease == null) {
+            lease = ThrottleLease.builder(gateway, journal, firstRate)
+                    .lowestRate(lowest)
+                    .build();
+        }
+        return lease;
+    }
+
+    private ThrottleStatus checked(ThrottleStatus status) {
+        tell(status);
         if (fatal.isPresent()) {
             throw fatal.get();
         }

@@ -1,0 +1,61 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.reassignment.internal.ending;
+
+import io.quorate.cluster.ClusterState;
+import io.quorate.cluster.LogDir;
+import io.quorate.cluster.OngoingReassignment;
+import io.quorate.observe.Section;
+import io.quorate.reassignment.internal.moves.ProgressMeter;
+import io.quorate.reassignment.internal.run.RunContext;
+import io.quorate.reassignment.internal.run.RunControl;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/** Waits for reassignments of other clients on which the goal depends, for as long as their replicas grow. Not thread-safe. */
+final class OtherReassignments {
+    /** Sizes cost the brokers more than the list of reassignments. */
+    private static final Duration SIZES_EVERY = Duration.ofSeconds(2);
+
+    private final RunContext context;
+    private final Predicate<OngoingReassignment> relevant;
+    private Map<Integer, List<LogDir>> logDirs = Map.of();
+    private long sizesReadAt;
+
+    OtherReassignments(RunContext context, Predicate<OngoingReassignment> relevant) {
+        this.context = context;
+        this.relevant = relevant;
+        this.sizesReadAt = context.nanos();
+    }
+
+    void await(String activity) {
+        context.control().until(activity, context.reporter()::holding, this::poll);
+        context.reporter().holding(List.of());
+    }
+
+    private RunControl.Look poll() {
+        boolean withSizes = context.nanos() - sizesReadAt >= SIZES_EVERY.toNanos();
+        ClusterState state = context.gateway()
+                .observe(
+                        withSizes ? Set.of(Section.REASSIGNMENTS, Section.LOG_DIRS) : Set.of(Section.REASSIGNMENTS),
+                        name -> false);
+        if (withSizes) {
+            sizesReadAt = context.nanos();
+            logDirs = state.logDirs().orElse(logDirs);
+        }
+        List<String> missing = RunControl.unseen(state.reassignments());
+        long bytes = 0;
+        for (OngoingReassignment found : state.reassignments().orElse(List.of())) {
+            if (relevant.test(found)) {
+                missing.add(found.partition() + " is being reassigned to " + found.target() + " by another client");
+                bytes += found.adding().stream()
+                        .mapToLong(node -> ProgressMeter.size(logDirs, node, found.partition()))
+                        .sum();
+            }
+        }
+        return new RunControl.Look(missing, List.of(missing, bytes), Optional.empty());
+    }
+}

@@ -1,0 +1,58 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.reassignment.internal.run;
+
+import io.quorate.reassignment.internal.admission.BrokerWatch;
+import io.quorate.reassignment.internal.moves.ProgressMeter;
+import io.quorate.reassignment.progress.PartitionProgress;
+import io.quorate.reassignment.progress.ReassignmentEvent;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.OptionalLong;
+import java.util.Set;
+import org.apache.kafka.common.TopicPartition;
+
+/** Tells copies that are stuck from copies that are held back on purpose, or whose receiver restarts. Not thread-safe. */
+final class StallWatch {
+    private final RunContext context;
+    private final ProgressMeter meter;
+    private final Set<TopicPartition> reported = new HashSet<>();
+    private OptionalLong closedAt = OptionalLong.empty();
+    private long growth;
+    private long grownAt;
+
+    StallWatch(RunContext context, ProgressMeter meter) {
+        this.context = context;
+        this.meter = meter;
+        this.grownAt = context.nanos();
+    }
+
+    /** Reports each copy that has stopped growing, once. Under the rate of a closed window, copies take turns and pause for long. */
+    void poll(long now) {
+        if (context.control().closedWindow().isPresent()) {
+            closedAt = OptionalLong.of(now);
+            grownAt = now;
+        } else if (meter.growth() != growth) {
+            grownAt = now;
+        }
+        growth = meter.growth();
+        Duration limit = context.limits().stalledAfter();
+        if (closedAt.isPresent() && now - closedAt.getAsLong() < limit.toNanos()) {
+            return;
+        }
+        Set<TopicPartition> stalled = new HashSet<>();
+        for (PartitionProgress copy : meter.notGrownFor(limit)) {
+            stalled.add(copy.partition());
+            if (reported.add(copy.partition())) {
+                context.reporter().tell(new ReassignmentEvent.Stalled(copy));
+            }
+        }
+        reported.retainAll(stalled);
+    }
+
+    /** Whether a receiver is away and within its grace. That counts from the last growth, so a crash loop is not waited for forever. */
+    boolean awaitsRestart(BrokerWatch brokers, long now) {
+        return meter.received().keySet().stream()
+                .anyMatch(node -> !brokers.online().contains(node)
+                        && now - grownAt < brokers.grace(node).toNanos());
+    }
+}

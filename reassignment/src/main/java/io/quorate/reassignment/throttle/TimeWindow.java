@@ -1,0 +1,78 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.reassignment.throttle;
+
+import java.time.Instant;
+import java.time.LocalTime;
+import java.time.ZoneId;
+import java.util.Objects;
+import java.util.Optional;
+
+/**
+ * The hours of each day in which replicas may move. Outside them nothing is started, and running copies are slowed down: Kafka cannot
+ * suspend a copy without discarding it.
+ *
+ * <p>The window is open whenever the zone's wall clock shows a time in it. So a night in which daylight saving time begins or ends
+ * is an hour shorter or longer. Immutable.
+ */
+public final class TimeWindow {
+    private final LocalTime start;
+    private final LocalTime end;
+    private final ZoneId zone;
+    private final Optional<DataRate> rateOutside;
+
+    private TimeWindow(LocalTime start, LocalTime end, ZoneId zone, Optional<DataRate> rateOutside) {
+        this.start = Objects.requireNonNull(start, "start");
+        this.end = Objects.requireNonNull(end, "end");
+        this.zone = Objects.requireNonNull(zone, "zone");
+        this.rateOutside = rateOutside;
+    }
+
+    /**
+     * Returns a window that opens every day.
+     *
+     * @param start when it opens, inclusive
+     * @param end when it closes, exclusive; on the next day if it is before {@code start}
+     * @param zone the zone of both times
+     * @return the window
+     * @throws IllegalArgumentException if the times are equal
+     */
+    public static TimeWindow daily(LocalTime start, LocalTime end, ZoneId zone) {
+        if (start.equals(end)) {
+            throw new IllegalArgumentException("Invalid time window: it starts and ends at " + start
+                    + ". To move replicas all day, set no window.");
+        }
+        return new TimeWindow(start, end, zone, Optional.empty());
+    }
+
+    /**
+     * Sets the throttle of the copies that are still running when the window closes. If not set, the executor's lowest throttle, 1 MB/s
+     * by default. A run whose own throttle is lower keeps that.
+     *
+     * @param rate how much each broker may send and receive; a copy falls behind while producers write more than that
+     * @return a window with the same hours and this rate
+     */
+    public TimeWindow throttleOutside(DataRate rate) {
+        return new TimeWindow(start, end, zone, Optional.of(rate));
+    }
+
+    /** {@return the throttle outside the window; empty for the executor's lowest} */
+    public Optional<DataRate> rateOutside() {
+        return rateOutside;
+    }
+
+    /**
+     * {@return whether the window is open at an instant}
+     *
+     * @param instant the instant
+     */
+    public boolean contains(Instant instant) {
+        LocalTime time = LocalTime.ofInstant(instant, zone);
+        boolean started = !time.isBefore(start);
+        return start.isBefore(end) ? started && time.isBefore(end) : started || time.isBefore(end);
+    }
+
+    @Override
+    public String toString() {
+        return start + "-" + end + " " + zone;
+    }
+}
