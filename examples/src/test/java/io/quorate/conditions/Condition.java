@@ -33,6 +33,7 @@ final class Condition {
     Condition(String id, String description) {
         this.id = id;
         this.description = description;
+        Matrix.rows().stream().filter(row -> !row.columns.test(id)).forEach(row -> omitted.put(row.id, NOT_COVERED));
         each(cell -> cell.run(cell.fixture().user()));
     }
 

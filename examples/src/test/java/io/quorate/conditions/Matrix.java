@@ -21,6 +21,7 @@ final class Matrix implements AutoCloseable {
                     GroupRows.all(),
                     TrafficRows.all(),
                     ReassignmentRows.all(),
+                    GoalRows.all(),
                     RestartRows.all())
             .flatMap(List::stream)
             .toList();

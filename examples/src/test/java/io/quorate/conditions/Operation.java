@@ -9,6 +9,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclOperation;
 
@@ -47,6 +48,7 @@ final class Operation {
     Action<Fixture> setUp = fixture -> {};
     Action<Fixture> goal = fixture -> {};
     Optional<Action<Fixture>> conflict = Optional.empty();
+    Predicate<String> columns = column -> true;
 
     Operation(String id, String api) {
         this.id = id;
@@ -66,6 +68,12 @@ final class Operation {
 
     Operation with(Trait... more) {
         traits.addAll(List.of(more));
+        return this;
+    }
+
+    /** For a row that shares most of its code with others: the remaining columns are not covered. */
+    Operation onlyIn(String... ids) {
+        columns = Set.of(ids)::contains;
         return this;
     }
 

@@ -110,7 +110,7 @@ final class ReassignmentRows {
                                 .isEmpty()));
     }
 
-    private static Operation job(String id, String api) {
+    static Operation job(String id, String api) {
         return new Operation(id, api)
                 .needsToObserve()
                 .needs(Acl.Scope.CLUSTER, ALTER_CONFIGS, ALTER)
