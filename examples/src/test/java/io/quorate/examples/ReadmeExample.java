@@ -1,20 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.examples;
 
+import static io.quorate.reassignment.plan.ReassignmentGoal.addBrokers;
+
 import io.quorate.Quorate;
 import io.quorate.reassignment.Reassignments;
 import io.quorate.reassignment.durability.DurabilityPlan;
 import io.quorate.reassignment.durability.DurabilityPolicy;
 import io.quorate.reassignment.execute.DurabilityExecution;
 import io.quorate.reassignment.execute.DurabilityResult;
-import io.quorate.reassignment.plan.ReassignmentGoal;
+import io.quorate.reassignment.throttle.DataRate;
 import io.quorate.topic.Mode;
 import io.quorate.topic.TopicPolicies;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
-import java.util.Set;
 import org.apache.kafka.clients.admin.Admin;
 
 /** The code of the README's first screen; a test compares the two and runs it on real brokers. */
@@ -46,7 +47,8 @@ final class ReadmeExample {
         quorate.backup().writeTo(Path.of("cluster.json")); // topics, offsets, access rules
         quorate.topics().apply(policies, Mode.CREATE_MISSING).throwIfFailed(); // creates missing topics
 
-        Reassignments.of(quorate).plan(new ReassignmentGoal.AddBrokers(Set.of(4))); // what would move to a new broker
+        Reassignments moves = Reassignments.of(quorate).throttle(DataRate.ofMegabytesPerSecond(50));
+        moves.start(moves.plan(addBrokers(4))).await(Duration.ofHours(6)).throwIfFailed(); // fills broker 4
         // README entry end
     }
 }
