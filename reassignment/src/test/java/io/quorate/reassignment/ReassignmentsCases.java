@@ -312,7 +312,15 @@ abstract class ReassignmentsCases {
     }
 
     private List<List<Integer>> replicas(String topic) throws Exception {
-        return admin().describeTopics(List.of(topic)).allTopicNames().get().get(topic).partitions().stream()
+        return admin()
+                .describeTopics(List.of(topic))
+                .allTopicNames()
+                .get()
+                .values()
+                .iterator()
+                .next()
+                .partitions()
+                .stream()
                 .map(partition -> partition.replicas().stream().map(Node::id).toList())
                 .toList();
     }
@@ -322,7 +330,9 @@ abstract class ReassignmentsCases {
         ConfigEntry entry = admin().describeConfigs(List.of(resource))
                 .all()
                 .get()
-                .get(resource)
+                .values()
+                .iterator()
+                .next()
                 .get("leader.replication.throttled.rate");
         return entry != null && entry.source() == ConfigEntry.ConfigSource.DYNAMIC_BROKER_CONFIG ? entry.value() : "";
     }

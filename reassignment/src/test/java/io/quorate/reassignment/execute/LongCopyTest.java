@@ -61,7 +61,7 @@ class LongCopyTest {
                 // The sizes interleave the topics, and each partition takes two steps.
                 several.partitions.put(
                         new TopicPartition(topic, i),
-                        new PartitionModel(List.of(1, 2), (i + 1) * 100 * ControllerModel.MB));
+                        new PartitionModel(List.of(1, 2), (i + 1) * 100L * ControllerModel.MB));
                 targets.put(new TopicPartition(topic, i), topic.equals("a") ? List.of(1, 5) : List.of(3, 4));
             }
         }

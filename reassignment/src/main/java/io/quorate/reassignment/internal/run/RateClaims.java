@@ -2,7 +2,7 @@
 package io.quorate.reassignment.internal.run;
 
 import java.util.Comparator;
-import java.util.IdentityHashMap;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -12,7 +12,7 @@ import java.util.Set;
  * one that starts between two batches of another, would not see each other there. Thread-safe.
  */
 final class RateClaims {
-    private static final Map<ThrottleKeeper, Claim> CLAIMS = new IdentityHashMap<>();
+    private static final Map<ThrottleKeeper, Claim> CLAIMS = new HashMap<>();
 
     record Claim(Object cluster, Set<Integer> brokers) {}
 
@@ -21,8 +21,8 @@ final class RateClaims {
     /** Takes the claim, or describes why another run is in the way. */
     static synchronized Optional<String> take(ThrottleKeeper owner, Claim claim) {
         Optional<Integer> shared = CLAIMS.entrySet().stream()
-                .filter(other ->
-                        other.getKey() != owner && other.getValue().cluster().equals(claim.cluster()))
+                .filter(other -> !other.getKey().equals(owner)
+                        && other.getValue().cluster().equals(claim.cluster()))
                 .flatMap(other -> other.getValue().brokers().stream())
                 .filter(claim.brokers()::contains)
                 .min(Comparator.naturalOrder());
