@@ -25,7 +25,7 @@ final class AnnealingSearch implements Search {
         this.sweep = sweep;
         this.order = order;
         int effort = objective.traffic.isEmpty() ? 1 : 3;
-        this.passes = Math.max(12, Math.min(30, 240_000 * effort / Math.max(1, order.length)));
+        this.passes = Math.max(10, Math.min(30, 200_000 * effort / Math.max(1, order.length)));
     }
 
     /** Moves replicas and leaders, those first that gain most for each byte copied. */

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
  */
 final class Candidates {
     private static final int ALL_UP_TO = 16;
-    private static final int PER_POOL = 3;
+    private static final int PER_POOL = 2;
 
     final int[] receivers;
     private final Layout layout;

@@ -3,6 +3,7 @@ package io.quorate.reassignment.plan.internal.spread;
 
 import io.quorate.reassignment.plan.internal.placement.ReplicaOrder;
 import java.util.Arrays;
+import java.util.BitSet;
 
 /**
  * Chooses the second replica of each partition. When a broker fails, Kafka elects the next in-sync replica of the list, so the second
@@ -12,6 +13,7 @@ final class FailoverOrder {
     /** A partition that would not change otherwise is reordered only for a successor that would be this far above its share. */
     private static final double TOO_HOT = 0.15;
 
+    private static final double NOTICEABLE = 0.005;
     private static final int PASSES = 2;
 
     private final Layout layout;
@@ -21,6 +23,8 @@ final class FailoverOrder {
     private final double[] inherited;
 
     private final double limit;
+    /** The partitions that are in the plan anyway. */
+    private final BitSet changing = new BitSet();
 
     FailoverOrder(Layout layout, Objective objective, ReplicaOrder lists) {
         this.layout = layout;
@@ -38,6 +42,9 @@ final class FailoverOrder {
         int[] start = new int[inherited.length + 1];
         for (int partition : order) {
             start[layout.leader[partition] + 1]++;
+            changing.set(
+                    partition,
+                    layout.leader[partition] != layout.formerLeader(partition) || layout.isChanged(partition));
         }
         for (int broker = 0; broker < inherited.length; broker++) {
             start[broker + 1] += start[broker];
@@ -61,7 +68,9 @@ final class FailoverOrder {
         }
         for (int pass = 0; pass < PASSES; pass++) {
             for (int partition : led) {
-                choose(partition);
+                if (limit < Double.MAX_VALUE || changing.get(partition)) {
+                    choose(partition);
+                }
             }
         }
     }
@@ -73,10 +82,9 @@ final class FailoverOrder {
             int successor = lists.slots[second];
             int other = lists.slots[slot];
             double now = afterFailure(successor, 0);
-            boolean changesAnyway =
-                    layout.leader[partition] != layout.formerLeader(partition) || layout.isChanged(partition);
-            if (afterFailure(other, amount) < now
-                    && (changesAnyway || (now > limit && amount > 0.005 * outbound.share[other]))) {
+
+            boolean matters = now > limit && amount > NOTICEABLE * outbound.share[other];
+            if (afterFailure(other, amount) < now && (matters || changing.get(partition))) {
                 inherited[successor] -= amount;
                 inherited[other] += amount;
                 lists.slots[second] = other;

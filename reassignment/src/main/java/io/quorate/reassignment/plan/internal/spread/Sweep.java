@@ -51,6 +51,9 @@ final class Sweep {
 
     private double surplusWeight;
     private double leaderWeight;
+    /** The least that a move costs besides the new replica: giving up the old one, and the leader. */
+    private double bestRest;
+
     private double bestCost;
     private int bestSlot;
     private int bestBroker;
@@ -174,15 +177,14 @@ final class Sweep {
             leastReplicaCost += load.leastCost(partition);
         }
         double leastLeaderCost = reorders && balancesLeaders ? leastLeaderCost() : 0;
-        boolean mayGain = false;
+        bestRest = NEVER;
         for (int i = 0; i < width; i++) {
             int broker = slots.now(first + i);
             replicaCosts[i] = broker == ReplicaSlots.NONE
                     ? -NEVER
                     : lessThan(replicaCost(broker, true, broker == slots.origin(first + i)));
             otherLeader[i] = bestLeaderExcept(i, width);
-            mayGain |= leastReplicaCost - replicaCosts[i] + Math.min(leastLeaderCost, leaderCosts[otherLeader[i]])
-                    < bestCost;
+            bestRest = Math.min(bestRest, Math.min(leastLeaderCost, leaderCosts[otherLeader[i]]) - replicaCosts[i]);
         }
         for (int i = 0; i < width; i++) {
             int origin = slots.origin(first + i);
@@ -190,11 +192,9 @@ final class Sweep {
                 offer(origin, true, first, width);
             }
         }
-        for (int i = mayGain ? candidates.next() : 0; i > 0; i--) {
+        for (int i = leastReplicaCost + bestRest < bestCost ? candidates.next() : 0; i > 0; i--) {
             int broker = candidates.get(i - 1);
-            if (!slots.holds(partition, broker) && slots.originSlot(partition, broker) == ReplicaSlots.NONE) {
-                offer(broker, false, first, width);
-            }
+            offer(broker, false, first, width);
         }
     }
 
@@ -218,6 +218,13 @@ final class Sweep {
 
     private void offer(int broker, boolean hadIt, int first, int width) {
         double asReplica = replicaCost(broker, false, hadIt);
+        // Most offers lose even if the broker were the best leader there can be.
+        if (!hadIt
+                && (asReplica + bestRest >= bestCost
+                        || slots.holds(partition, broker)
+                        || slots.originSlot(partition, broker) != ReplicaSlots.NONE)) {
+            return;
+        }
         double asLeader = leaderCost(broker);
         for (int i = 0; i < width; i++) {
             double elsewhere = leaderCosts[otherLeader[i]];
