@@ -115,7 +115,7 @@ public final class Reassignments {
     }
 
     /**
-     * Reads the cluster and plans the fewest moves that reach a goal. Changes nothing.
+     * Reads the cluster and plans the moves that reach a goal and spread each topic. Changes nothing.
      *
      * @param goal what to reach, for example {@link ReassignmentGoal.AddBrokers}
      * @return what would move and why; a plan that cannot be carried out has {@link ReassignmentPlan#problems}
