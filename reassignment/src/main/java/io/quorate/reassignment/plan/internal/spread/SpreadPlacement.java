@@ -2,7 +2,6 @@
 package io.quorate.reassignment.plan.internal.spread;
 
 import io.quorate.reassignment.plan.BalanceWeight;
-import io.quorate.reassignment.plan.ReassignmentGoal;
 import io.quorate.reassignment.plan.ReplicaMap;
 import io.quorate.reassignment.plan.internal.placement.BrokerHeaps;
 import io.quorate.reassignment.plan.internal.placement.Drops;
@@ -10,10 +9,8 @@ import io.quorate.reassignment.plan.internal.placement.HoleFilling;
 import io.quorate.reassignment.plan.internal.placement.Placement;
 import io.quorate.reassignment.plan.internal.placement.PlacementFindings;
 import io.quorate.reassignment.plan.internal.placement.PlacementTask;
-import io.quorate.reassignment.plan.internal.placement.ReplicaOrder;
 import io.quorate.reassignment.plan.internal.placement.ReplicaSlots;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The default planner. It gives every broker its share of <em>each topic</em>. The partitions of a topic usually carry similar traffic
@@ -63,13 +60,13 @@ public final class SpreadPlacement {
 
     /** Chooses other receivers and leaders for the replicas that a relief moves. Each broker gets at most {@code room} more bytes. */
     public static ReplicaMap spread(ReplicaSlots slots, long[] room) {
-        Run run = Run.of(slots, room);
+        SpreadRun run = new SpreadRun(slots, room);
         run.moveReplicas();
         return run.finish();
     }
 
     private Placement placeLeaders() {
-        Run run = Run.of(new ReplicaSlots(task), null);
+        SpreadRun run = new SpreadRun(new ReplicaSlots(task), null);
         ReplicaMap after = run.reorder();
         SpreadWarnings.add(run.layout, run.objective, findings);
         return new Placement(after, Placement.NO_MOVES, findings.warnings(), List.of());
@@ -89,7 +86,7 @@ public final class SpreadPlacement {
         if (findings.areFatal()) {
             return failed();
         }
-        Run run = Run.of(slots, null);
+        SpreadRun run = new SpreadRun(slots, null);
         boolean isForced = run.layout.open.stream().anyMatch(run.layout::isChanged);
         if (!run.objective.traffic.isEmpty()) {
             run.search.balanceLeaders();
@@ -100,7 +97,7 @@ public final class SpreadPlacement {
         if (isForced || Imbalance.ofReplicas(run.layout, run.objective).isClearlyLessThan(before, run.order.length)) {
             after = run.finish();
         } else {
-            run = Run.of(new ReplicaSlots(task), null);
+            run = new SpreadRun(new ReplicaSlots(task), null);
             after = run.reorder();
         }
         findings.racks(run.layout.slots);
@@ -114,60 +111,5 @@ public final class SpreadPlacement {
 
     private Placement failed() {
         return Placement.failed(task.cluster, findings.warnings(), findings.problems());
-    }
-
-    /** A search from one placement. */
-    private record Run(Layout layout, Objective objective, MoveRules rules, Search search, int[] order) {
-        static Run of(ReplicaSlots slots, long @Nullable [] room) {
-            Layout layout = new Layout(slots);
-            Objective objective = new Objective(layout);
-            int[] order = Search.order(layout, objective);
-            MoveRules rules = new MoveRules(slots, room);
-            return new Run(layout, objective, rules, Search.of(layout, objective, rules, order), order);
-        }
-
-        /** Changes leaders only, if that is worth it. */
-        ReplicaMap reorder() {
-            Imbalance before = Imbalance.ofLeaders(layout, objective);
-            search.balanceLeaders();
-            ReplicaMap after = finish();
-            boolean isAsked = layout.task.request.goal() instanceof ReassignmentGoal.EvacuateLeadership;
-            return isAsked || Imbalance.ofLeaders(layout, objective).isClearlyLessThan(before, order.length)
-                    ? after
-                    : layout.task.cluster;
-        }
-
-        void moveReplicas() {
-            search.balanceReplicas();
-            Counted replicas = new Counted.Replicas(layout, objective, rules);
-            chain(replicas, objective.evenReplicas);
-            new Detours(layout, objective, replicas).remove();
-        }
-
-        private void chain(Counted counted, boolean evensTotals) {
-            Chains chains = new Chains(layout, counted);
-            if (objective.spreadsTopics) {
-                chains.spreadTopics(order);
-            }
-            if (evensTotals) {
-                search.evenTotals(counted.totals());
-                chains.evenTotals(order);
-            }
-        }
-
-        ReplicaMap finish() {
-            ReplicaMap placed = layout.slots.result();
-            if (layout.task.keepsOrder()) {
-                return placed;
-            }
-            search.spreadLeaders();
-            chain(new Counted.Leaders(layout, objective), objective.evenLeaders);
-            ReplicaOrder lists = ReplicaOrder.of(placed);
-            for (int partition : order) {
-                lists.bringToFront(partition, layout.leader[partition]);
-            }
-            new FailoverOrder(layout, objective, lists).run(order);
-            return layout.task.with(lists.firstSlot, lists.slots);
-        }
     }
 }
