@@ -51,6 +51,20 @@ class ClientsIT {
     }
 
     @Test
+    void aTrafficSampleIsSaved(TestCluster cluster, @KafkaTopic String topic, @TempDir Path directory) throws Exception {
+        Path file = directory.resolve("traffic.csv");
+        String servers = cluster.bootstrapServers();
+
+        Examples.Ended ended = Examples.call(
+                "sample-traffic", "--seconds", "1", "--out", file.toString(), "--bootstrap-servers", servers);
+
+        assertThat(ended.exitCode()).as(ended.out()).isZero();
+        assertThat(file).content().startsWith("# limitation: ").contains("\n" + topic + ",0,0,0\n");
+        assertBad("1 or more", "sample-traffic", "--seconds", "0", "--out", file.toString());
+        assertBad("cannot be written", "sample-traffic", "--out", directory.toString());
+    }
+
+    @Test
     void theClusterIsAuditedToo(TestCluster cluster, @KafkaTopic String topic, @TempDir Path directory)
             throws Exception {
         Path good = Files.writeString(
