@@ -51,7 +51,8 @@ class ClientsIT {
     }
 
     @Test
-    void aTrafficSampleIsSaved(TestCluster cluster, @KafkaTopic String topic, @TempDir Path directory) throws Exception {
+    void aTrafficSampleIsSaved(TestCluster cluster, @KafkaTopic String topic, @TempDir Path directory)
+            throws Exception {
         Path file = directory.resolve("traffic.csv");
         String servers = cluster.bootstrapServers();
 

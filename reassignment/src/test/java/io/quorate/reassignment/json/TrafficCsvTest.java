@@ -46,8 +46,15 @@ class TrafficCsvTest {
                 "\uFEFF# limitation: Groups a, b are hidden.,,\r\na,2,1234.5,2E+10\r\na,10,0,0\r\n,,,\r\n",
                 "# limitation: Groups a, b are hidden.;;;\rTopic;Partition;Bytes In;Bytes Out\ra;2;1234,5;2e10\ra;10;0;0",
                 "\"# limitation: Groups a\",\" b are hidden.\",\"\"\n\"a\",\"2\",\"1234,5\",\"2e10\"\na,10.0,0.0,0\n",
-                "Peak\nbytes_out\tnote\tbytes_in\ttopic\tpartition\n2e10\t\"two\nlines\"\t1234.5\ta\t2\n0\t\t0\ta\t10\n"
-                        + "# a \"remark\n# limitation: Groups a, b are hidden.\n"
+                """
+                Peak
+                bytes_out\tnote\tbytes_in\ttopic\tpartition
+                2e10\t"two
+                lines"\t1234.5\ta\t2
+                0\t\t0\ta\t10
+                # a "remark
+                # limitation: Groups a, b are hidden.
+                """
             })
     void readsWhatSpreadsheetsSave(String text) throws IOException {
         assertThat(TrafficCsv.read(Files.writeString(file(), text))).isEqualTo(RATES);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.observe;
 
+import org.jspecify.annotations.Nullable;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.ConfigValue;
@@ -42,10 +43,10 @@ final class SimulatedPartition {
     long end = 10_000;
     long size = 1_000_000;
     int leader = 1;
-    Gap clusterGap;
-    Gap offsetsGap;
-    Gap sizesGap;
-    Gap groupsGap;
+    @Nullable Gap clusterGap;
+    @Nullable Gap offsetsGap;
+    @Nullable Gap sizesGap;
+    @Nullable Gap groupsGap;
 
     void append(long records, long bytesEach) {
         end += records;
@@ -92,7 +93,7 @@ final class SimulatedPartition {
                 groupsGap == null ? Observed.present(groups) : Observed.unavailable(groupsGap));
     }
 
-    private static List<Gap> listOf(Gap gap) {
+    private static List<Gap> listOf(@Nullable Gap gap) {
         return gap == null ? List.of() : List.of(gap);
     }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.observe;
 
+import static java.util.Objects.requireNonNull;
 import io.quorate.Quorate;
 import io.quorate.reassignment.plan.TrafficRates;
 import io.quorate.testkit.cluster.TestCluster;
@@ -102,7 +103,7 @@ public final class TrafficAccuracy {
         BrokerCounters last = BrokerCounters.read(cluster);
         double seconds = (System.nanoTime() - start) / 1e9;
         for (String topic : TOPICS.keySet()) {
-            TrafficRates.Rate rate = rates.rates().get(new TopicPartition(topic, 0));
+            TrafficRates.Rate rate = requireNonNull(rates.rates().get(new TopicPartition(topic, 0)));
             System.out.printf(
                     Locale.ROOT,
                     "%-18s in %+6.1f %%  out %+6.1f %%%n",
@@ -113,7 +114,7 @@ public final class TrafficAccuracy {
         rates.limitations().forEach(System.out::println);
     }
 
-    private boolean produce(String topic) throws InterruptedException {
+    private boolean produce(String topic) throws Exception {
         boolean transactions = topic.equals("transactions");
         Map<String, Object> config = new HashMap<>(cluster.clientConfig());
         config.put("linger.ms", 20);
@@ -130,11 +131,15 @@ public final class TrafficAccuracy {
                 if (transactions) {
                     producer.beginTransaction();
                 }
+                List<Future<?>> sent = new ArrayList<>();
                 int factor = measuring && topic.equals("records-grow") ? 8 : 1;
                 for (int left = 1 + random.nextInt(transactions ? 5 : 30); left > 0; left--) {
-                    producer.send(new ProducerRecord<>(topic, "k" + random.nextInt(100), value(random, factor)));
+                    sent.add(producer.send(new ProducerRecord<>(topic, "k" + random.nextInt(100), value(random, factor))));
                 }
                 producer.flush();
+for (Future<?> record : sent) {
+record.get();
+}
                 if (transactions && random.nextInt(3) == 0) {
                     producer.abortTransaction();
                 } else if (transactions) {

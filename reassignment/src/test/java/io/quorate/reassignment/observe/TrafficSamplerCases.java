@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.observe;
 
+import static java.util.Objects.requireNonNull;
+import java.util.ArrayList;
+import java.util.concurrent.Future;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.withinPercentage;
 
@@ -62,13 +65,13 @@ public abstract class TrafficSamplerCases {
         for (TopicPartition partition : List.of(READ, MOVED, PURGED)) {
             // A broker drops its counters with the replica, so the moved topic is compared with one that got the same.
             String counted = (partition.equals(MOVED) ? PURGED : partition).topic();
-            assertThat(rates.rates().get(partition).bytesIn() * SECONDS)
+            assertThat(requireNonNull(rates.rates().get(partition)).bytesIn() * SECONDS)
                     .as("into %s", partition)
                     .isCloseTo(last.bytesIn(counted) - first.bytesIn(counted), withinPercentage(4));
         }
-        assertThat(rates.rates().get(READ).bytesOut() * SECONDS)
+        assertThat(requireNonNull(rates.rates().get(READ)).bytesOut() * SECONDS)
                 .isCloseTo(last.bytesOut(READ.topic()) - first.bytesOut(READ.topic()), withinPercentage(4));
-        assertThat(rates.rates().get(MOVED).bytesOut()).isZero();
+        assertThat(requireNonNull(rates.rates().get(MOVED)).bytesOut()).isZero();
         assertThat(rates.rates())
                 .containsEntry(IDLE, new TrafficRates.Rate(0, 0))
                 .doesNotContainKey(DELETED);
@@ -93,12 +96,14 @@ public abstract class TrafficSamplerCases {
         }
 
         void work() {
+            List<Future<?>> sent = new ArrayList<>();
             for (int i = 0; i < RECORDS; i++) {
-                producer.send(new ProducerRecord<>(READ.topic(), new byte[100 * (1 + pauses % 3)]));
-                producer.send(new ProducerRecord<>(MOVED.topic(), new byte[300]));
-                producer.send(new ProducerRecord<>(PURGED.topic(), new byte[300]));
+                sent.add(producer.send(new ProducerRecord<>(READ.topic(), new byte[100 * (1 + pauses % 3)])));
+                sent.add(producer.send(new ProducerRecord<>(MOVED.topic(), new byte[300])));
+                sent.add(producer.send(new ProducerRecord<>(PURGED.topic(), new byte[300])));
             }
             producer.flush();
+            assertThat(sent).allSatisfy(record -> record.get());
             written += RECORDS;
             for (int polls = 0; polls < 100 && consumer.position(READ) < written; polls++) {
                 consumer.poll(Duration.ofSeconds(1));
