@@ -2,6 +2,9 @@
 package io.quorate.reassignment.report;
 
 import io.quorate.reassignment.plan.BalanceWeight;
+import io.quorate.reassignment.plan.MovementBound;
+import io.quorate.reassignment.plan.PlacementStrategy;
+import io.quorate.reassignment.plan.ReassignmentGoal;
 import io.quorate.reassignment.plan.ReassignmentPlan;
 
 /**
@@ -10,15 +13,33 @@ import io.quorate.reassignment.plan.ReassignmentPlan;
  * @param inBytes whether bytes are made even, so that their bound is the one that counts
  * @param moved what the plan copies
  * @param least what any plan as even copies at least
+ * @param strategy which balance the bound is for
  */
-record Optimum(boolean inBytes, long moved, long least) {
+record Optimum(boolean inBytes, long moved, long least, PlacementStrategy strategy) {
     /** Sums of bytes are rounded, and partitions are not divisible: less than this is no difference. */
     private static final double NEGLIGIBLE = 1e-4;
 
     static Optimum of(ReassignmentPlan plan) {
-        return plan.request().weight() == BalanceWeight.BYTES
-                ? new Optimum(true, plan.bound().bytes(), plan.bound().bytesLowerBound())
-                : new Optimum(false, plan.bound().moves(), plan.bound().movesLowerBound());
+        MovementBound bound = plan.bound();
+        PlacementStrategy strategy =
+                usesStrategy(plan.request().goal()) ? plan.request().strategy() : PlacementStrategy.TOTALS_ONLY;
+        boolean inBytes = plan.request().weight() == BalanceWeight.BYTES
+                || (strategy == PlacementStrategy.TRAFFIC_ONLY && bound.bytes() > 0);
+        return inBytes
+                ? new Optimum(true, bound.bytes(), bound.bytesLowerBound(), strategy)
+                : new Optimum(false, bound.moves(), bound.movesLowerBound(), strategy);
+    }
+
+    private static boolean usesStrategy(ReassignmentGoal goal) {
+        return !(goal instanceof ReassignmentGoal.ExplicitTarget
+                || goal instanceof ReassignmentGoal.RelieveBrokers
+                || goal instanceof ReassignmentGoal.RelieveDisks
+                || goal instanceof ReassignmentGoal.EvenLogDirs);
+    }
+
+    /** Whether the gap deserves attention. The bounds of the other strategies are sums that no plan may reach. */
+    boolean fallsShort() {
+        return strategy == PlacementStrategy.TOTALS_ONLY && !isReached();
     }
 
     long gap() {
@@ -36,13 +57,18 @@ record Optimum(boolean inBytes, long moved, long least) {
     /** How little the plan copies, in a sentence. */
     String describe() {
         String thing = inBytes ? "bytes" : "replicas";
-        String under = "with the same rules and the same balance of " + thing;
+        String under = "with the same rules and the same "
+                + switch (strategy) {
+                    case SPREAD_TOPICS -> "spread of topics and load";
+                    case TOTALS_ONLY -> "balance of " + thing;
+                    case TRAFFIC_ONLY -> "balance of traffic";
+                };
         if (isReached()) {
             return "Proven to be the least" + (gap() == 0 ? "" : ", but for less than 0.01 %") + ": no plan " + under
                     + " moves fewer " + thing + ".";
         }
         return least == 0
-                ? "How few " + thing + " a plan " + under + " could move was not found out."
+                ? "No lower bound is known for the " + thing + " that a plan " + under + " moves."
                 : "No plan " + under + " moves fewer than " + words(least) + "; this one moves " + words(gap())
                         + " more (" + Numbers.percent((double) gap() / least) + ").";
     }

@@ -105,8 +105,7 @@ final class PlanPage {
     }
 
     private DomContent top() {
-        boolean least = Optimum.of(plan).isReached();
-        String tone = !plan.problems().isEmpty() ? "bad" : least ? "good" : "warn";
+        String tone = !plan.problems().isEmpty() ? "bad" : Optimum.of(plan).fallsShort() ? "warn" : "good";
         return header(
                 p("Reassignment plan" + cluster(plan) + " · " + Verdict.goal(plan)),
                 h1(Verdict.work(figures)),
@@ -120,7 +119,9 @@ final class PlanPage {
         Optimum optimum = Optimum.of(plan);
         tiles.add(tile(
                 optimum.words(optimum.least()),
-                "is the least possible" + (optimum.isReached() ? "" : ", gap " + optimum.words(optimum.gap()))));
+                optimum.isReached()
+                        ? "is the least possible"
+                        : "is a lower bound, gap " + optimum.words(optimum.gap())));
         if (figures.sizesKnown()) {
             tiles.add(tile(
                     Numbers.bytes(bound.bytes()),

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.observe;
 
-import org.jspecify.annotations.Nullable;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.ConfigValue;
@@ -27,6 +26,7 @@ import java.util.function.IntConsumer;
 import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
+import org.jspecify.annotations.Nullable;
 
 /** A cluster with one partition, which a test changes between the 13 polls of a sample of 60 s. */
 final class SimulatedPartition {
@@ -43,10 +43,18 @@ final class SimulatedPartition {
     long end = 10_000;
     long size = 1_000_000;
     int leader = 1;
-    @Nullable Gap clusterGap;
-    @Nullable Gap offsetsGap;
-    @Nullable Gap sizesGap;
-    @Nullable Gap groupsGap;
+
+    @Nullable
+    Gap clusterGap;
+
+    @Nullable
+    Gap offsetsGap;
+
+    @Nullable
+    Gap sizesGap;
+
+    @Nullable
+    Gap groupsGap;
 
     void append(long records, long bytesEach) {
         end += records;

@@ -2,6 +2,7 @@
 package io.quorate.reassignment.observe;
 
 import static java.util.Objects.requireNonNull;
+
 import io.quorate.Quorate;
 import io.quorate.reassignment.plan.TrafficRates;
 import io.quorate.testkit.cluster.TestCluster;
@@ -134,12 +135,13 @@ public final class TrafficAccuracy {
                 List<Future<?>> sent = new ArrayList<>();
                 int factor = measuring && topic.equals("records-grow") ? 8 : 1;
                 for (int left = 1 + random.nextInt(transactions ? 5 : 30); left > 0; left--) {
-                    sent.add(producer.send(new ProducerRecord<>(topic, "k" + random.nextInt(100), value(random, factor))));
+                    sent.add(producer.send(
+                            new ProducerRecord<>(topic, "k" + random.nextInt(100), value(random, factor))));
                 }
                 producer.flush();
-for (Future<?> record : sent) {
-record.get();
-}
+                for (Future<?> record : sent) {
+                    record.get();
+                }
                 if (transactions && random.nextInt(3) == 0) {
                     producer.abortTransaction();
                 } else if (transactions) {

@@ -3,6 +3,7 @@ package io.quorate.reassignment.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.reassignment.plan.PlacementStrategy;
 import io.quorate.reassignment.plan.Plans;
 import io.quorate.reassignment.plan.ReassignmentGoal;
 import io.quorate.reassignment.plan.ReassignmentPlanner;
@@ -42,6 +43,20 @@ class LoadReportTest {
 
         assertThat(report.describe()).contains("disk").doesNotContain("bytes out");
         assertThat(report.html()).doesNotContain("Bytes out", "bytes out before");
+    }
+
+    @Test
+    void theBoundSaysWhichBalanceItIsFor() {
+        Optimum totals = new Optimum(false, 5, 4, PlacementStrategy.TOTALS_ONLY);
+        Optimum spread = new Optimum(false, 5, 4, PlacementStrategy.SPREAD_TOPICS);
+        Optimum traffic = new Optimum(true, 5, 0, PlacementStrategy.TRAFFIC_ONLY);
+
+        assertThat(totals.describe()).contains("same balance of replicas moves fewer than 4");
+        assertThat(spread.describe()).contains("same spread of topics and load moves fewer than 4");
+        assertThat(traffic.describe()).startsWith("No lower bound is known").contains("balance of traffic");
+        assertThat(List.of(totals, spread, traffic))
+                .filteredOn(Optimum::fallsShort)
+                .containsExactly(totals);
     }
 
     private static ReassignmentReport report(ReassignmentRequest.Builder request) {

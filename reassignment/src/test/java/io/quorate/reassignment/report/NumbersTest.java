@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.report;
 
+import static io.quorate.reassignment.plan.PlacementStrategy.TOTALS_ONLY;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
@@ -54,16 +55,17 @@ class NumbersTest {
 
     @Test
     void theBoundThatCountsIsThatOfWhatIsMadeEven() {
-        assertThat(new Optimum(false, 7, 7).describe())
+        assertThat(new Optimum(false, 7, 7, TOTALS_ONLY).describe())
                 .isEqualTo("Proven to be the least: no plan with the same rules and the same balance of replicas moves"
                         + " fewer replicas.");
-        assertThat(new Optimum(true, 7, 7).describe()).contains("balance of bytes moves fewer bytes.");
-        assertThat(new Optimum(true, 1_000_001, 1_000_000).describe())
+        assertThat(new Optimum(true, 7, 7, TOTALS_ONLY).describe()).contains("balance of bytes moves fewer bytes.");
+        assertThat(new Optimum(true, 1_000_001, 1_000_000, TOTALS_ONLY).describe())
                 .startsWith("Proven to be the least, but for less than 0.01 %: no plan");
-        assertThat(new Optimum(true, 3 << 20, 2 << 20).describe())
+        assertThat(new Optimum(true, 3 << 20, 2 << 20, TOTALS_ONLY).describe())
                 .contains("moves fewer than 2.00 MiB; this one moves 1.00 MiB more (50 %).");
-        assertThat(new Optimum(false, 1_000_001, 1_000_000).isReached()).isFalse();
-        assertThat(new Optimum(true, 5, 0).describe()).contains("was not found out");
-        assertThat(new Optimum(true, 5, 0).isReached()).isFalse();
+        assertThat(new Optimum(false, 1_000_001, 1_000_000, TOTALS_ONLY).isReached())
+                .isFalse();
+        assertThat(new Optimum(true, 5, 0, TOTALS_ONLY).describe()).contains("No lower bound is known");
+        assertThat(new Optimum(true, 5, 0, TOTALS_ONLY).isReached()).isFalse();
     }
 }

@@ -31,7 +31,7 @@ class ReassignmentReportTest {
         assertThat(text.lines().limit(2))
                 .containsExactly(
                         "Give every broker its share: 2 replicas to copy, 2.00 GiB",
-                        "  Proven to be the least: no plan with the same rules and the same balance of replicas moves"
+                        "  Proven to be the least: no plan with the same rules and the same spread of topics and load moves"
                                 + " fewer replicas.");
         assertThat(text)
                 .containsPattern("partitions changed +3 of 4")
@@ -50,7 +50,7 @@ class ReassignmentReportTest {
         String text = report(plan(1)).describe();
 
         assertThat(text).contains("moves fewer than 1; this one moves 1 more (100 %).");
-        assertThat(report(plan(1)).html()).contains("this one moves 1 more (100 %).", "gap 1");
+        assertThat(report(plan(1)).html()).contains("this one moves 1 more (100 %).", "is a lower bound, gap 1");
     }
 
     @Test
