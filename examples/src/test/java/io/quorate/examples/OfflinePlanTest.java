@@ -70,6 +70,17 @@ class OfflinePlanTest {
     }
 
     @Test
+    void aBrokerListMovesTheNamedTopicsOntoThoseBrokers() throws Exception {
+        Path topics = file("topics.json", "{\"version\":1,\"topics\":[{\"topic\":\"a\"}]}");
+
+        Examples.Ended ended = plan("--broker-list", "2,3", "--topics-to-move-json-file", topics.toString());
+
+        assertThat(ended.exitCode()).as(ended.out()).isZero();
+        assertThat(ended.out()).startsWith("Put 1 topic on brokers 2, 3: 3 replicas to copy");
+        assertThat(out).content().containsPattern("(?s)(\"replicas\":\\[(2,3|3,2)].*){3}");
+    }
+
+    @Test
     void badTrafficOptionsEndWithTwo() throws Exception {
         Path traffic = file("traffic.csv", "a,0,1,1\na,0,1,1\n");
         Path topics = file("topics.json", "{\"topics\":[]}");

@@ -74,6 +74,10 @@ final class PlanPage {
                     "warn",
                     plan.warnings().stream().map(warning -> warning.text()).toList()));
         }
+        List<String> advice = plan.copyAdvice();
+        if (run == null && !advice.isEmpty()) {
+            parts.add(section(h2("Copying"), ul(each(advice, line -> li(line)))).withClass("card"));
+        }
         if (figures.rows().size() > MOST_SIDE_BY_SIDE) {
             parts.addAll(charts());
         } else {

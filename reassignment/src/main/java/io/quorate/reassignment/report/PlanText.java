@@ -36,6 +36,11 @@ final class PlanText {
             reasons();
         }
         brokers();
+        List<String> advice = plan.copyAdvice();
+        if (!advice.isEmpty()) {
+            heading("Copying");
+            advice.forEach(sentence -> line("  - %s", sentence));
+        }
         if (!plan.warnings().isEmpty()) {
             heading("Warnings");
             plan.warnings().forEach(warning -> line("  - %s", warning.text()));

@@ -46,6 +46,14 @@ class LoadReportTest {
     }
 
     @Test
+    void aPlanThatCopiesDataComesWithAdvice() {
+        ReassignmentReport report = report(ReassignmentRequest.builder(GOAL));
+
+        assertThat(report.describe()).containsSubsequence("Copying", "throttle");
+        assertThat(report.html()).containsSubsequence("<h2>Copying</h2>", "throttle");
+    }
+
+    @Test
     void theBoundSaysWhichBalanceItIsFor() {
         Optimum totals = new Optimum(false, 5, 4, PlacementStrategy.TOTALS_ONLY);
         Optimum spread = new Optimum(false, 5, 4, PlacementStrategy.SPREAD_TOPICS);
