@@ -19,12 +19,15 @@ class ScaleOutIT {
 
         assertThat(ended.exitCode()).as(ended.out()).isZero();
         assertThat(ended.out())
-                .contains("Give new broker 4 a share", "Proven to be the least", "COMPLETED")
+                .contains("Give new broker 4 a share", "COMPLETED")
                 .containsPattern("\\[#+\\.*\\] +\\d+ %")
                 .containsPattern("\\[ok\\] +throttle left behind: none")
-                .containsPattern("\\[ok\\] +acknowledged / lost / duplicated / reordered: [1-9][0-9]+ / 0 / 0 / 0\n")
+                .containsPattern("\\[ok\\] +broker 4 carries at least 80 % of its share")
+                .containsPattern("\\[ok\\] +orders: acknowledged / lost / [a-z /]+: [1-9][0-9]+ / 0 / 0 / 0\n")
+                .containsPattern("\\[ok\\] +payments: acknowledged / lost / [a-z /]+: [1-9][0-9]+ / 0 / 0 / 0\n")
+                .containsPattern("\n +4 +0 B/s +[1-9][0-9.]* [kK]i?B/s +0 B/s +[1-9][0-9.]* [kK]i?B/s\n")
                 .doesNotContain("[FAIL]", "Exception");
-        assertThat(report).content().contains("<svg", "Done in ", "Replicas per broker");
+        assertThat(report).content().contains("<svg", "Done in ", "Replicas per broker", "Bytes out per broker");
     }
 
     @Test

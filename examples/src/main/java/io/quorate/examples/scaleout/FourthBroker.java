@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.examples.scaleout;
 
+import io.quorate.Quorate;
 import io.quorate.cluster.ClusterState;
 import io.quorate.examples.connection.Looks;
 import io.quorate.examples.console.Checklist;
@@ -11,12 +12,15 @@ import io.quorate.observe.ClusterWatch;
 import io.quorate.reassignment.execute.ReassignmentExecution;
 import io.quorate.reassignment.execute.ReassignmentExecutor;
 import io.quorate.reassignment.execute.ReassignmentResult;
+import io.quorate.reassignment.observe.TrafficSampler;
 import io.quorate.reassignment.plan.BrokerLoad;
 import io.quorate.reassignment.plan.ReassignmentGoal;
 import io.quorate.reassignment.plan.ReassignmentPlan;
 import io.quorate.reassignment.plan.ReassignmentPlanner;
 import io.quorate.reassignment.plan.ReassignmentRequest;
 import io.quorate.reassignment.plan.ReplicaMap;
+import io.quorate.reassignment.plan.TrafficRates;
+import io.quorate.reassignment.plan.TrafficRates.BrokerTraffic;
 import io.quorate.reassignment.report.ReassignmentReport;
 import io.quorate.reassignment.throttle.DataRate;
 import io.quorate.reassignment.throttle.ThrottleJanitor;
@@ -26,6 +30,7 @@ import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.testkit.load.ProducerSpec;
 import io.quorate.testkit.load.Workload;
 import io.quorate.testkit.load.WorkloadReport;
+import io.quorate.time.Time;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
@@ -40,18 +45,25 @@ import org.apache.kafka.clients.admin.NewTopic;
 
 /** The job on real brokers that the scenario starts itself. */
 final class FourthBroker {
-    private static final List<String> FILLED = List.of("payments", "shipments", "invoices");
-    private static final String WRITTEN = "orders";
+    private static final String HOT = "orders";
+    private static final String WARM = "payments";
+    private static final List<String> ARCHIVES = List.of("shipments", "invoices");
+    private static final List<String> EMPTY = List.of("returns", "refunds", "audit", "retries");
     private static final int PARTITIONS = 8;
-    private static final int MEGABYTES_PER_TOPIC = 24;
-    private static final int RECORDS_PER_SECOND = 200;
+    private static final int MEGABYTES_PER_ARCHIVE = 24;
+    private static final int RECORDS_PER_SECOND = 100;
+    private static final int HOT_RECORD_BYTES = 4_000;
+    private static final int WARM_RECORD_BYTES = 400;
+    private static final int NEW_BROKER = 4;
+    private static final double MIN_SHARE = 0.8;
+
+    /** Hundreds of records for each broker, so that a batch more or less hardly changes its share. */
+    private static final Duration WINDOW = Duration.ofSeconds(6);
 
     /** Any broker may answer, and one after the other hears of what has changed. */
     private static final int LOOKS = 4;
 
     private static final Duration PATIENCE = Duration.ofMinutes(2);
-    private static final ReassignmentRequest REQUEST =
-            ReassignmentRequest.of(new ReassignmentGoal.AddBrokers(Set.of(4)));
 
     private final PrintStream out;
     private final DataRate throttle;
@@ -68,34 +80,62 @@ final class FourthBroker {
         say("Starting three brokers");
         try (TestCluster cluster = TestCluster.builder().nodes(3).start()) {
             createTopics(cluster);
-            Filler.fill(cluster.clientConfig(), FILLED, PARTITIONS, MEGABYTES_PER_TOPIC);
+            Filler.fill(cluster.clientConfig(), ARCHIVES, PARTITIONS, MEGABYTES_PER_ARCHIVE);
             out.printf(
-                    "%s; %d topics of %d partitions, replication factor 3, %d MB each, and one with traffic%n",
-                    cluster.bootstrapServers(), FILLED.size(), PARTITIONS, MEGABYTES_PER_TOPIC);
-            try (Workload workload = load(cluster)) {
-                return grow(cluster, workload);
+                    "%s; topics of %d partitions and 3 replicas: one with 90 %% of the traffic, one with 10 %%,"
+                            + " %d idle with %d MB each, and %d empty%n",
+                    cluster.bootstrapServers(), PARTITIONS, ARCHIVES.size(), MEGABYTES_PER_ARCHIVE, EMPTY.size());
+            try (Workload hot = load(cluster, HOT, HOT_RECORD_BYTES);
+                    Workload warm = load(cluster, WARM, WARM_RECORD_BYTES)) {
+                return grow(cluster, List.of(hot, warm));
             }
         }
     }
 
-    private boolean grow(TestCluster cluster, Workload workload) throws IOException {
+    private boolean grow(TestCluster cluster, List<Workload> workloads) throws IOException, InterruptedException {
         say("Starting broker 4");
-        workload.mark("broker 4 starts");
-        cluster.addNode(NodeSpec.combined(4));
+        cluster.addNode(NodeSpec.combined(NEW_BROKER));
         ClusterObserver observer = ClusterObserver.using(cluster.admin());
-        ClusterState state = ClusterWatch.using(observer)
+        ClusterWatch.using(observer)
                 .inARow(LOOKS)
                 .await(
-                        ClusterConditions.brokersOnline(Set.of(1, 2, 3, 4))
+                        ClusterConditions.brokersOnline(Set.of(1, 2, 3, NEW_BROKER))
                                 .and(ClusterConditions.everyIsrFull(name -> true)),
                         PATIENCE);
 
-        say("Plan");
-        ReassignmentPlan plan = ReassignmentPlanner.plan(state, REQUEST);
-        out.print(ReassignmentReport.of(plan).describe());
+        say("Sampling the traffic");
+        TrafficMeter meter = new TrafficMeter(cluster);
+        TrafficRates rates = TrafficSampler.of(Quorate.using(cluster.admin())).sample(WINDOW);
+        List<BrokerTraffic> before = meter.read();
 
+        say("Plan");
+        ReassignmentPlan plan = ReassignmentPlanner.plan(
+                observer.observe(),
+                ReassignmentRequest.builder(ReassignmentGoal.addBrokers(NEW_BROKER))
+                        .traffic(rates)
+                        .build());
+        out.print(ReassignmentReport.of(plan).describe());
+        ReassignmentResult result = move(cluster, plan);
+
+        say("Traffic by the brokers' own counters, with replication");
+        List<BrokerTraffic> after = measure(cluster, workloads);
+        TrafficMeter.print(out, before, after);
+
+        out.println();
+        Checklist list = new Checklist();
+        list.add("reassignment complete", result.isSuccess(), result.outcome().toString());
+        double in = TrafficMeter.share(after, NEW_BROKER, BrokerTraffic::bytesIn);
+        double sent = TrafficMeter.share(after, NEW_BROKER, BrokerTraffic::bytesOut);
+        list.add(
+                "broker 4 carries at least 80 % of its share",
+                Math.min(in, sent) >= MIN_SHARE, Math.round(100 * in) + " % in, " + Math.round(100 * sent) + " % out");
+        checkCluster(cluster, plan.request(), list);
+        checkRecords(workloads, list);
+        return list.print(out);
+    }
+
+    private ReassignmentResult move(TestCluster cluster, ReassignmentPlan plan) throws IOException {
         say("Moving, with a throttle of " + throttle.describe());
-        workload.mark("three become four");
         ReassignmentExecutor executor = ReassignmentExecutor.builder(cluster.admin())
                 .throttle(throttle)
                 .listener(new ReassignmentBar(out))
@@ -105,49 +145,52 @@ final class FourthBroker {
             result = run.await(PATIENCE);
         }
         out.println(result.describe());
-        workload.mark("four brokers");
-
-        ReassignmentReport told = ReassignmentReport.of(plan, result);
-        Files.writeString(report, told.html());
+        Files.writeString(report, ReassignmentReport.of(plan, result).html());
         out.println("Report: " + report);
-        return check(cluster, workload, plan, result);
+        return result;
     }
 
-    private boolean check(TestCluster cluster, Workload workload, ReassignmentPlan plan, ReassignmentResult result) {
+    private static List<BrokerTraffic> measure(TestCluster cluster, List<Workload> workloads)
+            throws InterruptedException {
+        // Clients that have not found the new leaders yet would catch up inside the window.
+        workloads.forEach(workload -> workload.awaitTraffic(PATIENCE));
+        TrafficMeter meter = new TrafficMeter(cluster);
+        Time.system().sleep(WINDOW);
+        workloads.forEach(workload -> workload.awaitTraffic(PATIENCE));
+        return meter.read();
+    }
+
+    private static void checkCluster(TestCluster cluster, ReassignmentRequest request, Checklist list) {
         ClusterState state =
-                Looks.until(ClusterObserver.using(cluster.admin()), seen -> ReassignmentPlanner.plan(seen, REQUEST)
+                Looks.until(ClusterObserver.using(cluster.admin()), seen -> ReassignmentPlanner.plan(seen, request)
                         .isEmpty());
         ThrottleReport throttles = ThrottleJanitor.using(cluster.admin()).observe();
-        WorkloadReport load = workload.stop(PATIENCE);
-        ReassignmentPlan again = ReassignmentPlanner.plan(state, REQUEST);
-
-        out.println();
-        Checklist list = new Checklist();
-        list.add("reassignment complete", result.isSuccess(), result.outcome().toString());
-        list.add(
-                "replicas moved, and the least possible",
-                plan.bound().gap() == 0,
-                plan.bound().moves() + ", " + plan.bound().movesLowerBound());
+        ReassignmentPlan again = ReassignmentPlanner.plan(state, request);
         list.add("replicas per broker", true, replicas(state));
         list.add(
                 "throttle left behind",
                 throttles.left().isEmpty() && throttles.gaps().isEmpty(),
                 throttles.left().isEmpty() ? "none" : throttles.describe());
         list.add(
-                "acknowledged / lost / duplicated / reordered",
-                load.isClean(),
-                "%d / %d / %d / %d%s"
-                        .formatted(
-                                load.acknowledged(),
-                                load.lost(),
-                                load.duplicated(),
-                                load.reordered(),
-                                load.isComplete() ? "" : ", not complete: " + load.incompleteBecause()));
-        list.add(
                 "planning again",
                 again.isEmpty() && again.problems().isEmpty(),
                 again.whyEmpty().orElseGet(() -> again.moves().size() + " partitions to move"));
-        return list.print(out);
+    }
+
+    private static void checkRecords(List<Workload> workloads, Checklist list) {
+        for (Workload workload : workloads) {
+            WorkloadReport load = workload.stop(PATIENCE);
+            list.add(
+                    workload.partitions().get(0).topic() + ": acknowledged / lost / duplicated / reordered",
+                    load.isClean(),
+                    "%d / %d / %d / %d%s"
+                            .formatted(
+                                    load.acknowledged(),
+                                    load.lost(),
+                                    load.duplicated(),
+                                    load.reordered(),
+                                    load.isComplete() ? "" : ", not complete: " + load.incompleteBecause()));
+        }
     }
 
     private static String replicas(ClusterState state) {
@@ -159,7 +202,8 @@ final class FourthBroker {
 
     private static void createTopics(TestCluster cluster) throws Exception {
         cluster.admin()
-                .createTopics(Stream.concat(FILLED.stream(), Stream.of(WRITTEN))
+                .createTopics(Stream.of(List.of(HOT, WARM), ARCHIVES, EMPTY)
+                        .flatMap(List::stream)
                         .map(name ->
                                 new NewTopic(name, PARTITIONS, (short) 3).configs(Map.of("min.insync.replicas", "2")))
                         .toList())
@@ -167,12 +211,13 @@ final class FourthBroker {
                 .get();
     }
 
-    private static Workload load(TestCluster cluster) {
+    private static Workload load(TestCluster cluster, String topic, int recordBytes) {
         return Workload.builder(cluster.clientConfig())
-                .topics(WRITTEN)
-                .producer(ProducerSpec.idempotent("shop").with("linger.ms", 100))
-                .group("warehouse", 2)
+                .topics(topic)
+                .producer(ProducerSpec.idempotent("shop-" + topic).with("linger.ms", 100))
+                .group("warehouse-" + topic, 1)
                 .recordsPerSecond(RECORDS_PER_SECOND)
+                .recordBytes(recordBytes)
                 .start();
     }
 

@@ -17,10 +17,10 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "scale-out",
         description = {
-            "Three brokers become four under load: the least that must move, under a throttle, with a report.",
+            "Three brokers become four under load, and the new one takes its share of the traffic.",
             "",
-            "Starts an embedded cluster of three brokers with data and traffic, adds a fourth, plans what to move onto it,"
-                    + " moves it under a throttle with a progress bar, and prints a checklist.",
+            "Starts an embedded cluster of three brokers with busy and idle topics, adds a fourth, samples the traffic,"
+                    + " moves replicas under a throttle, and prints each broker's measured traffic and a checklist.",
             ""
         },
         mixinStandardHelpOptions = true,
