@@ -74,14 +74,15 @@ public final class ClusterExport {
     }
 
     /**
-     * Reads the cluster once. Blocks for a few call time-outs at most, and as long as the times of records may take.
+     * Reads the cluster once. Blocks for a few call time-outs at most, and as long as the times of records may take. A replica list
+     * that may still hold the old replicas of a reassignment is polled for up to 5 s.
      *
      * @return the backup; what could not be read is a gap in its section
      * @throws io.quorate.observe.ClusterObservationException if no broker answers
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
     public ClusterBackup observe() {
-        ClusterState state = EndedReassignments.resolve(observer().build().observe(), calls);
+        ClusterState state = EndedReassignments.resolve(observer().build().observe(), calls, time);
         ClusterBackup backup = backup(state);
         LeaderCalls leaders = calls.leaders(state.topics().orElse(Map.of()).values());
         return recordTimes.isZero()

@@ -6,41 +6,78 @@ import io.quorate.cluster.Observed;
 import io.quorate.cluster.Topic;
 import io.quorate.internal.ReplicaLists;
 import io.quorate.internal.admin.AdminCalls;
+import io.quorate.internal.poll.Poller;
 import io.quorate.observe.ClusterObserver;
 import io.quorate.observe.Section;
+import io.quorate.time.Time;
+import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /** A reassignment that ends after its topic was described and before reassignments are listed leaves a replica list that is too long. */
 final class EndedReassignments {
+    /** How far a busy broker's metadata may be behind the controller's. No request tells how far it is. */
+    private static final Duration METADATA_LAG = Duration.ofSeconds(5);
+
+    private static final Duration METADATA_POLL = Duration.ofMillis(200);
+
     private EndedReassignments() {}
 
     /** Describes the topics again to which that may have happened. Sends nothing while all replicas are in sync. */
-    static ClusterState resolve(ClusterState state, AdminCalls calls) {
+    static ClusterState resolve(ClusterState state, AdminCalls calls, Time time) {
+        return resolve(state, names -> describe(calls, names), time);
+    }
+
+    /** Polls, because the broker that describes a topic may learn of the end later than the controller that lists reassignments. */
+    static ClusterState resolve(ClusterState state, Function<Set<String>, Map<String, Topic>> describe, Time time) {
         Map<String, Topic> topics = new HashMap<>(state.topics().orElse(Map.of()));
         Set<String> suspects = topics.values().stream()
                 .filter(topic ->
                         !topic.isInternal() && !ReplicaLists.suspects(topic).isEmpty())
                 .map(Topic::name)
-                .collect(Collectors.toSet());
+                .collect(Collectors.toCollection(HashSet::new));
         if (suspects.isEmpty() || !state.reassignments().isComplete()) {
             return state;
         }
-        ClusterObserver.builder(calls.admin())
+        Poller.every(METADATA_POLL, time)
+                .timeout(METADATA_LAG)
+                .until(
+                        "the end of a reassignment",
+                        () -> {
+                            Map<String, Topic> seen = describe.apply(Set.copyOf(suspects));
+                            seen.forEach((name, again) ->
+                                    topics.computeIfPresent(name, (key, first) -> shorter(first, again)));
+                            suspects.retainAll(unconfirmed(state, seen));
+                            return suspects;
+                        },
+                        Set::isEmpty);
+        return state.toBuilder()
+                .topics(Observed.of(topics, state.topics().gaps()))
+                .build();
+    }
+
+    private static Set<String> unconfirmed(ClusterState state, Map<String, Topic> seen) {
+        ClusterState now = state.toBuilder().topics(Observed.present(seen)).build();
+        return now.topics().orElse(Map.of()).values().stream()
+                .filter(topic -> !ReplicaLists.unconfirmed(now, topic).isEmpty())
+                .map(Topic::name)
+                .collect(Collectors.toSet());
+    }
+
+    private static Map<String, Topic> describe(AdminCalls calls, Set<String> names) {
+        return ClusterObserver.builder(calls.admin())
                 .callTimeout(calls.callTimeout())
                 .sections(Set.of(Section.TOPICS))
-                .topicsByName(suspects)
+                .topicsByName(names)
                 .withoutListing()
                 .build()
                 .observe()
                 .topics()
-                .orElse(Map.of())
-                .forEach((name, again) -> topics.computeIfPresent(name, (key, first) -> shorter(first, again)));
-        return state.toBuilder()
-                .topics(Observed.of(topics, state.topics().gaps()))
-                .build();
+                .orElse(Map.of());
     }
 
     /** Chooses for each partition: a list that became longer belongs to a reassignment that started after the listing. */
