@@ -90,6 +90,7 @@ public interface BrokerLifecycle {
 
     /**
      * Returns the id of the cluster that the node's storage was formatted for, from its {@code meta.properties}. Changes nothing.
+     * Report a controller's empty storage as a gap of kind {@code FAILED}: the rollback of a migration then does not start it.
      *
      * @param nodeId which node
      * @return the id. Without: hosts of another cluster are noticed only after the first stop, and that node is started again

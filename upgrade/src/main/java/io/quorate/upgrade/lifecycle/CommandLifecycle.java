@@ -31,7 +31,8 @@ import java.util.function.Function;
  *       start (process id and start time), {@code version=} with what runs or would run and, if known, {@code nodeId=}, {@code exitCode=}
  *       and {@code lastError=}. Anything else, or another node's id, is an unknown state, and nothing is done to such a node.
  *       For the checks before a run, it may also print {@code clusterId=} from {@code meta.properties}, {@code releases=} with the
- *       comma-separated versions that can be installed, and {@code obstacle.VERSION=} with the reason why one cannot.
+ *       comma-separated versions that can be installed, and {@code obstacle.VERSION=} with the reason why one cannot. A controller
+ *       that prints {@code storage=empty}, because it has no metadata log, is not started by the rollback of a migration.
  *   <li>stop: ask the process {@code {startId}} to end. It need not wait: the status is polled until the process is gone.
  *       With systemd set {@code TimeoutStopSec=infinity}, or a slow controlled shutdown is killed.
  *   <li>kill: end it at once. Without one, {@link StopMode#KILL} is refused.
@@ -236,7 +237,8 @@ public final class CommandLifecycle implements BrokerLifecycle {
 
     @Override
     public Observed<String> clusterId(int nodeId) {
-        return fromStatus(nodeId, "cluster id", answer -> answer.text("clusterId"));
+        Observed<Observed<String>> found = fromStatus(nodeId, "cluster id", answer -> answer.clusterId(nodeId));
+        return found.value().orElseGet(() -> Observed.unavailable(found.gaps().get(0)));
     }
 
     /** These come with the status, so that a set-up of earlier releases gets them by updating only the script. */

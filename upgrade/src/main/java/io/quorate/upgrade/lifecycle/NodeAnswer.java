@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.lifecycle;
 
+import io.quorate.cluster.Gap;
+import io.quorate.cluster.Observed;
 import io.quorate.upgrade.version.KafkaVersion;
 import java.util.HashMap;
 import java.util.List;
@@ -62,6 +64,17 @@ final class NodeAnswer {
         }
         String why = text("obstacle." + version).orElse("it is not unpacked on the host, which has [" + releases + "]");
         return Optional.of(Optional.of(why));
+    }
+
+    /** Empty if the command says nothing about the storage. Storage that was formatted again has both an id and a gap. */
+    Optional<Observed<String>> clusterId(int nodeId) {
+        Optional<String> id = text("clusterId");
+        if (!text("storage").equals(Optional.of("empty"))) {
+            return id.map(Observed::present);
+        }
+        Gap empty = new Gap("storage of node " + nodeId, Gap.Kind.FAILED, "it has no metadata log");
+        return Optional.of(
+                id.map(found -> Observed.of(found, List.of(empty))).orElseGet(() -> Observed.unavailable(empty)));
     }
 
     Optional<String> text(String key) {

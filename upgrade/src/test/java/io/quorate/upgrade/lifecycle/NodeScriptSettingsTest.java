@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import io.quorate.cluster.Gap;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -133,6 +134,28 @@ class NodeScriptSettingsTest {
 
         Files.writeString(Files.createDirectory(root.resolve("new")).resolve("meta.properties"), "cluster.id=two\n");
         assertThat(host.lifecycle().clusterId(1).value()).as("they disagree").isEmpty();
+    }
+
+    @Test
+    void aControllerWithoutAMetadataLogIsReportedEvenIfItIsFormatted() throws IOException {
+        Files.writeString(host.config(), "log.dirs=" + root + "/data\n");
+        assertThat(host.lifecycle().clusterId(1).gaps())
+                .as("a broker")
+                .extracting(Gap::kind)
+                .containsExactly(Gap.Kind.UNSUPPORTED);
+
+        Files.writeString(host.config(), "process.roles=controller\nlog.dirs=" + root + "/data\n");
+        assertThat(host.lifecycle().clusterId(1).gaps()).extracting(Gap::kind).containsExactly(Gap.Kind.FAILED);
+
+        Path log = Files.createDirectories(root.resolve("data/__cluster_metadata-0"));
+        Files.writeString(root.resolve("data/meta.properties"), "cluster.id=one\n");
+        Files.writeString(log.resolve("00000000000000000000-0000000000.checkpoint"), "voters");
+        Path segment = Files.createFile(log.resolve("00000000000000000000.log"));
+        assertThat(host.lifecycle().clusterId(1).value()).contains("one");
+        assertThat(host.lifecycle().clusterId(1).gaps()).extracting(Gap::kind).containsExactly(Gap.Kind.FAILED);
+
+        Files.writeString(segment, "records");
+        assertThat(host.lifecycle().clusterId(1).gaps()).isEmpty();
     }
 
     private static void chmod(Path file, String mode) throws IOException {
