@@ -14,9 +14,12 @@ import org.apache.kafka.common.TopicPartition;
 
 /**
  * Finds the brokers whose AlterPartition requests do not succeed after a failback. A broker has one such request in flight, for all its
- * partitions, without a timeout. Kafka 3.9.2 resends it unchanged while the controller rejects the epoch of any one partition, and
- * forgets it if the connection is replaced when the controller changes between KRaft and ZooKeeper. Nothing shows either state until
- * a restarted follower fails to rejoin. So the follower is taken out of the ISR of each probe partition, and the leader must add it again.
+ * partitions, without a timeout. In Kafka 3.9.2, {@code NodeToControllerRequestThread} closes its client when the controller changes
+ * between ZooKeeper and KRaft, and drops a request whose response it has not read, so the broker never sends another. It also resends
+ * a request unchanged while any one partition is answered with NOT_CONTROLLER, as one is whose epoch is ahead of its znode.
+ *
+ * <p>Neither shows until a restarted follower fails to rejoin. So the follower is taken out of the ISR of each probe partition, and
+ * the leader must add it again.
  */
 final class IsrProbe {
     /** A follower with nothing to fetch rejoins within a second or two. Too short only changes the order of the restarts. */
