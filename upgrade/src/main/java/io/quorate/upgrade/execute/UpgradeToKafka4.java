@@ -12,6 +12,8 @@ import io.quorate.upgrade.json.UpgradePlanJson;
 import io.quorate.upgrade.migration.plan.MigrationPlan;
 import io.quorate.upgrade.migration.plan.WayToKafka4;
 import io.quorate.upgrade.migration.plan.WayToKafka4.Part;
+import io.quorate.upgrade.migration.state.MigrationPhase;
+import io.quorate.upgrade.migration.state.MigrationSigns;
 import io.quorate.upgrade.plan.UpgradePlan;
 import io.quorate.upgrade.progress.UpgradeResult;
 import io.quorate.upgrade.progress.UpgradeResult.Outcome;
@@ -90,7 +92,7 @@ final class UpgradeToKafka4 {
                         && planned.migration().survey().cluster().versions().values().stream()
                                 .allMatch(version -> version.line()
                                         .equals(Optional.of(planned.target().line())));
-                return isThere ? Optional.empty() : Optional.of(new Next(planned, Mode.ROLL));
+                return isThere ? Optional.empty() : Optional.of(new Next(planned, firstCall(planned)));
             }
             // An unfinished rollback is not continued here: the start of the part is refused, and says what to call.
             Mode mode = journal.mode().filter(Mode.FINALIZE::equals).orElse(Mode.ROLL);
@@ -99,7 +101,7 @@ final class UpgradeToKafka4 {
                         new WayToKafka4(planned.target(), Part.MIGRATION, Optional.empty(), planned.migration());
                 // A finalization that was blocked before its first restart may still need the forward steps.
                 return Optional.of(new Next(
-                        way, new MigrationJournal(journal).isFinalizationCommitted() ? Mode.FINALIZE : Mode.ROLL));
+                        way, new MigrationJournal(journal).isFinalizationCommitted() ? Mode.FINALIZE : firstCall(way)));
             }
             return Optional.of(new Next(
                     saved.map(record -> new WayToKafka4(
@@ -107,9 +109,27 @@ final class UpgradeToKafka4 {
                                     Part.valueOf(record.value(PART)),
                                     Optional.of(fromJson(record.value("plan"))),
                                     planned.migration()))
+                            .filter(way -> mode == Mode.FINALIZE || !hasMoreNodes(planned, way))
                             .orElse(planned),
                     planned.upgrade().isPresent() || saved.isPresent() ? mode : Mode.ROLL));
         }
+    }
+
+    /** A finalization that was abandoned, or begun by hand, can only be completed. */
+    private static Mode firstCall(WayToKafka4 way) {
+        MigrationSigns signs = way.migration().survey().signs();
+        boolean isFinalizing = signs.phase().equals(Optional.of(MigrationPhase.DUAL_WRITE))
+                && !signs.controllersWithoutFlag().isEmpty();
+        return isFinalizing ? Mode.FINALIZE : Mode.ROLL;
+    }
+
+    /** Only a new plan upgrades a broker that was added during the part. */
+    private static boolean hasMoreNodes(WayToKafka4 planned, WayToKafka4 saved) {
+        return planned.part() == saved.part()
+                && planned.upgrade()
+                        .filter(UpgradePlan::isExecutable)
+                        .filter(plan -> !saved.upgrade().orElseThrow().nodeIds().containsAll(plan.nodeIds()))
+                        .isPresent();
     }
 
     /** The record that directly precedes the beginning of the last run. */

@@ -100,7 +100,8 @@ final class FaultyCalls {
                 () -> fails("quorum")
                         ? Observed.unavailable(gap())
                         : cluster.observe().quorum(),
-                migration);
+                migration,
+                SimulatedDetails.NONE);
     }
 
     private boolean fails(String call) {

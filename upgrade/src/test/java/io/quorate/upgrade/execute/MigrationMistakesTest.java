@@ -13,9 +13,8 @@ import io.quorate.upgrade.lifecycle.ZooKeeperNodes.Place;
 import io.quorate.upgrade.migration.plan.MigrationPlan;
 import io.quorate.upgrade.migration.plan.MigrationRequest;
 import io.quorate.upgrade.migration.plan.MigrationSettings;
-import io.quorate.upgrade.migration.plan.WayToKafka4;
 import io.quorate.upgrade.migration.state.BrokerMode;
-import io.quorate.upgrade.migration.state.MigrationPhase;
+import io.quorate.upgrade.plan.NodeRole;
 import io.quorate.upgrade.progress.UpgradeEvent;
 import io.quorate.upgrade.progress.UpgradeListener;
 import io.quorate.upgrade.progress.UpgradeResult;
@@ -24,7 +23,6 @@ import io.quorate.upgrade.version.KafkaVersion;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -99,6 +97,59 @@ class MigrationMistakesTest {
     }
 
     @Test
+    void aControllerSettingThatFailsIsAlsoRemovedAfterARollback() {
+        MigrationRequest bad = operator.migration
+                .request()
+                .controllerSetting("typo", SimulatedLifecycle.FATAL)
+                .build();
+        operator.run(MigrationPlan.of(operator.migration.plan().survey(), bad), Mode.ROLL, Outcome.BLOCKED);
+        operator.run(Mode.ROLL_BACK, Outcome.ROLLED_BACK);
+
+        operator.run(Mode.ROLL, Outcome.ROLLED);
+    }
+
+    @Test
+    void anAbandonedFinalizationIsNotReportedAsReversibleAndIsCompleted() {
+        operator.run(Mode.ROLL, Outcome.ROLLED);
+        operator.crash(Mode.FINALIZE, "start 5", 1);
+        operator.coordinator().abandon("enough");
+        cluster.sleep(Duration.ofMinutes(1));
+
+        assertThat(operator.run(Mode.ROLL, Outcome.BLOCKED).describe()).contains("Call finalizeMigration");
+
+        operator.upgradeToKafka4().forEach(UpgradeResult::throwIfFailed);
+        assertThat(cluster.nodes.values()).allMatch(node -> node.runs.equals(Simulation.NEW));
+    }
+
+    @Test
+    void theUpgradeToKafka4IncludesABrokerThatWasAddedMeanwhile() {
+        operator.afterCall = call -> {
+            if (call.equals("install 1")) {
+                cluster.add(NodeRole.BROKER, Optional.empty(), Simulation.OLD)
+                        .loaded
+                        .put("process.roles", "broker");
+            }
+        };
+        assertThat(operator.upgradeToKafka4()).last().matches(result -> result.outcome() == Outcome.BLOCKED);
+        cluster.node(7).files.putAll(cluster.node(7).loaded);
+
+        operator.upgradeToKafka4().forEach(UpgradeResult::throwIfFailed);
+
+        assertThat(cluster.nodes.values()).allMatch(node -> node.runs.equals(Simulation.NEW));
+    }
+
+    @Test
+    void aBrokerThatStaysOutOfTheIsrIsReportedWithTheRemedy() {
+        operator.afterCall = call -> {
+            if (call.equals("start 3")) {
+                cluster.partitions.get(0).lagging.put(3, Long.MAX_VALUE);
+            }
+        };
+
+        assertThat(operator.run(Mode.ROLL, Outcome.BLOCKED).describe()).contains("lost an AlterPartition request");
+    }
+
+    @Test
     void aControllerThatCannotStartWithoutZooKeeperIsRevertedAndTheRollbackRemainsPossible() {
         operator.run(Mode.ROLL, Outcome.ROLLED);
         operator.breakStart(5, settings -> !settings.containsKey(MigrationSettings.FLAG));
@@ -140,10 +191,10 @@ class MigrationMistakesTest {
             UpgradeJournal journal = killed.journal;
             KillingJournal killing = new KillingJournal(journal, record, KillingJournal.Moment.AFTER);
             killed.journal = killing;
-            Throwable failure = catchThrowable(() -> upgradeToKafka4(killed));
+            Throwable failure = catchThrowable(() -> killed.upgradeToKafka4());
             killed.journal = journal;
 
-            List<UpgradeResult> results = upgradeToKafka4(killed);
+            List<UpgradeResult> results = killed.upgradeToKafka4();
 
             results.forEach(UpgradeResult::throwIfFailed);
             assertThat(killed.cluster.nodes.values())
@@ -158,22 +209,5 @@ class MigrationMistakesTest {
             }
         }
         throw new AssertionError("The upgrade has more than 500 records");
-    }
-
-    /** Like the real planner, it takes a cluster whose phase is unknown to be in the migration. */
-    private static List<UpgradeResult> upgradeToKafka4(MigrationOperator operator) {
-        RollingUpgradeCoordinator coordinator = operator.coordinator();
-        Function<KafkaVersion, WayToKafka4> planner = target -> {
-            MigrationPlan plan = operator.migration.plan();
-            return plan.survey().signs().phase().equals(Optional.of(MigrationPhase.FINALIZED))
-                    ? new WayToKafka4(
-                            target, WayToKafka4.Part.UPGRADE, Optional.of(operator.migration.simulation.plan()), plan)
-                    : new WayToKafka4(target, WayToKafka4.Part.MIGRATION, Optional.empty(), plan);
-        };
-        return new UpgradeToKafka4(
-                        coordinator,
-                        planner,
-                        (plan, mode) -> ZooKeeperMigration.begin(coordinator, plan, mode, operator.access))
-                .run(Simulation.NEW, way -> true, Duration.ofMinutes(1));
     }
 }

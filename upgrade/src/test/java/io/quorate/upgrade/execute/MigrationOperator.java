@@ -10,9 +10,12 @@ import io.quorate.upgrade.journal.UpgradeJournal;
 import io.quorate.upgrade.lifecycle.BrokerLifecycle;
 import io.quorate.upgrade.lifecycle.Fence;
 import io.quorate.upgrade.migration.plan.MigrationPlan;
+import io.quorate.upgrade.migration.plan.WayToKafka4;
 import io.quorate.upgrade.migration.state.BrokerMode;
+import io.quorate.upgrade.migration.state.MigrationPhase;
 import io.quorate.upgrade.progress.UpgradeResult;
 import io.quorate.upgrade.progress.UpgradeResult.Outcome;
+import io.quorate.upgrade.version.KafkaVersion;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
@@ -21,9 +24,11 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
@@ -69,10 +74,27 @@ final class MigrationOperator {
     }
 
     UpgradeResult run(MigrationPlan plan, Mode mode) {
+        return begin(plan, mode).await(Duration.ofMinutes(1));
+    }
+
+    private UpgradeExecution begin(MigrationPlan plan, Mode mode) {
         execution = new CompletableFuture<>();
         UpgradeExecution started = ZooKeeperMigration.begin(coordinator(), plan, mode, access);
         execution.complete(started);
-        return started.await(Duration.ofMinutes(1));
+        return started;
+    }
+
+    /** Like the real planner, it takes a cluster whose phase is unknown to be in the migration. */
+    List<UpgradeResult> upgradeToKafka4() {
+        RollingUpgradeCoordinator coordinator = coordinator();
+        Function<KafkaVersion, WayToKafka4> planner = target -> {
+            MigrationPlan plan = migration.plan();
+            return plan.survey().signs().phase().equals(Optional.of(MigrationPhase.FINALIZED))
+                    ? new WayToKafka4(target, WayToKafka4.Part.UPGRADE, Optional.of(migration.simulation.plan()), plan)
+                    : new WayToKafka4(target, WayToKafka4.Part.MIGRATION, Optional.empty(), plan);
+        };
+        return new UpgradeToKafka4(coordinator, planner, this::begin)
+                .run(Simulation.NEW, way -> true, Duration.ofMinutes(1));
     }
 
     UpgradeResult run(Mode mode, Outcome expected) {

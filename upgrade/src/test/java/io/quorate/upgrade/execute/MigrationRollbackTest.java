@@ -87,6 +87,47 @@ class MigrationRollbackTest {
     }
 
     @Test
+    void controllersWithEmptyStorageAreNotStarted() {
+        operator.run(Mode.ROLL, Outcome.ROLLED);
+        operator.stopControllers();
+        SimulatedMigration.CONTROLLERS.forEach(operator.migration.simulation.lifecycle()::loseStorage);
+
+        assertThat(operator.run(Mode.ROLL_BACK, Outcome.BLOCKED).describe())
+                .contains("If the controllers are lost", "Controller 4 was not started");
+        assertThat(operator.calls).isEmpty();
+    }
+
+    @Test
+    void controllersOnUnreachableHostsAreNotTakenForStopped() {
+        operator.crash(Mode.ROLL, "start 1", 1);
+        operator.migration.simulation.lifecycle().unreachable.addAll(SimulatedMigration.CONTROLLERS);
+
+        assertThat(operator.run(Mode.ROLL_BACK, Outcome.BLOCKED).describe())
+                .contains("could form a quorum", "If the controllers are lost");
+    }
+
+    @Test
+    void waitsForControllersThatStopSlowly() {
+        operator.run(Mode.ROLL, Outcome.ROLLED);
+        operator.migration.simulation.lifecycle().shutdown = Duration.ofSeconds(330);
+
+        operator.run(Mode.ROLL_BACK, Outcome.ROLLED_BACK);
+    }
+
+    @Test
+    void saysThatAControllerWhichDoesNotStopMayLeaveTheClusterWithoutOne() {
+        operator.run(Mode.ROLL, Outcome.ROLLED);
+        operator.afterCall = call -> {
+            if (call.equals("stop 4")) {
+                operator.migration.simulation.lifecycle().shutdown = Duration.ofHours(1);
+            }
+        };
+
+        assertThat(operator.run(Mode.ROLL_BACK, Outcome.BLOCKED).describe())
+                .contains("Controller 5 did not stop", "may have no controller");
+    }
+
+    @Test
     void brokersInMigrationModeFailBackWithoutAQuorum() {
         operator.crash(Mode.ROLL, "start 3", 1);
         cluster.sleep(Duration.ofMinutes(1));

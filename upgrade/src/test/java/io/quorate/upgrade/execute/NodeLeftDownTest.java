@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.upgrade.plan.UpgradePlan;
 import io.quorate.upgrade.progress.UpgradeResult;
 import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
@@ -86,6 +88,47 @@ class NodeLeftDownTest {
         cluster.bytesBehind = () -> end - cluster.nanos();
 
         assertThat(simulation.start(plan).throwIfFailed().duration()).isGreaterThan(Duration.ofMinutes(40));
+    }
+
+    @Test
+    void logRecoveryThatTheBrokerStateShowsDoesNotTimeOut() {
+        bootsFor(Duration.ofMinutes(40));
+        simulation.lifecycle().brokerState = node -> Optional.of(2.0);
+
+        assertThat(simulation.start(plan).throwIfFailed().duration()).isGreaterThan(Duration.ofMinutes(40));
+    }
+
+    @Test
+    void logRecoveryThatLoadsMoreLogsDoesNotTimeOut() {
+        bootsFor(Duration.ofMinutes(40));
+        simulation.lifecycle().log = node -> loaded(cluster.logEnd);
+
+        assertThat(simulation.start(plan).throwIfFailed().duration()).isGreaterThan(Duration.ofMinutes(40));
+    }
+
+    @Test
+    void aStartThatLoadsNoFurtherLogTimesOut() {
+        bootsFor(Duration.ofMinutes(40));
+        simulation.lifecycle().brokerState = node -> Optional.of(1.0);
+        simulation.lifecycle().log = node -> loaded(7);
+
+        assertThat(simulation.start(plan).describe()).contains("BLOCKED", "Not back within");
+    }
+
+    @Test
+    void aCrashLoopThatLoadsItsLogsAgainAndAgainTimesOut() {
+        bootsFor(Duration.ofMinutes(40));
+        simulation.lifecycle().log = node -> loaded(cluster.node(node).starts++);
+
+        assertThat(simulation.start(plan).describe()).contains("BLOCKED", "Not back within");
+    }
+
+    private void bootsFor(Duration duration) {
+        cluster.nodes.values().forEach(node -> node.recovery = duration);
+    }
+
+    private static List<String> loaded(long partition) {
+        return List.of("INFO Completed load of Log(dir=/data/orders-" + partition + ") with 1 segments");
     }
 
     @Test

@@ -315,6 +315,8 @@ final class SimulatedCluster implements ClusterGateway, Time {
     }
 
     private MetadataQuorum quorum() {
+        boolean hasMajority =
+                voters().stream().filter(voter -> voter.isOnline(now)).count() > voters().size() / 2;
         List<QuorumReplica> voters = voters().stream()
                 .map(voter -> new QuorumReplica(
                         voter.nodeId,
@@ -324,7 +326,8 @@ final class SimulatedCluster implements ClusterGateway, Time {
                                 Optional.of(voter.running ? now() : EPOCH),
                                 Optional.of(voter.isCaughtUp(now) ? now() : now().minusSeconds(60)))))
                 .toList();
-        return new MetadataQuorum(new MetadataQuorum.Leadership(leader, epoch, logEnd), voters, List.of(), Map.of());
+        return new MetadataQuorum(
+                new MetadataQuorum.Leadership(hasMajority ? leader : -1, epoch, logEnd), voters, List.of(), Map.of());
     }
 
     @Override

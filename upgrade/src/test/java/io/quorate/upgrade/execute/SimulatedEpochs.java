@@ -42,6 +42,11 @@ final class SimulatedEpochs {
         }
     }
 
+    /** Brokers keep the partition epoch in memory only. */
+    void restartBrokers() {
+        partitionEpoch = znode.version();
+    }
+
     /** With a lower version brokers ignore the controller, and with a higher one it rejects their ISR changes. */
     boolean isAligned() {
         return znode.version() == partitionEpoch;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.execute;
 
+import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.upgrade.lifecycle.BrokerLifecycle;
 import io.quorate.upgrade.lifecycle.ConfigChange;
@@ -20,6 +21,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.IntConsumer;
+import java.util.function.IntFunction;
 
 /** The hosts of a simulated cluster. */
 final class SimulatedLifecycle implements BrokerLifecycle {
@@ -35,6 +37,13 @@ final class SimulatedLifecycle implements BrokerLifecycle {
     /** How long a controlled shutdown takes. */
     Duration shutdown = Duration.ZERO;
 
+    /** Nodes whose hosts do not answer. */
+    final Set<Integer> unreachable = new TreeSet<>();
+    /** Nodes that are reported to have empty storage. They start all the same, like a unit that formats first. */
+    final Set<Integer> empty = new TreeSet<>();
+
+    IntFunction<Optional<Double>> brokerState = nodeId -> Optional.empty();
+    IntFunction<List<String>> log = nodeId -> List.of();
     boolean keepsSettings = true;
     Optional<String> storageOf = Optional.empty();
     /** Settings that were kept. */
@@ -51,6 +60,13 @@ final class SimulatedLifecycle implements BrokerLifecycle {
         this.order = order;
     }
 
+    private void reach(Fence fence, int nodeId) {
+        if (unreachable.contains(nodeId)) {
+            throw new LifecycleException(nodeId, "No route to the host of node " + nodeId + ".", null);
+        }
+        guard.check(fence, nodeId);
+    }
+
     @Override
     public SwapOrder swapOrder() {
         return order;
@@ -59,6 +75,9 @@ final class SimulatedLifecycle implements BrokerLifecycle {
     @Override
     public NodeStatus status(int nodeId) {
         SimulatedNode node = cluster.node(nodeId);
+        if (unreachable.contains(nodeId)) {
+            return NodeStatus.unknown(nodeId, "no route to host");
+        }
         return node.running
                 ? NodeStatus.running(nodeId, node.startId(), Optional.of(node.runs))
                 : NodeStatus.stopped(nodeId, Optional.of(node.installed));
@@ -66,7 +85,7 @@ final class SimulatedLifecycle implements BrokerLifecycle {
 
     @Override
     public void stop(Fence fence, int nodeId, StopRequest request) {
-        guard.check(fence, nodeId);
+        reach(fence, nodeId);
         SimulatedNode node = cluster.node(nodeId);
         if (!node.running || !node.startId().equals(request.startId())) {
             return;
@@ -88,7 +107,7 @@ final class SimulatedLifecycle implements BrokerLifecycle {
 
     @Override
     public void install(Fence fence, int nodeId, KafkaVersion version) {
-        guard.check(fence, nodeId);
+        reach(fence, nodeId);
         SimulatedNode node = cluster.node(nodeId);
         if (order == SwapOrder.STOP_INSTALL_START && node.running) {
             cluster.violations.add("node " + nodeId + " was changed while it runs");
@@ -104,14 +123,14 @@ final class SimulatedLifecycle implements BrokerLifecycle {
 
     @Override
     public void applyConfig(Fence fence, int nodeId, ConfigChange change) {
-        guard.check(fence, nodeId);
+        reach(fence, nodeId);
         cluster.node(nodeId).files.putAll(change.set());
         cluster.node(nodeId).files.keySet().removeAll(change.unset());
     }
 
     @Override
     public void start(Fence fence, int nodeId) {
-        guard.check(fence, nodeId);
+        reach(fence, nodeId);
         SimulatedNode node = cluster.node(nodeId);
         if (!node.running) {
             if (node.installed.compareTo(node.runs) < 0 && node.snapshot <= cluster.lowered && cluster.lowered >= 0) {
@@ -130,13 +149,28 @@ final class SimulatedLifecycle implements BrokerLifecycle {
             return Observed.present(
                     List.of("ERROR Exiting Kafka due to fatal exception", "a.ConfigException: Invalid value " + FATAL));
         }
+        if (!log.apply(nodeId).isEmpty()) {
+            return Observed.present(log.apply(nodeId));
+        }
         return broken.contains(nodeId)
                 ? Observed.present(List.of("ERROR Exiting Kafka due to fatal exception", "a.ConfigException: too new"))
                 : BrokerLifecycle.super.serverLog(nodeId);
     }
 
     @Override
+    public Observed<Double> metric(int nodeId, String objectName, String attribute) {
+        return brokerState
+                .apply(nodeId)
+                .filter(state -> objectName.endsWith("name=BrokerState"))
+                .map(Observed::present)
+                .orElseGet(() -> BrokerLifecycle.super.metric(nodeId, objectName, attribute));
+    }
+
+    @Override
     public Observed<String> clusterId(int nodeId) {
+        if (empty.contains(nodeId)) {
+            return Observed.unavailable(new Gap("storage of node " + nodeId, Gap.Kind.FAILED, "it is empty"));
+        }
         return storageOf.map(Observed::present).orElseGet(() -> BrokerLifecycle.super.clusterId(nodeId));
     }
 
@@ -147,20 +181,27 @@ final class SimulatedLifecycle implements BrokerLifecycle {
 
     @Override
     public void formatStorage(Fence fence, int nodeId, String clusterId) {
-        guard.check(fence, nodeId);
+        reach(fence, nodeId);
+        empty.remove(nodeId);
     }
 
     @Override
     public void wipeStorage(Fence fence, int nodeId) {
-        guard.check(fence, nodeId);
+        reach(fence, nodeId);
         if (cluster.node(nodeId).running) {
             cluster.violations.add("node " + nodeId + " lost its storage while it runs");
         }
+        loseStorage(nodeId);
+    }
+
+    void loseStorage(int nodeId) {
+        cluster.node(nodeId).hasCopy = false;
+        empty.add(nodeId);
     }
 
     @Override
     public void keepSettings(Fence fence, int nodeId, String name) {
-        guard.check(fence, nodeId);
+        reach(fence, nodeId);
         if (!keepsSettings) {
             BrokerLifecycle.super.keepSettings(fence, nodeId, name);
         }
@@ -169,7 +210,7 @@ final class SimulatedLifecycle implements BrokerLifecycle {
 
     @Override
     public boolean restoreSettings(Fence fence, int nodeId, String name) {
-        guard.check(fence, nodeId);
+        reach(fence, nodeId);
         Map<String, String> former = kept.get(nodeId + name);
         if (former != null) {
             cluster.node(nodeId).files.clear();

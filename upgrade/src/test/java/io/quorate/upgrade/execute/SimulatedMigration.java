@@ -31,8 +31,10 @@ import org.apache.kafka.common.TopicPartition;
  * changes only while time passes, and judges what is done to it.
  */
 final class SimulatedMigration implements ZooKeeperNodes, SimulatedCluster.Weather {
+    static final List<Integer> CONTROLLERS = List.of(4, 5, 6);
+    static final String NO_CONTROLLER = "a broker is down while there is no controller";
+
     private static final List<Integer> BROKERS = List.of(1, 2, 3);
-    private static final List<Integer> CONTROLLERS = List.of(4, 5, 6);
     private static final int NONE = -1;
 
     final Simulation simulation;
@@ -42,6 +44,9 @@ final class SimulatedMigration implements ZooKeeperNodes, SimulatedCluster.Weath
 
     String clusterId = SimulatedCluster.ID;
     boolean showsPartitionStates = true;
+
+    /** Runs whenever time passes. */
+    Runnable meanwhile = () -> {};
 
     private int controller = 1;
     private long epoch = 4;
@@ -86,47 +91,98 @@ final class SimulatedMigration implements ZooKeeperNodes, SimulatedCluster.Weath
         return cluster().node(node).loaded.containsKey(MigrationSettings.FLAG);
     }
 
+    List<Integer> brokers() {
+        return cluster().nodes.keySet().stream()
+                .filter(node -> !CONTROLLERS.contains(node))
+                .toList();
+    }
+
+    boolean isFinalized() {
+        return ended;
+    }
+
+    boolean isQuorumInCharge() {
+        return CONTROLLERS.contains(controller);
+    }
+
+    private boolean hasQuorum() {
+        return CONTROLLERS.stream().filter(this::isUp).count() > CONTROLLERS.size() / 2;
+    }
+
+    boolean hasController() {
+        return isQuorumInCharge() ? hasQuorum() : controller != NONE;
+    }
+
     @Override
     public void blow(SimulatedCluster cluster) {
-        List<Integer> up = CONTROLLERS.stream().filter(this::isUp).toList();
-        boolean isQuorum = up.size() > CONTROLLERS.size() / 2;
-        boolean allMigrating = BROKERS.stream().allMatch(node -> isUp(node) && mode(node) != BrokerMode.ZOOKEEPER);
-        if (isQuorum && !hasFlag(up.get(0)) && !ended) {
+        meanwhile.run();
+        if (hasQuorum()) {
+            runQuorum(CONTROLLERS.stream().filter(this::isUp).toList());
+        } else {
+            // A KRaft broker starts only when it has caught up with the quorum.
+            brokers().stream()
+                    .filter(node -> mode(node) == BrokerMode.KRAFT && !isUp(node))
+                    .forEach(node -> cluster.node(node).startedAt = cluster.nanos());
+        }
+        if (controller == NONE) {
+            brokers().stream()
+                    .filter(node -> isUp(node) && mode(node) != BrokerMode.KRAFT)
+                    .findFirst()
+                    .ifPresent(this::elect);
+        }
+        if (brokers().stream().allMatch(this::isUp)) {
+            return;
+        }
+        if (!isQuorumInCharge() && !cluster.partitions.stream().allMatch(partition -> partition.epochs.isAligned())) {
+            cluster.violations.add("a broker is down while a partition epoch differs from its znode version");
+        }
+        if (isQuorumInCharge() && !hasQuorum()) {
+            cluster.violations.add(NO_CONTROLLER);
+        }
+    }
+
+    /** By the rules of KRaftMigrationDriver: a quorum that has the copy claims ZooKeeper without waiting for brokers. */
+    private void runQuorum(List<Integer> up) {
+        SimulatedCluster cluster = cluster();
+        boolean hasCopy = up.stream().anyMatch(node -> cluster.node(node).hasCopy);
+        if (hasCopy) {
+            simulation.lifecycle().empty.removeAll(up);
+        }
+        if (ended) {
+            return;
+        }
+        if (!hasFlag(up.get(0))) {
             ended = true;
-            if (!BROKERS.stream().allMatch(node -> mode(node) == BrokerMode.KRAFT)) {
+            if (!brokers().stream().allMatch(node -> mode(node) == BrokerMode.KRAFT)) {
                 cluster.violations.add("the migration was finalized with a broker in ZooKeeper mode");
             }
-        } else if (isQuorum && !ended && controller <= BROKERS.size() && allMigrating) {
-            if (copied >= 0) {
-                cluster.violations.add("a second quorum deleted every topic from ZooKeeper");
+            return;
+        }
+        if (hasCopy
+                ? copied < 0
+                : !brokers().stream().allMatch(node -> isUp(node) && mode(node) != BrokerMode.ZOOKEEPER)) {
+            return;
+        }
+        if (!hasCopy && copied >= 0) {
+            cluster.violations.add("a second quorum deleted every topic from ZooKeeper");
+        }
+        if (!isQuorumInCharge()) {
+            if (hasCopy) {
+                cluster.violations.add("the quorum came back, and replaced what a broker has decided since");
             }
             controller = up.get(0);
             cluster.partitions.get(0).epochs.changeInKraft(epochGap + 1);
         }
-        if (isQuorum && controller > BROKERS.size() && !ended) {
-            copied = cluster.logEnd;
-        }
-        if (controller == NONE) {
-            BROKERS.stream()
-                    .filter(node -> isUp(node) && mode(node) != BrokerMode.KRAFT)
-                    .findFirst()
-                    .ifPresent(node -> {
-                        controller = node;
-                        epoch++;
-                        cluster.partitions.forEach(partition -> partition.epochs.announce());
-                        if (epoch <= cluster.epoch) {
-                            cluster.violations.add(
-                                    "broker " + node + " elects no leaders: its epoch " + epoch + " is too low");
-                        }
-                    });
-        }
-        if (controller <= BROKERS.size()
-                && BROKERS.stream().anyMatch(node -> !isUp(node))
-                && !cluster.partitions.stream().allMatch(partition -> partition.epochs.isAligned())) {
-            cluster.violations.add("a broker is down while a partition epoch differs from its znode version");
-        }
-        if (!isQuorum && controller > BROKERS.size() && BROKERS.stream().anyMatch(node -> !isUp(node))) {
-            cluster.violations.add("a broker is down while there is no controller");
+        up.forEach(node -> cluster.node(node).hasCopy = true);
+        copied = cluster.logEnd;
+    }
+
+    private void elect(int broker) {
+        controller = broker;
+        epoch++;
+        cluster().partitions.forEach(partition -> partition.epochs.announce());
+        if (epoch <= cluster().epoch) {
+            cluster().violations.add("broker " + broker + " elects no leaders: its epoch " + epoch + " is too low");
         }
     }
 
@@ -196,12 +252,14 @@ final class SimulatedMigration implements ZooKeeperNodes, SimulatedCluster.Weath
         for (int node : CONTROLLERS) {
             if (isUp(node)) {
                 controllers.put(node, hasFlag(node));
-            } else if (cluster().node(node).running) {
-                unseen.add("controller " + node + " starts");
+            } else if (!simulation.lifecycle().status(node).isStopped()) {
+                unseen.add("controller " + node + " does not answer");
             }
         }
-        return new MigrationSigns(
-                modes, controllers, OptionalInt.empty(), Optional.of(controller > BROKERS.size()), unseen);
+        if (modes.containsValue(BrokerMode.KRAFT) && !controllers.isEmpty() && !hasQuorum()) {
+            unseen.add("only controllers " + controllers.keySet() + " respond, which is not a majority");
+        }
+        return new MigrationSigns(modes, controllers, OptionalInt.empty(), Optional.of(isQuorumInCharge()), unseen);
     }
 
     MigrationAccess access() {
@@ -210,23 +268,22 @@ final class SimulatedMigration implements ZooKeeperNodes, SimulatedCluster.Weath
 
     /** With a ZooKeeper that is reached in another way. */
     MigrationAccess access(ZooKeeperNodes zooKeeper) {
-        return new MigrationAccess(this::signs, () -> cluster().observe().quorum(), zooKeeper);
+        return new MigrationAccess(this::signs, () -> cluster().observe().quorum(), zooKeeper, SimulatedDetails.NONE);
     }
 
     /** Also plans again at the start, and reads the controllers' settings. */
     MigrationAccess accessWithDetails() {
-        return new MigrationAccess(
-                this::signs, () -> cluster().observe().quorum(), this, new MigrationAccess.Details() {
-                    @Override
-                    public Optional<MigrationSurvey> survey() {
-                        return Optional.of(plan().survey());
-                    }
+        return accessWithDetails(this);
+    }
 
-                    @Override
-                    public Observed<Map<String, String>> controllerConfig(int nodeId) {
-                        return Observed.present(Map.copyOf(cluster().node(nodeId).loaded));
-                    }
-                });
+    MigrationAccess accessWithDetails(ZooKeeperNodes zooKeeper) {
+        return new MigrationAccess(
+                this::signs,
+                () -> cluster().observe().quorum(),
+                zooKeeper,
+                new SimulatedDetails(
+                        () -> Optional.of(plan().survey()),
+                        node -> Map.copyOf(cluster().node(node).loaded)));
     }
 
     MigrationRequest.Builder request() {
@@ -241,14 +298,16 @@ final class SimulatedMigration implements ZooKeeperNodes, SimulatedCluster.Weath
 
     MigrationPlan plan() {
         Map<Integer, NodeSettings> settings = new HashMap<>();
-        BROKERS.forEach(node -> settings.put(
-                node,
-                new NodeSettings(
-                        cluster().node(node).loaded, cluster().node(node).loaded.keySet())));
+        brokers()
+                .forEach(node -> settings.put(
+                        node,
+                        new NodeSettings(
+                                cluster().node(node).loaded,
+                                cluster().node(node).loaded.keySet())));
         return MigrationPlan.of(
                 new MigrationSurvey(
                         simulation.survey(),
-                        signs(Set.copyOf(BROKERS)),
+                        signs(Set.copyOf(brokers())),
                         settings,
                         Optional.empty(),
                         Observed.present(read(Place.MIGRATION))),

@@ -24,10 +24,16 @@ final class SimulatedNode {
     /** The end of its newest metadata snapshot. */
     long snapshot = -1;
 
+    /** Whether a controller's metadata log has what was copied from ZooKeeper. */
+    boolean hasCopy;
+
     int starts = 1;
     long startedAt = Long.MIN_VALUE / 2;
     /** Set if the process was lost without anybody's doing, until its supervisor starts it again. */
     Optional<Long> lostUntil = Optional.empty();
+
+    /** What log recovery adds to each start. */
+    Duration recovery = Duration.ZERO;
 
     /** Set during a slow shutdown. */
     Optional<Long> exitsAt = Optional.empty();
@@ -43,7 +49,7 @@ final class SimulatedNode {
     void start(long now) {
         running = true;
         starts++;
-        startedAt = now;
+        startedAt = now + recovery.toNanos();
         runs = installed;
         loaded.clear();
         loaded.putAll(files);

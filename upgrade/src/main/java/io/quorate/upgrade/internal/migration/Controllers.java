@@ -5,6 +5,7 @@ import io.quorate.availability.QuorumImpact;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.MetadataQuorum;
 import io.quorate.cluster.Observed;
+import io.quorate.upgrade.internal.roll.NodeStop;
 import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.internal.run.RunJournal.Action;
 import io.quorate.upgrade.internal.run.RunStoppedException;
@@ -13,18 +14,19 @@ import io.quorate.upgrade.lifecycle.FencedException;
 import io.quorate.upgrade.lifecycle.LifecycleException;
 import io.quorate.upgrade.lifecycle.NodeStatus;
 import io.quorate.upgrade.lifecycle.ProcessState;
-import io.quorate.upgrade.lifecycle.StopMode;
-import io.quorate.upgrade.lifecycle.StopRequest;
 import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /** Starts the KRaft controllers, and removes them again. */
 final class Controllers {
+    static final String LOST = "'If the controllers are lost' in docs/zookeeper-to-kraft.md";
+
     private static final String SETTINGS = "controller settings/";
 
     private final RunContext context;
@@ -92,7 +94,7 @@ final class Controllers {
         Map<String, String> wanted = scope.plan().settings().controller(node).set();
         Set<String> written = new TreeSet<>(wanted.keySet());
         context.journal()
-                .intent(Action.MIGRATION, SETTINGS + node)
+                .intentOfAnyRun(Action.MIGRATION, SETTINGS + node)
                 .ifPresent(values ->
                         written.addAll(List.of(values.getOrDefault("keys", "").split(","))));
         context.journal().intend(Action.MIGRATION, SETTINGS + node, Map.of("keys", String.join(",", written)));
@@ -134,15 +136,21 @@ final class Controllers {
     /** Starts the stopped controllers as they are. Never one with empty storage: an empty quorum deletes every topic from ZooKeeper. */
     void restart() {
         for (int node : stopped()) {
-            if (context.lifecycle().clusterId(node).gaps().stream()
-                    .allMatch(gap -> gap.kind() == Gap.Kind.UNSUPPORTED)) {
-                try {
-                    launch(node);
-                } catch (FencedException e) {
-                    throw e;
-                } catch (LifecycleException e) {
-                    context.tracker().warn(String.valueOf(e.getMessage()));
-                }
+            Optional<Gap> doubt = context.lifecycle().clusterId(node).gaps().stream()
+                    .filter(gap -> gap.kind() != Gap.Kind.UNSUPPORTED)
+                    .findFirst();
+            if (doubt.isPresent()) {
+                context.tracker()
+                        .warn("Controller " + node + " was not started: "
+                                + doubt.get().describe());
+                continue;
+            }
+            try {
+                launch(node);
+            } catch (FencedException e) {
+                throw e;
+            } catch (LifecycleException e) {
+                context.tracker().warn(String.valueOf(e.getMessage()));
             }
         }
     }
@@ -169,20 +177,19 @@ final class Controllers {
             throw new RunStoppedException(
                     Outcome.BLOCKED,
                     "The state of controllers " + unknown + " is unknown, and they could form a quorum."
-                            + " Make the lifecycle report their state, then repeat the call.");
+                            + " Make the lifecycle report their state, then repeat the call. If their hosts are gone for"
+                            + " good, see " + LOST + ".");
         }
         for (int node : ids()) {
             NodeStatus status = context.lifecycle().status(node);
             if (!status.isStopped() && !unknown.contains(node)) {
                 context.tracker().note("Stopping controller " + node);
-                context.lifecycle()
-                        .stop(
-                                context.journal().fence(),
-                                node,
-                                new StopRequest(
-                                        status.startId().orElse(""),
-                                        StopMode.CONTROLLED,
-                                        context.settings().timeouts().stop()));
+                NodeStop.perform(context, node, status.startId().orElse("")).ifPresent(failure -> {
+                    throw new RunStoppedException(
+                            Outcome.BLOCKED,
+                            "Controller " + node + " did not stop: " + failure.getMessage()
+                                    + " Fix that, then repeat the call.");
+                });
             }
         }
     }

@@ -26,28 +26,15 @@ public record MigrationAccess(
         Supplier<Observed<MetadataQuorum>> quorum,
         ZooKeeperNodes zooKeeper,
         Details details) {
-    /** Reads that only the checks before a change need. The defaults are for a simulation. */
+    /** Reads that only the checks before a change need. */
     public interface Details {
         /** The cluster as a plan made now would see it. */
-        default Optional<MigrationSurvey> survey() {
-            return Optional.empty();
-        }
+        Optional<MigrationSurvey> survey();
 
         /** Why the controllers' client is connected to another cluster. */
-        default Optional<String> otherQuorum() {
-            return Optional.empty();
-        }
+        Optional<String> otherQuorum();
 
-        default Observed<Map<String, String>> controllerConfig(int nodeId) {
-            return Observed.present(Map.of());
-        }
-    }
-
-    public MigrationAccess(
-            Function<Set<Integer>, MigrationSigns> signs,
-            Supplier<Observed<MetadataQuorum>> quorum,
-            ZooKeeperNodes zooKeeper) {
-        this(signs, quorum, zooKeeper, new Details() {});
+        Observed<Map<String, String>> controllerConfig(int nodeId);
     }
 
     /** For a decision that rests on one read: repeats it if a running node did not respond. */

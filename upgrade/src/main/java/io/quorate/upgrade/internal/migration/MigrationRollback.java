@@ -133,8 +133,8 @@ final class MigrationRollback {
             if (!hasQuorum) {
                 MigrationChecks.refuse(List.of("the phase is unknown, because no majority of the controllers runs or"
                         + " can be started. Brokers " + kraft + " are in KRaft mode and cannot be restarted safely"
-                        + " without a controller. Repair the controllers and repeat the call. If their storage is lost,"
-                        + " do not format it: see 'If the controllers are lost' in docs/zookeeper-to-kraft.md"));
+                        + " without a controller. Repair the controllers and repeat the call. If they are lost,"
+                        + " do not format new ones: see " + Controllers.LOST));
             }
             scope = checks.withZooKeeperConnect(scope);
             checks.requireReversibleBrokers(scope, signs);

@@ -77,6 +77,11 @@ public final class MigrationRun {
                 throw new RunStoppedException(Outcome.BLOCKED, "Nothing was done: " + phase.describe() + ".");
             }
             Optional<MigrationStep> next = MigrationStep.forward(signs, phase);
+            if (!signs.controllersWithoutFlag().isEmpty()) {
+                MigrationChecks.refuse(List.of("controllers " + signs.controllersWithoutFlag()
+                        + " already run without ZooKeeper, so the migration may be finalized at any moment."
+                        + " Call finalizeMigration"));
+            }
             if (next.isEmpty()) {
                 return;
             }

@@ -60,11 +60,7 @@ record MigrationScope(MigrationPlan plan, Set<Integer> brokers, String zooKeeper
 
     /** Empty if the lifecycle does not know the node. */
     static Optional<NodeStatus> status(RunContext context, int nodeId) {
-        try {
-            return Optional.of(context.lifecycle().status(nodeId));
-        } catch (IllegalArgumentException e) {
-            return Optional.empty();
-        }
+        return RunContext.ifKnown(() -> context.lifecycle().status(nodeId));
     }
 
     void requireLifecycle(RunContext context) {

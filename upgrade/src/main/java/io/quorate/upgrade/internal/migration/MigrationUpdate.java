@@ -100,6 +100,16 @@ final class MigrationUpdate implements NodeUpdate {
         context.lifecycle().applyConfig(fence, nodeId, change);
     }
 
+    /** {@link IsrProbe} explains the fault. After the copy nothing probes for it, because the quorum ignores the znodes. */
+    @Override
+    public Optional<String> isrRemedy() {
+        return purpose == Roll.Purpose.WITHOUT_ZOOKEEPER
+                ? Optional.empty()
+                : Optional.of(
+                        "If the missing partitions have the same leader, that broker may have lost an AlterPartition"
+                                + " request: see 'A broker that stays out of the ISR' in docs/zookeeper-to-kraft.md.");
+    }
+
     /** A roll that has no opposite is reverted by a plain restart with the saved config. */
     @Override
     public Optional<Roll> revert(RunContext context, Roll roll) {

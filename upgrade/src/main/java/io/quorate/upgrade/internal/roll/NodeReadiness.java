@@ -87,7 +87,7 @@ final class NodeReadiness {
                     || (progressCheck.isDue(timeout.dividedBy(10)) && progress.hasAdvanced(steps, poll.state()))) {
                 waited.restart();
             } else if (waited.hasLasted(timeout)) {
-                throw late(steps, poll.missing());
+                throw late(steps, poll);
             }
             return Optional.empty();
         }
@@ -159,7 +159,8 @@ final class NodeReadiness {
     }
 
     /** A node that runs but does not join is reverted only if the roll changed its settings, and if it can be stopped safely. */
-    private RuntimeException late(List<NodeStep> steps, List<String> missing) {
+    private RuntimeException late(List<NodeStep> steps, Poll poll) {
+        List<String> missing = poll.missing();
         Set<Integer> ids = NodeRoller.ids(steps);
         List<String> reasons = new ArrayList<>();
         reasons.add("Not back within " + context.settings().timeouts().node()
@@ -176,6 +177,9 @@ final class NodeReadiness {
             return new NodeFailedException(steps, reasons);
         }
         ids.forEach(node -> context.tracker().failed(node, missing.get(0)));
+        if (poll.state().isPresent()) {
+            context.update().isrRemedy().ifPresent(reasons::add);
+        }
         reasons.add("No other node is touched. Fix the cause and repeat the call, or roll back.");
         return new RunStoppedException(Outcome.BLOCKED, reasons);
     }

@@ -5,20 +5,16 @@ import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.internal.run.RunJournal;
 import io.quorate.upgrade.internal.run.RunJournal.Action;
 import io.quorate.upgrade.internal.run.RunStoppedException;
-import io.quorate.upgrade.internal.run.Stopwatch;
 import io.quorate.upgrade.journal.JournalException;
 import io.quorate.upgrade.lifecycle.BrokerLifecycle;
 import io.quorate.upgrade.lifecycle.FencedException;
 import io.quorate.upgrade.lifecycle.LifecycleException;
 import io.quorate.upgrade.lifecycle.NodeStatus;
 import io.quorate.upgrade.lifecycle.ProcessState;
-import io.quorate.upgrade.lifecycle.StopMode;
-import io.quorate.upgrade.lifecycle.StopRequest;
 import io.quorate.upgrade.lifecycle.SwapOrder;
 import io.quorate.upgrade.plan.Roll;
 import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import io.quorate.upgrade.state.NodeStage;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -30,9 +26,6 @@ import org.apache.kafka.common.KafkaException;
  * the node is started again. Whether the stop is safe was decided before.
  */
 final class NodeRestart {
-    /** A stop command that failed early may still have reached the node. */
-    private static final Duration AFTER_FAILED_STOP = Duration.ofSeconds(10);
-
     private static final int STATUS_ATTEMPTS = 3;
 
     private final RunContext context;
@@ -110,38 +103,14 @@ final class NodeRestart {
                 .map(values -> values.getOrDefault("startId", ""))
                 .filter(recorded -> !recorded.isEmpty())
                 .orElse(status.startId().orElse(""));
-        Duration timeout = context.settings().timeouts().stop();
         context.tracker().node(nodeId, NodeStage.STOPPING, "");
-        Stopwatch waited = new Stopwatch(context.time());
-        try {
-            lifecycle.stop(context.journal().fence(), nodeId, new StopRequest(startId, StopMode.CONTROLLED, timeout));
-        } catch (FencedException e) {
-            throw e;
-        } catch (LifecycleException e) {
-            awaitExit(
-                    startId,
-                    waited.hasLasted(timeout) ? context.settings().timeouts().node() : AFTER_FAILED_STOP,
-                    e);
-        }
-    }
-
-    /** A shutdown continues after its timeout. If the run ended now, nothing would start the node again. */
-    private void awaitExit(String startId, Duration limit, LifecycleException cause) {
-        context.tracker().warn("The stop of node " + nodeId + " was not confirmed in time: " + cause.getMessage());
-        boolean exited = context.poller()
-                .timeout(limit)
-                .until(
-                        "the exit of a node",
-                        () -> lifecycle.status(nodeId),
-                        now -> now.isStopped()
-                                || (now.isRunning() && !now.startId().equals(Optional.of(startId))))
-                .isMet();
-        if (!exited) {
+        Optional<LifecycleException> failure = NodeStop.perform(context, nodeId, startId);
+        if (failure.isPresent()) {
             context.tracker().failed(nodeId, "did not stop");
             throw new RunStoppedException(
                     Outcome.BLOCKED,
                     List.of(
-                            "Node " + nodeId + " did not stop: " + cause.getMessage(),
+                            "Node " + nodeId + " did not stop: " + failure.get().getMessage(),
                             "If it is shutting down, it will be down until you repeat the call, which starts it."));
         }
     }

@@ -41,11 +41,7 @@ public final class ClusterIdCheck {
 
     /** Empty if the lifecycle cannot tell, or does not have the node. */
     public static Optional<String> clusterId(BrokerLifecycle lifecycle, int nodeId) {
-        try {
-            return lifecycle.clusterId(nodeId).value();
-        } catch (IllegalArgumentException e) {
-            return Optional.empty();
-        }
+        return RunContext.ifKnown(() -> lifecycle.clusterId(nodeId)).flatMap(Observed::value);
     }
 
     public static void haltIfOther(UpgradePlan plan, ClusterState state) {

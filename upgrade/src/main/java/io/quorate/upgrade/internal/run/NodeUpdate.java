@@ -19,4 +19,9 @@ public interface NodeUpdate {
     default Optional<String> revertObstacle(RunContext context, int nodeId) {
         return Optional.empty();
     }
+
+    /** What to try if a restarted broker responds, and does not get back into its ISRs. */
+    default Optional<String> isrRemedy() {
+        return Optional.empty();
+    }
 }

@@ -12,6 +12,7 @@ import io.quorate.upgrade.state.RunControl;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /** Everything that the parts of a run share. */
@@ -48,10 +49,16 @@ public record RunContext(
     }
 
     public static NodeStatus status(BrokerLifecycle lifecycle, int nodeId) {
+        return ifKnown(() -> lifecycle.status(nodeId))
+                .orElseGet(() -> NodeStatus.unknown(nodeId, "the lifecycle does not have this node"));
+    }
+
+    /** The result of a lifecycle's read; empty if the lifecycle does not have the node. */
+    public static <T> Optional<T> ifKnown(Supplier<T> read) {
         try {
-            return lifecycle.status(nodeId);
+            return Optional.of(read.get());
         } catch (IllegalArgumentException e) {
-            return NodeStatus.unknown(nodeId, "the lifecycle does not have this node");
+            return Optional.empty();
         }
     }
 

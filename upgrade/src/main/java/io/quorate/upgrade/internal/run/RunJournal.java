@@ -64,6 +64,7 @@ public final class RunJournal {
     private final Map<String, String> begun = new TreeMap<>();
     private final Map<String, String> baseline = new TreeMap<>();
     private final Map<String, Map<String, String>> intents = new HashMap<>();
+    private final Map<String, Map<String, String>> earlierIntents = new HashMap<>();
     private final Map<String, Map<String, String>> results = new HashMap<>();
     private final Set<String> approvals = new HashSet<>();
     private final Set<Integer> interrupted = new TreeSet<>();
@@ -89,6 +90,7 @@ public final class RunJournal {
             case RUN_BEGUN -> {
                 begun.clear();
                 baseline.clear();
+                earlierIntents.putAll(intents);
                 intents.clear();
                 results.clear();
                 approvals.clear();
@@ -262,6 +264,11 @@ public final class RunJournal {
     /** What the last intent said about something; empty if there was none. */
     public synchronized Optional<Map<String, String>> intent(Action action, String of) {
         return Optional.ofNullable(intents.get(key(action, of)));
+    }
+
+    /** The same, or else what the last intent of an earlier run said. */
+    public synchronized Optional<Map<String, String>> intentOfAnyRun(Action action, String of) {
+        return intent(action, of).or(() -> Optional.ofNullable(earlierIntents.get(key(action, of))));
     }
 
     /** Nodes that this run meant to stop, in whatever roll. */

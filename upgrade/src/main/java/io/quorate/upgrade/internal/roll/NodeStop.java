@@ -1,0 +1,46 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.upgrade.internal.roll;
+
+import io.quorate.upgrade.internal.run.RunContext;
+import io.quorate.upgrade.internal.run.Stopwatch;
+import io.quorate.upgrade.lifecycle.FencedException;
+import io.quorate.upgrade.lifecycle.LifecycleException;
+import io.quorate.upgrade.lifecycle.StopMode;
+import io.quorate.upgrade.lifecycle.StopRequest;
+import java.time.Duration;
+import java.util.Optional;
+
+/** A controlled shutdown. It continues after its timeout, so the run waits for it: a run that ended would leave the node down. */
+public final class NodeStop {
+    /** A stop command that failed early may still have reached the node. */
+    private static final Duration AFTER_FAILED_STOP = Duration.ofSeconds(10);
+
+    private NodeStop() {}
+
+    /** Returns the lifecycle's error if the process has still not ended. */
+    public static Optional<LifecycleException> perform(RunContext context, int nodeId, String startId) {
+        Duration timeout = context.settings().timeouts().stop();
+        Stopwatch waited = new Stopwatch(context.time());
+        try {
+            context.lifecycle()
+                    .stop(context.journal().fence(), nodeId, new StopRequest(startId, StopMode.CONTROLLED, timeout));
+            return Optional.empty();
+        } catch (FencedException e) {
+            throw e;
+        } catch (LifecycleException e) {
+            context.tracker().warn("The stop of node " + nodeId + " was not confirmed in time: " + e.getMessage());
+            boolean exited = context.poller()
+                    .timeout(
+                            waited.hasLasted(timeout)
+                                    ? context.settings().timeouts().node()
+                                    : AFTER_FAILED_STOP)
+                    .until(
+                            "the exit of a node",
+                            () -> context.lifecycle().status(nodeId),
+                            now -> now.isStopped()
+                                    || (now.isRunning() && !now.startId().equals(Optional.of(startId))))
+                    .isMet();
+            return exited ? Optional.empty() : Optional.of(e);
+        }
+    }
+}
