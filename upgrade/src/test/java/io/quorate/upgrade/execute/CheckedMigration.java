@@ -48,6 +48,7 @@ final class CheckedMigration {
             cluster.node(broker).files.put(INHERITED, "6");
             cluster.node(broker).loaded.put(INHERITED, "6");
         }
+        migration.simulation.lifecycle().storageOf = Optional.of(SimulatedCluster.ID);
         operator.access = migration.accessWithDetails();
         operator.settings = builder -> (needsApproval ? builder.awaitApproval() : builder).listener(event -> {
             if (event instanceof UpgradeEvent.Holding holding && holding.why().matches("the (copy|first) .*")) {

@@ -109,6 +109,17 @@ class MigrationMistakesTest {
     }
 
     @Test
+    void theCopyOfAnEarlierAttemptIsNotTakenForThisOne() {
+        SimulatedMigration.CONTROLLERS.forEach(node -> cluster.node(node).hasCopy = true);
+
+        assertThat(operator.run(Mode.ROLL, Outcome.BLOCKED).describe()).contains("earlier attempt", "Call rollBack");
+
+        operator.assertBrokersRunIn(BrokerMode.MIGRATION);
+        operator.run(Mode.ROLL_BACK, Outcome.ROLLED_BACK);
+        operator.run(Mode.ROLL, Outcome.ROLLED);
+    }
+
+    @Test
     void anAbandonedFinalizationIsNotReportedAsReversibleAndIsCompleted() {
         operator.run(Mode.ROLL, Outcome.ROLLED);
         operator.crash(Mode.FINALIZE, "start 5", 1);

@@ -98,6 +98,17 @@ class MigrationRollbackTest {
     }
 
     @Test
+    void lostControllersAreNamedAlsoIfAKraftBrokerCannotStartWithoutThem() {
+        operator.run(Mode.ROLL, Outcome.ROLLED);
+        operator.stopControllers();
+        SimulatedMigration.CONTROLLERS.forEach(operator.migration.simulation.lifecycle()::loseStorage);
+        cluster.node(2).start(cluster.nanos());
+
+        assertThat(operator.run(Mode.ROLL_BACK, Outcome.BLOCKED).describe())
+                .contains("broker 2 does not report its mode", "If the controllers are lost");
+    }
+
+    @Test
     void controllersOnUnreachableHostsAreNotTakenForStopped() {
         operator.crash(Mode.ROLL, "start 1", 1);
         operator.migration.simulation.lifecycle().unreachable.addAll(SimulatedMigration.CONTROLLERS);

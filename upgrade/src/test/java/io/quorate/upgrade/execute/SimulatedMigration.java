@@ -130,6 +130,9 @@ final class SimulatedMigration implements ZooKeeperNodes, SimulatedCluster.Weath
                     .findFirst()
                     .ifPresent(this::elect);
         }
+        if (!isQuorumInCharge() && brokers().stream().anyMatch(node -> isUp(node) && mode(node) == BrokerMode.KRAFT)) {
+            cluster.violations.add("a KRaft broker runs beside a ZooKeeper controller");
+        }
         if (brokers().stream().allMatch(this::isUp)) {
             return;
         }
@@ -259,7 +262,9 @@ final class SimulatedMigration implements ZooKeeperNodes, SimulatedCluster.Weath
         if (modes.containsValue(BrokerMode.KRAFT) && !controllers.isEmpty() && !hasQuorum()) {
             unseen.add("only controllers " + controllers.keySet() + " respond, which is not a majority");
         }
-        return new MigrationSigns(modes, controllers, OptionalInt.empty(), Optional.of(isQuorumInCharge()), unseen);
+        boolean knowsTopics =
+                controllers.keySet().stream().anyMatch(node -> cluster().node(node).hasCopy);
+        return new MigrationSigns(modes, controllers, OptionalInt.empty(), Optional.of(knowsTopics), unseen);
     }
 
     MigrationAccess access() {

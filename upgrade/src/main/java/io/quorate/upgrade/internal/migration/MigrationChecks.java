@@ -90,6 +90,15 @@ final class MigrationChecks {
         }
     }
 
+    /** Controllers that kept the storage of an earlier attempt know the topics too, but copy nothing and never claim ZooKeeper. */
+    void requireCurrentCopy(MigrationSteps steps) {
+        if (!steps.failback().isQuorumInCharge()) {
+            refuse(List.of(
+                    "the controllers have metadata, but /controller in ZooKeeper does not name one of them, so it"
+                            + " is that of an earlier attempt. Call rollBack, which wipes them, then start again"));
+        }
+    }
+
     /** Controllers that were started by hand, or from an earlier plan, may lack the brokers' settings. */
     void requireInheritedSettings(MigrationScope scope, Controllers controllers) {
         if (scope.plan().request().overrides().containsKey(PreflightCheck.CONFIGS)) {

@@ -4,9 +4,12 @@ package io.quorate.upgrade.internal.migration;
 import io.quorate.upgrade.internal.roll.Verifier;
 import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.internal.run.RunJournal.Action;
+import io.quorate.upgrade.internal.run.RunStoppedException;
 import io.quorate.upgrade.migration.plan.MigrationStep;
 import io.quorate.upgrade.migration.state.BrokerMode;
 import io.quorate.upgrade.migration.state.MigrationSigns;
+import io.quorate.upgrade.progress.UpgradeResult.Outcome;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -18,6 +21,9 @@ import java.util.concurrent.atomic.AtomicInteger;
  * the brokers' modes and {@code /controller} in ZooKeeper determine the next step.
  */
 final class MigrationRollback {
+    private static final String REPAIR =
+            "Repair the controllers and repeat the call. If they are lost, do not format new ones: see "
+                    + Controllers.LOST;
     private static final String RESTARTED = "controllers restarted";
 
     private final MigrationAccess access;
@@ -45,7 +51,29 @@ final class MigrationRollback {
         MigrationChecks identity = new MigrationChecks(access, context);
         identity.requireOwnControllers(scope);
         identity.requireOwnZooKeeper(scope);
-        recover();
+        boolean wasQuorumDown = isQuorumDown() && steps().failback().isQuorumInCharge();
+        try {
+            recover();
+            takeSteps();
+        } catch (RunStoppedException e) {
+            // A KRaft broker does not start without the quorum, so the run may end in a wait that names only the
+            // broker.
+            boolean isSaid = e.reasons().stream().anyMatch(reason -> reason.contains(Controllers.LOST));
+            if (e.outcome() != Outcome.BLOCKED || isSaid || !wasQuorumDown || !isQuorumDown()) {
+                throw e;
+            }
+            List<String> reasons = new ArrayList<>(e.reasons());
+            reasons.add("No majority of the controllers runs. " + REPAIR + ".");
+            throw new RunStoppedException(e.outcome(), reasons);
+        }
+    }
+
+    /** And not because this rollback has stopped it. */
+    private boolean isQuorumDown() {
+        return !journal.isRollbackCommitted() && !steps().controllers().hasRunningMajority();
+    }
+
+    private void takeSteps() {
         StepHistory history = new StepHistory();
         while (true) {
             MigrationSigns signs = awaitBrokers();
@@ -133,8 +161,7 @@ final class MigrationRollback {
             if (!hasQuorum) {
                 MigrationChecks.refuse(List.of("the phase is unknown, because no majority of the controllers runs or"
                         + " can be started. Brokers " + kraft + " are in KRaft mode and cannot be restarted safely"
-                        + " without a controller. Repair the controllers and repeat the call. If they are lost,"
-                        + " do not format new ones: see " + Controllers.LOST));
+                        + " without a controller. " + REPAIR));
             }
             scope = checks.withZooKeeperConnect(scope);
             checks.requireReversibleBrokers(scope, signs);

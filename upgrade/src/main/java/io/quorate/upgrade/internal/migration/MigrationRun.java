@@ -91,6 +91,8 @@ public final class MigrationRun {
                     scope = checks.replan(scope);
                     isReplanned = true;
                 }
+            } else if (phase == MigrationPhase.COPIED) {
+                checks.requireCurrentCopy(steps());
             }
             history.add(next.get(), signs);
             steps().take(next.get());

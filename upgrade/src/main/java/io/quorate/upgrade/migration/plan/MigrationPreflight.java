@@ -116,8 +116,8 @@ final class MigrationPreflight {
                         "/migration in ZooKeeper says that an earlier attempt has copied everything, up to offset "
                                 + copied.getAsLong());
                 remedy =
-                        "A new quorum would believe it and delete every topic from ZooKeeper. Make sure that no controller of"
-                                + " the earlier attempt runs, then delete /migration.";
+                        "A new quorum would believe it and delete every topic from ZooKeeper. Call rollBack, which removes"
+                                + " the attempt. If it had other controllers, stop them and wipe their storage, then delete /migration.";
             }
         }
         if (impossible.isEmpty()) {
