@@ -23,7 +23,7 @@ import net.jqwik.api.ShrinkingMode;
  * {@link CheckedMigration} checks the invariants after each call, and {@link MigrationRemedies} must find a way out at the end.
  */
 class MigrationProperties {
-    @Property(tries = 80, shrinking = ShrinkingMode.OFF)
+    @Property(tries = 160, shrinking = ShrinkingMode.OFF)
     void theInvariantsHoldAndThereIsAlwaysAWayOut(@ForAll long seed) {
         SplittableRandom random = new SplittableRandom(seed);
         CheckedMigration checked = new CheckedMigration();
