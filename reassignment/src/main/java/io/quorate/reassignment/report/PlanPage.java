@@ -137,10 +137,13 @@ final class PlanPage {
                 Numbers.count(plan.moves().size()),
                 "of " + Numbers.count(plan.before().partitionCount()) + " partitions"));
         tiles.add(tile(Numbers.count(figures.leadersChanged()), "preferred leaders change"));
-        figures.measures().stream()
+        DomContent[] loads = figures.measures().stream()
                 .filter(measure -> measure != Measure.LEADERS)
-                .forEach(measure -> tiles.add(spread(measure)));
-        return div(tiles.toArray(DomContent[]::new)).withClass("tiles");
+                .map(this::spread)
+                .toArray(DomContent[]::new);
+        return div(
+                div(tiles.toArray(DomContent[]::new)).withClass("tiles"),
+                div(loads).withClass("tiles"));
     }
 
     private DomContent spread(Measure measure) {
