@@ -106,6 +106,13 @@ final class ClusterReading {
                 warnings.add(new PlanWarning(PlanWarning.Kind.SIZES, unread.describe()));
             }
         }
+        int moving = state.reassignments().orElse(List.of()).size();
+        if (moving > 0) {
+            warnings.add(new PlanWarning(
+                    PlanWarning.Kind.IN_FLIGHT,
+                    "Reassignments in flight: " + moving
+                            + ". The plan counts their partitions as if they had arrived."));
+        }
         if (problems.isEmpty()) {
             return plan.withWarnings(warnings);
         }

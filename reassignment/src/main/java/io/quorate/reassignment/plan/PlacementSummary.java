@@ -19,6 +19,7 @@ final class PlacementSummary {
         List<PlanWarning> warnings = new ArrayList<>(placement.warnings());
         if (!failed) {
             warnings.addAll(PlanNotes.of(cluster, after, request, changed));
+            warnings.addAll(SurpriseNotes.of(cluster, after, request, changed));
         }
         List<LogDirMove> logDirMoves = failed ? List.of() : placement.logDirMoves();
         boolean empty = !failed && changed.length == 0 && logDirMoves.isEmpty();

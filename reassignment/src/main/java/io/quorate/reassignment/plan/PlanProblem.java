@@ -49,7 +49,7 @@ public sealed interface PlanProblem {
         @Override
         public String describe() {
             return "Partitions of " + topic + " should have " + replicationFactor + " replicas, and only " + brokers
-                    + " brokers may hold them. Add brokers, exclude fewer, or ask for fewer replicas.";
+                    + " brokers may hold them. Start offline brokers, add or name more, exclude fewer, or ask for fewer replicas.";
         }
     }
 

@@ -31,7 +31,9 @@ public record PlanWarning(Kind kind, String text) {
         /** The exact search was ended by its budget; the gap says how far the plan may be from the optimum. */
         BUDGET,
         /** The traffic rates are incomplete, or were not used. */
-        TRAFFIC
+        TRAFFIC,
+        /** Reassignments were in flight, and the plan counts them as finished. */
+        IN_FLIGHT
     }
 
     @Override

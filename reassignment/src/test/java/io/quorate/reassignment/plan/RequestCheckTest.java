@@ -146,7 +146,7 @@ class RequestCheckTest {
                         text -> assertThat(text).contains("excluded"),
                         text -> assertThat(text).contains("log dir /e"),
                         text -> assertThat(text).contains("not registered"),
-                        text -> assertThat(text).contains("fullest log dir has room for 0"),
+                        text -> assertThat(text).contains("fullest log dir has 10 free"),
                         text -> assertThat(text).contains("Broker 0").contains("allows 1"),
                         text -> assertThat(text).contains("Broker 1").contains("allows 1"));
     }

@@ -6,31 +6,70 @@ import io.quorate.reassignment.plan.ReplicaMap;
 import java.util.Arrays;
 
 /**
- * How many bytes a broker may receive without a log dir running full.
+ * How many more bytes each broker may receive.
  *
- * <p>A broker chooses the log dir of a new replica by count, not by room, so in the worst case all of them land in the
- * dir with the least room. What leaves the broker frees nothing until its move has ended. Of the room of that dir a tenth
- * and once the largest partition stay free, because partitions grow while they are copied.
+ * <p>A broker chooses the log dir of a new replica by count, not by space, so in the worst case all of them land in its fullest dir. What
+ * leaves the broker frees nothing until its move has ended. Partitions grow while they are copied, so there must be space for a tenth
+ * more, and at least for the largest replica twice. The executor applies the same rule before it starts a copy.
  */
 public final class DiskRoom {
-    private DiskRoom() {}
+    /** A disk is filled beyond this only by replicas that must move and fit nowhere else. */
+    public static final double HIGH_USAGE = 0.85;
+    /** This part of a disk is harmless however full the disk is, as on a developer's machine. */
+    private static final double NEGLIGIBLE = 0.01;
 
-    /** For each broker; {@link PlacementTask#UNKNOWN_ROOM} where it was not read. */
-    public static long[] of(ReplicaMap cluster) {
-        long largest = 0;
-        for (int partition = 0; partition < cluster.partitionCount(); partition++) {
-            largest = Math.max(largest, cluster.size(partition));
-        }
-        long[] room = new long[cluster.brokers().size()];
-        Arrays.fill(room, PlacementTask.UNKNOWN_ROOM);
-        for (int i = 0; i < room.length; i++) {
-            for (LogDirRoom dir : cluster.brokers().get(i).logDirs()) {
+    private static final long UNKNOWN = Long.MAX_VALUE;
+
+    private final long[] usable;
+    private final long[] spare;
+    private final long[] received;
+    private final long[] largest;
+
+    public DiskRoom(ReplicaMap cluster) {
+        this.usable = new long[cluster.brokers().size()];
+        this.received = new long[usable.length];
+        this.largest = new long[usable.length];
+        Arrays.fill(usable, UNKNOWN);
+        this.spare = usable.clone();
+        for (int broker = 0; broker < usable.length; broker++) {
+            for (LogDirRoom dir : cluster.brokers().get(broker).logDirs()) {
                 if (!dir.cordoned() && dir.usableBytes().isPresent()) {
-                    long usable = dir.usableBytes().getAsLong();
-                    room[i] = Math.min(room[i], Math.max(0, usable - usable / 10 - largest));
+                    add(broker, dir.usableBytes().getAsLong(), dir.totalBytes().orElse(0));
                 }
             }
         }
-        return room;
+    }
+
+    private void add(int broker, long free, long total) {
+        usable[broker] = Math.min(usable[broker], free);
+        if (total > 0) {
+            spare[broker] =
+                    Math.min(spare[broker], (long) Math.max(free - (1 - HIGH_USAGE) * total, NEGLIGIBLE * total));
+        }
+    }
+
+    /** The free bytes of a broker's fullest log dir. */
+    public long usable(int broker) {
+        return usable[broker];
+    }
+
+    public long received(int broker) {
+        return received[broker];
+    }
+
+    public boolean fits(int broker, long bytes) {
+        long needed = received[broker] + bytes;
+        return needed + Math.max(needed / 10, Math.max(bytes, largest[broker])) <= usable[broker];
+    }
+
+    /** Whether a broker can receive this much more without passing {@link #HIGH_USAGE}. */
+    public boolean staysLow(int broker, long bytes) {
+        return received[broker] + bytes <= spare[broker];
+    }
+
+    /** Notes a replica that a broker receives; with negative bytes, one that it does not receive after all. */
+    public void receive(int broker, long bytes) {
+        received[broker] += bytes;
+        largest[broker] = received[broker] == 0 ? 0 : Math.max(largest[broker], bytes);
     }
 }

@@ -115,7 +115,7 @@ public final class HoleFilling {
     private void fill(int slot) {
         int broker = substitute(slot);
         if (broker < 0) {
-            broker = least();
+            broker = leastWithLowDisk();
         }
         if (broker < 0) {
             findings.unplaced(slots, partition);
@@ -141,7 +141,19 @@ public final class HoleFilling {
         return broker;
     }
 
-    private int least() {
+    /** Passes over a disk that would get very full, if another broker keeps the racks as even. */
+    private int leastWithLowDisk() {
+        int best = least(takes);
+        if (best < 0 || slots.disks.staysLow(best, slots.size(partition))) {
+            return best;
+        }
+        int other = least(broker -> mayTake(broker) && slots.disks.staysLow(broker, slots.size(partition)));
+        return other >= 0 && slots.inRack(partition, task.rackOf[other]) == slots.inRack(partition, task.rackOf[best])
+                ? other
+                : best;
+    }
+
+    private int least(IntPredicate allowed) {
         int best = -1;
         int fewest = Integer.MAX_VALUE;
         for (int rack = 0; rack < task.rackCount; rack++) {
@@ -149,7 +161,7 @@ public final class HoleFilling {
             if (held > fewest) {
                 continue;
             }
-            int broker = heaps.least(rack, Double.MAX_VALUE, takes);
+            int broker = heaps.least(rack, Double.MAX_VALUE, allowed);
             if (broker >= 0) {
                 best = held < fewest ? broker : heaps.lesser(best, broker);
                 fewest = held;

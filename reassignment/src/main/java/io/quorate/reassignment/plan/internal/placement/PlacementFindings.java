@@ -39,7 +39,7 @@ public final class PlacementFindings {
                 ? ""
                 : ", or holds " + task.topicCap + " replicas of the topic already, the most that the request allows";
         return "each broker that could take a replica of " + name + " (" + Math.max(0, task.cluster.size(partition))
-                + " bytes) has too little disk space free (of the fullest log dir, less 10 % and the largest partition)"
+                + " bytes) has too little disk space free in its fullest log dir (a tenth more than it receives, or the largest replica twice, must fit)"
                 + cap + ". Free space, add brokers, or plan fewer topics at a time.";
     }
 
@@ -111,6 +111,9 @@ public final class PlacementFindings {
     }
 
     private static String spreadBy(PlacementTask task, int replicas) {
+        if (task.request.goal() instanceof ReassignmentGoal.MoveTopics) {
+            return "Name brokers of more racks to spread them.";
+        }
         long open = IntStream.range(0, task.brokerCount())
                 .filter(broker -> task.receives[broker])
                 .map(broker -> task.rackOf[broker])
@@ -139,6 +142,20 @@ public final class PlacementFindings {
                 "Brokers end with " + fewest + " to " + most
                         + " replicas: what is pinned, out of scope or limited stands"
                         + " in the way of a better balance.");
+    }
+
+    /** Names the brokers whose disks the plan fills beyond what is advisable. */
+    public void disks(ReplicaSlots slots) {
+        List<Integer> full = IntStream.range(0, slots.task.brokerCount())
+                .filter(broker -> !slots.disks.staysLow(broker, 0))
+                .mapToObj(broker -> slots.task.cluster.brokers().get(broker).id())
+                .toList();
+        if (!full.isEmpty()) {
+            warn(
+                    PlanWarning.Kind.SIZES,
+                    "The plan may fill disks of brokers " + full + " beyond " + Math.round(100 * DiskRoom.HIGH_USAGE)
+                            + " %. Free space, or add brokers first.");
+        }
     }
 
     /** Looks for brokers above the limit of the request, or above what is advisable. */

@@ -30,9 +30,6 @@ public final class PlacementTask {
     /** Stands for "no limit" in {@link #topicCap} and {@link #brokerCap}. */
     public static final int NO_CAP = Integer.MAX_VALUE;
 
-    /** Stands for a disk whose room is not known in {@link #room}. */
-    static final long UNKNOWN_ROOM = Long.MAX_VALUE;
-
     public final ReplicaMap cluster;
     public final ReassignmentRequest request;
 
@@ -61,9 +58,6 @@ public final class PlacementTask {
     /** The most replicas on one broker. */
     public final int brokerCap;
 
-    /** How many bytes each broker may receive: see {@link DiskRoom}. */
-    final long[] room;
-
     private final BiFunction<int[], int[], ReplicaMap> rearranged;
 
     /** {@code rearranged} makes the cluster with other first slots and brokers, which only {@link ReplicaMap}'s package can. */
@@ -85,7 +79,6 @@ public final class PlacementTask {
         scope();
         this.topicCap = request.limits().replicasPerTopicAndBroker().orElse(NO_CAP);
         this.brokerCap = request.limits().replicasPerBroker().orElse(NO_CAP);
-        this.room = DiskRoom.of(cluster);
     }
 
     private void scope() {

@@ -23,7 +23,7 @@ public final class ReplicaSlots {
     private final int[] now;
     private final int[] count;
     private final long[] bytes;
-    private final long[] room;
+    public final DiskRoom disks;
     private final TopicLoad topicLoad;
     private boolean limited;
 
@@ -39,7 +39,7 @@ public final class ReplicaSlots {
         this.origin = new int[first[partitions]];
         this.count = new int[task.brokerCount()];
         this.bytes = new long[task.brokerCount()];
-        this.room = task.room.clone();
+        this.disks = new DiskRoom(cluster);
         this.topicLoad = TopicLoad.of(task.topicCap, cluster);
         for (int partition = 0; partition < partitions; partition++) {
             int from = cluster.firstSlot(partition);
@@ -173,7 +173,7 @@ public final class ReplicaSlots {
         if (home != NONE && mayComeBack(partition, home)) {
             return true;
         }
-        boolean fits = !full && room[broker] >= task.cluster.size(partition);
+        boolean fits = !full && disks.fits(broker, size(partition));
         limited |= task.receives[broker] && !fits;
         return task.receives[broker] && fits;
     }
@@ -247,9 +247,7 @@ public final class ReplicaSlots {
         }
         int home = originSlot(partition, broker);
         if (home == NONE) {
-            if (room[broker] != PlacementTask.UNKNOWN_ROOM) {
-                room[broker] -= Math.max(0, task.cluster.size(partition));
-            }
+            disks.receive(broker, size(partition));
             home = slot;
         } else if (home != slot) {
             now[slot] = now[home];
@@ -265,8 +263,8 @@ public final class ReplicaSlots {
         count[broker]--;
         bytes[broker] -= size(partition);
         topicLoad.add(task.cluster.topicOf(partition), broker, -1);
-        if (room[broker] != PlacementTask.UNKNOWN_ROOM && originSlot(partition, broker) == NONE) {
-            room[broker] += Math.max(0, task.cluster.size(partition));
+        if (originSlot(partition, broker) == NONE) {
+            disks.receive(broker, -size(partition));
         }
     }
 

@@ -50,11 +50,19 @@ final class Imbalance {
         if (Math.abs(counts - before.counts) > noise) {
             return counts < before.counts;
         }
+        // The first load is the one that the request is about, and its hottest broker must not get hotter.
+        if (!distances.isEmpty() && peak() > before.peak() + NOTICEABLE) {
+            return false;
+        }
         double gain = 0;
         for (int load = 0; load < distances.size(); load++) {
             gain += norm(before.distances.get(load)) - norm(distances.get(load));
         }
         return gain > NOTICEABLE;
+    }
+
+    private double peak() {
+        return Arrays.stream(distances.get(0)).max().orElse(0);
     }
 
     private static double norm(double[] distances) {

@@ -60,7 +60,8 @@ final class Load {
     Load rounded(double fraction) {
         for (int broker = 0; broker < share.length; broker++) {
             double slack = fraction > 0 ? Math.max(1, fraction * share[broker]) : 0;
-            low[broker] = Math.min(floor(share[broker]), ceiling(share[broker] - slack));
+            // No broker with a share of one or more may stay empty.
+            low[broker] = Math.min(floor(share[broker]), Math.max(1, ceiling(share[broker] - slack)));
             high[broker] = Math.max(ceiling(share[broker]), floor(share[broker] + slack));
             // The same cost for every broker, so that a surplus is never just handed on.
             below[broker] = below[0];
@@ -138,10 +139,10 @@ final class Load {
         return sum;
     }
 
-    /** The distance of each broker from its band, as a fraction of its share. */
+    /** The {@link #excess} of each broker, as a fraction of its share. */
     double[] distances() {
         double[] distances = new double[total.length];
-        Arrays.setAll(distances, broker -> share[broker] > 0 ? Math.abs(excess(broker)) / share[broker] : 0);
+        Arrays.setAll(distances, broker -> share[broker] > 0 ? excess(broker) / share[broker] : 0);
         return distances;
     }
 }

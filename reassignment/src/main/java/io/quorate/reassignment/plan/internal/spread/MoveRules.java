@@ -26,7 +26,7 @@ final class MoveRules {
         if (room != null && (returns || from == origin || room[to] < slots.size(partition))) {
             return false;
         }
-        if (returns && !slots.mayReturn(partition, to)) {
+        if (returns ? !slots.mayReturn(partition, to) : !slots.disks.staysLow(to, slots.size(partition))) {
             return false;
         }
         if (task.request.movement() == MovementPolicy.FORCED_ONLY) {

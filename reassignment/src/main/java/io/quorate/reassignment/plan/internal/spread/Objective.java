@@ -37,6 +37,9 @@ final class Objective {
     /** A difference in bytes that is not worth a change, unless bytes are what the request balances. */
     private static final double SLACK_BYTES = 1 << 20;
 
+    /** The same in bytes per second. */
+    static final double SLACK_RATE = 1 << 10;
+
     final boolean spreadsTopics;
     /** Whether the counts must end at their shares rounded down or up. */
     final boolean evenReplicas;
@@ -72,8 +75,8 @@ final class Objective {
         this.evenReplicas = evenLeaders && request.weight() == BalanceWeight.COUNT;
         double[] sizes = new double[partitions];
         Arrays.setAll(sizes, layout.slots::size);
-        this.replicaCount = onReplicas(null, COUNT_WEIGHT).rounded(evenReplicas ? 0 : COUNT_BAND);
-        this.leaderCount = onLeaders(null, COUNT_WEIGHT).rounded(evenLeaders ? 0 : COUNT_BAND);
+        this.replicaCount = onReplicas(null, countWeight(evenReplicas)).rounded(evenReplicas ? 0 : COUNT_BAND);
+        this.leaderCount = onLeaders(null, countWeight(evenLeaders)).rounded(evenLeaders ? 0 : COUNT_BAND);
         this.disk = onReplicas(sizes, request.weight() == BalanceWeight.BYTES ? ASKED_FOR : 1)
                 .within(
                         DISK_BAND * request.limits().byteTolerance(),
@@ -85,11 +88,11 @@ final class Objective {
             double[] in = new double[partitions];
             double[] out = new double[partitions];
             read(request.traffic().get(), in, out);
-            this.outbound = onLeaders(out, 1).within(TRAFFIC_BAND, 0);
+            this.outbound = onLeaders(out, 1).within(TRAFFIC_BAND, SLACK_RATE);
             markHotTopics(out, hosts);
             traffic.add(outbound);
-            traffic.add(onLeaders(in, 1).within(TRAFFIC_BAND, 0));
-            traffic.add(onReplicas(in, 1).within(TRAFFIC_BAND, 0));
+            traffic.add(onLeaders(in, 1).within(TRAFFIC_BAND, SLACK_RATE));
+            traffic.add(onReplicas(in, 1).within(TRAFFIC_BAND, SLACK_RATE));
             onLeaders.add(traffic.get(1));
             onReplicas.add(traffic.get(2));
         } else {
@@ -103,6 +106,11 @@ final class Objective {
         }
     }
 
+    /** Where a broker has few partitions, one more or less must not outweigh bytes or traffic. */
+    private double countWeight(boolean isExact) {
+        return isExact ? COUNT_WEIGHT : Math.min(COUNT_WEIGHT, scale / 10);
+    }
+
     private void read(TrafficRates rates, double[] in, double[] out) {
         for (int partition = 0; partition < in.length; partition++) {
             TrafficRates.Rate rate = rates.rates().get(task.cluster.name(partition));
@@ -114,7 +122,7 @@ final class Objective {
     }
 
     private void markHotTopics(double[] out, long brokers) {
-        double limit = HOT * Arrays.stream(out).sum() / Math.max(1, brokers);
+        double limit = Math.max(SLACK_RATE, HOT * Arrays.stream(out).sum() / Math.max(1, brokers));
         for (int partition = 0; partition < out.length; partition++) {
             if (out[partition] > limit) {
                 layout.hotTopics.set(task.cluster.topicOf(partition));

@@ -33,8 +33,10 @@ final class SpreadBound {
         if (objective.spreadsTopics) {
             layout.task.cluster.topics().forEach(topics::add);
         }
-        // With a cap on a topic's replicas, other replicas might have been dropped instead.
-        boolean isCapped = layout.task.topicCap != PlacementTask.NO_CAP;
+        // Under a cap or on full disks, a replica that was dropped may have had to stay, or another could have gone.
+        boolean isCapped = layout.task.topicCap != PlacementTask.NO_CAP
+                || layout.slots.moves() < drops.forced()
+                || layout.slots.bytes() < drops.forcedBytes();
         long forced = isCapped ? 0 : drops.forced();
         long forcedBytes = isCapped ? 0 : drops.forcedBytes();
         List<BrokerLoad> loads = layout.task.cluster.loads();

@@ -101,6 +101,7 @@ public final class SpreadPlacement {
             after = run.reorder();
         }
         findings.racks(run.layout.slots);
+        findings.disks(run.layout.slots);
         findings.replicasPerBroker(run.layout.slots);
         if (findings.areFatal()) {
             return failed();

@@ -22,6 +22,12 @@ final class SpreadWarnings {
 
     private static void traffic(Layout layout, Objective objective, PlacementFindings findings) {
         Load out = objective.outbound;
+        if (!objective.traffic.isEmpty() && Arrays.stream(out.total).allMatch(bytes -> bytes < Objective.SLACK_RATE)) {
+            findings.warn(
+                    PlanWarning.Kind.TRAFFIC,
+                    "No broker sends 1 KiB/s, which is too little to balance. Rates are in bytes per second.");
+            return;
+        }
         IntStream.range(0, out.total.length)
                 .filter(broker -> !objective.traffic.isEmpty()
                         && out.share[broker] > 0
@@ -57,7 +63,7 @@ final class SpreadWarnings {
                     PlanWarning.Kind.BALANCE,
                     "Brokers that may receive replicas end with " + counts.getMin() + " to " + counts.getMax()
                             + ", which is not their share: spreading each topic comes first, and"
-                            + " partitions that are pinned, out of scope or limited do not move.");
+                            + " partitions that are pinned, out of scope, limited or too large for the free disk space do not move.");
         }
         if (objective.spreadsTopics && task.request.weight() == BalanceWeight.BYTES) {
             Load disk = objective.disk;
@@ -71,7 +77,7 @@ final class SpreadWarnings {
                         PlanWarning.Kind.BALANCE,
                         String.format(
                                 Locale.ROOT,
-                                "Brokers end with %.1f %% to %.1f %% of their share of bytes, outside the tolerance: spreading each topic comes first,"
+                                "Brokers that may receive replicas end with %.1f %% to %.1f %% of their share of bytes, outside the tolerance: spreading each topic comes first,"
                                         + " partitions are not divisible, and those that are pinned, out of scope or limited do not move.",
                                 100 * usage.getMin(),
                                 100 * usage.getMax()));

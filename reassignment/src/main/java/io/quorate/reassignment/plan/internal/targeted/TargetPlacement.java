@@ -18,7 +18,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import org.apache.kafka.common.TopicPartition;
 
 /** A placement that the caller named: taken as it is, or refused with all that is wrong with it. */
@@ -30,12 +29,13 @@ public final class TargetPlacement {
     private final List<PlanProblem> problems = new ArrayList<>();
     private final Map<TopicPartition, TargetReplicas> wanted = new HashMap<>();
     private final Map<String, ReplicaMap.Topic> topics = new HashMap<>();
-    private final TreeMap<Integer, Long> received = new TreeMap<>();
+    private final DiskRoom disks;
     private long moves;
     private long bytes;
 
     private TargetPlacement(ReplicaMap cluster, ReassignmentRequest request) {
         this.cluster = cluster;
+        this.disks = new DiskRoom(cluster);
         this.request = request;
         cluster.topics().forEach(topic -> topics.put(topic.name(), topic));
     }
@@ -140,7 +140,7 @@ public final class TargetPlacement {
         if (!stays) {
             moves++;
             bytes += Math.max(0, size);
-            received.merge(index, Math.max(0, size), Long::sum);
+            disks.receive(index, Math.max(0, size));
         }
     }
 
@@ -149,15 +149,16 @@ public final class TargetPlacement {
     }
 
     private void disks() {
-        long[] room = DiskRoom.of(cluster);
-        received.forEach((index, size) -> {
-            if (size > room[index]) {
-                problems.add(new PlanProblem.NoRoom(
-                        cluster.brokers().get(index).id(),
-                        "it would receive " + size + " bytes, and its fullest log dir has room for " + room[index]
-                                + " (a tenth and the largest partition stay free). Move less, or free space."));
+        for (int broker = 0; broker < cluster.brokers().size(); broker++) {
+            if (disks.received(broker) > 0 && !disks.fits(broker, 0)) {
+                problems.add(
+                        new PlanProblem.NoRoom(
+                                cluster.brokers().get(broker).id(),
+                                "it would receive " + disks.received(broker) + " bytes, and its fullest log dir has "
+                                        + disks.usable(broker)
+                                        + " free (a tenth more, or the largest replica twice, must fit). Move less, or free space."));
             }
-        });
+        }
     }
 
     private ReplicaMap after() {

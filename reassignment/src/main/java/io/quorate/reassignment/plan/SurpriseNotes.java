@@ -1,0 +1,145 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.reassignment.plan;
+
+import io.quorate.reassignment.plan.internal.placement.BrokerRoles;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.IntStream;
+
+/** Warns of what follows from a request, but that its author may not expect. */
+final class SurpriseNotes {
+    private static final double FAR_ABOVE_SHARE = 1.5;
+    private static final double UNUSUAL_CAPACITY_RATIO = 20;
+
+    private final ReplicaMap before;
+    private final ReplicaMap after;
+    private final ReassignmentRequest request;
+    private final List<BrokerLoad> loadsBefore;
+    private final List<BrokerLoad> loadsAfter;
+    private final Set<Integer> leaving;
+    private final List<PlanWarning> warnings = new ArrayList<>();
+
+    private SurpriseNotes(ReplicaMap before, ReplicaMap after, ReassignmentRequest request) {
+        this.before = before;
+        this.after = after;
+        this.request = request;
+        this.loadsBefore = before.loads();
+        this.loadsAfter = after.loads();
+        this.leaving = BrokerRoles.leaving(before, request.goal());
+    }
+
+    static List<PlanWarning> of(ReplicaMap before, ReplicaMap after, ReassignmentRequest request, int[] changed) {
+        SurpriseNotes notes = new SurpriseNotes(before, after, request);
+        if (!(request.goal() instanceof ReassignmentGoal.ExplicitTarget)) {
+            notes.offlineBrokers();
+            notes.racks();
+            notes.pins();
+        }
+        notes.withoutSource(changed);
+        notes.capacities();
+        return notes.warnings;
+    }
+
+    private boolean isOffline(int broker) {
+        return before.brokers().get(broker).status() == PlacementBroker.Status.OFFLINE;
+    }
+
+    private void offlineBrokers() {
+        List<Integer> drained = IntStream.range(0, loadsBefore.size())
+                .filter(broker -> isOffline(broker)
+                        && loadsAfter.get(broker).replicas()
+                                < loadsBefore.get(broker).replicas())
+                .mapToObj(broker -> loadsBefore.get(broker).broker())
+                .filter(node -> !leaving.contains(node))
+                .toList();
+        if (!drained.isEmpty()) {
+            warn(
+                    PlanWarning.Kind.OFFLINE,
+                    "Brokers " + drained
+                            + " are offline or not listed, so the plan takes replicas off them. If they will come back, start them and plan again.");
+        }
+    }
+
+    private void withoutSource(int[] changed) {
+        int[] offline = Arrays.stream(changed)
+                .filter(partition -> isOffline(before.brokerAt(before.firstSlot(partition))))
+                .filter(partition -> IntStream.range(before.firstSlot(partition), before.firstSlot(partition + 1))
+                        .allMatch(slot -> isOffline(before.brokerAt(slot))))
+                .toArray();
+        if (offline.length > 0) {
+            warn(
+                    PlanWarning.Kind.OFFLINE,
+                    "All replicas of " + before.name(offline[0])
+                            + (offline.length > 1 ? " and " + (offline.length - 1) + " more" : "")
+                            + " are offline, so there is nothing to copy from. Start one of their brokers first.");
+        }
+    }
+
+    /** The only broker of a rack gets a replica of every partition. */
+    private void racks() {
+        if (request.racks() == RackRule.IGNORE || !(request.goal() instanceof ReassignmentGoal.AddBrokers add)) {
+            return;
+        }
+        double capacities = IntStream.range(0, loadsAfter.size())
+                .mapToDouble(this::capacity)
+                .sum();
+        for (int node : add.brokers()) {
+            int broker = before.brokerIndex(node);
+            double share = after.slotCount() * capacity(broker) / capacities;
+            int replicas = loadsAfter.get(broker).replicas();
+            String rack = loadsAfter.get(broker).rack();
+            boolean hasOtherRacks = loadsAfter.stream().anyMatch(other -> !Objects.equals(other.rack(), rack));
+            if (hasOtherRacks
+                    && replicas > loadsBefore.get(broker).replicas()
+                    && replicas > FAR_ABOVE_SHARE * Math.ceil(share)) {
+                warn(
+                        PlanWarning.Kind.RACKS,
+                        "Broker " + node + " gets " + replicas + " replicas, and its share is " + Math.round(share)
+                                + ": partitions are spread over racks first, and rack " + rack
+                                + " has few brokers. Check its broker.rack, add brokers to that rack, or set racks(IGNORE).");
+            }
+        }
+    }
+
+    private void pins() {
+        int staying = 0;
+        for (ReplicaMap.Topic topic : leaving.isEmpty() ? List.<ReplicaMap.Topic>of() : after.topics()) {
+            for (int i = request.inScope(topic.name()) ? 0 : topic.partitionCount(); i < topic.partitionCount(); i++) {
+                if (request.isPinned(topic.name(), i)
+                        && !Collections.disjoint(after.replicas(topic.firstPartition() + i), leaving)) {
+                    staying++;
+                }
+            }
+        }
+        if (staying > 0) {
+            warn(
+                    PlanWarning.Kind.BALANCE,
+                    "Pinned partitions that stay on brokers which the goal would have them leave: " + staying + ".");
+        }
+    }
+
+    private void capacities() {
+        var range = IntStream.range(0, loadsAfter.size())
+                .mapToDouble(this::capacity)
+                .summaryStatistics();
+        if (range.getMax() > UNUSUAL_CAPACITY_RATIO * range.getMin()) {
+            warn(
+                    PlanWarning.Kind.BALANCE,
+                    "Capacities range from " + range.getMin() + " to " + range.getMax()
+                            + ". They are relative, and a broker that is not named has 1.");
+        }
+    }
+
+    private double capacity(int broker) {
+        PlacementBroker own = before.brokers().get(broker);
+        return request.capacities().getOrDefault(own.id(), own.capacity());
+    }
+
+    private void warn(PlanWarning.Kind kind, String text) {
+        warnings.add(new PlanWarning(kind, text));
+    }
+}

@@ -1,0 +1,117 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.reassignment.plan;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.Uuid;
+import org.junit.jupiter.api.Test;
+
+/** Plans on awkward clusters do no harm, or say what they do. */
+class SurprisesTest {
+    private static final long GIB = 1L << 30;
+
+    @Test
+    void aNearlyFullDiskReceivesOnlyWhatFitsNowhereElse() {
+        ReplicaMapBuilder builder =
+                ReplicaMap.builder(disks(800, 800, 800, 100)).topic("t", Uuid.ZERO_UUID, 1);
+        IntStream.range(0, 30).forEach(partition -> builder.partition(20 * GIB, partition % 3));
+        ReplicaMap map = builder.build();
+
+        assertThat(Clusters.plan(map, ReassignmentGoal.decommission(2)).after().loads())
+                .extracting(BrokerLoad::replicas)
+                .containsExactly(15, 15, 0, 0);
+        assertThat(Clusters.plan(map, ReassignmentGoal.addBrokers(3)).describe())
+                .contains("Nothing to do", "free disk space");
+        ReplicaMap one = ReplicaMap.builder(disks(800, 100))
+                .topic("t", Uuid.ZERO_UUID, 1)
+                .partition(20 * GIB, 0)
+                .build();
+        assertThat(Clusters.plan(one, ReassignmentGoal.decommission(0)).describe())
+                .contains("[0] -> [1]", "may fill disks of brokers [1] beyond 85 %");
+    }
+
+    @Test
+    void aLargePartitionThatStaysBlocksNoOtherMove() {
+        ReplicaMap map = ReplicaMap.builder(disks(400, 900, 500))
+                .topic("large", Uuid.ZERO_UUID, 1)
+                .partition(600 * GIB, 0)
+                .topic("small", Uuid.ZERO_UUID, 1)
+                .partition(GIB, 1)
+                .build();
+
+        assertThat(Clusters.plan(map, ReassignmentGoal.moveTopics(Set.of("small"), 2))
+                        .moves())
+                .hasSize(1);
+        assertThat(Clusters.plan(map, ReassignmentGoal.moveTopics(Set.of("large"), 1))
+                        .problems())
+                .hasOnlyElementsOfType(PlanProblem.NoRoom.class)
+                .isNotEmpty();
+    }
+
+    @Test
+    void aPlanThatTakesReplicasOffAnOfflineBrokerSaysSo() {
+        ReplicaMap map = Clusters.of(
+                "0,2 / 1,2 / 2",
+                List.of(
+                        PlacementBroker.available(0, null),
+                        PlacementBroker.available(1, null),
+                        PlacementBroker.offline(2, null)));
+
+        assertThat(Clusters.plan(map, ReassignmentGoal.rebalance()).describe())
+                .contains("Brokers [2] are offline", "All replicas of t-2 are offline");
+        assertThat(Clusters.plan(map, ReassignmentGoal.decommission(2)).describe())
+                .doesNotContain("Brokers [2] are offline");
+    }
+
+    @Test
+    void theOnlyBrokerOfANewRackIsWarnedOf() {
+        ReplicaMap map = Clusters.of("0,1 / 1,2 / 2,3 / 3,4 / 4,5 / 5,0", 0, 6, node -> node == 6 ? "b" : "a");
+
+        assertThat(Clusters.plan(map, ReassignmentGoal.addBrokers(6)).describe())
+                .contains("Broker 6 gets 6 replicas, and its share is 2", "racks(IGNORE)");
+    }
+
+    @Test
+    void aTrickleOfTrafficIsNotWorthACopy() {
+        ReplicaMap map = Clusters.of("0 / 1 / 0 / 1", 0, 1);
+        TrafficRates.Rate trickle = new TrafficRates.Rate(3, 3);
+        TrafficRates rates = TrafficRates.of(Map.of(map.name(0), trickle, map.name(2), trickle));
+
+        assertThat(Clusters.plan(
+                                map,
+                                ReassignmentRequest.builder(ReassignmentGoal.rebalance())
+                                        .traffic(rates)
+                                        .build())
+                        .describe())
+                .contains("Nothing to do", "bytes per second");
+    }
+
+    @Test
+    void pinsAndOddCapacitiesAreNamed() {
+        ReassignmentRequest request = ReassignmentRequest.builder(ReassignmentGoal.moveTopics(Set.of("t"), 1))
+                .pin((topic, partition) -> partition == 0)
+                .capacities(Map.of(1, 2000.0))
+                .build();
+
+        assertThat(Clusters.plan(Clusters.of("0 / 0", 0, 1), request).describe())
+                .contains("Pinned partitions that stay", "from 1.0 to 2000.0");
+    }
+
+    /** Brokers with one disk of 1,000 GiB each. */
+    private static List<PlacementBroker> disks(long... freeGib) {
+        return IntStream.range(0, freeGib.length)
+                .mapToObj(id -> new PlacementBroker(
+                        id,
+                        null,
+                        PlacementBroker.Status.AVAILABLE,
+                        1,
+                        List.of(new LogDirRoom(
+                                "/data", OptionalLong.of(freeGib[id] * GIB), false, OptionalLong.of(1_000 * GIB)))))
+                .toList();
+    }
+}
