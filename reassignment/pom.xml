@@ -16,7 +16,7 @@
     <quorate.module.name>io.quorate.reassignment</quorate.module.name>
     <quorate.it.order>alphabetical</quorate.it.order>
     <quorate.module.phase>prepare-package</quorate.module.phase>
-    <quorate.pure.packages>io.quorate.reassignment.plan:io.quorate.reassignment.durability:io.quorate.reassignment.json:io.quorate.reassignment.report</quorate.pure.packages>
+    <quorate.pure.packages>io.quorate.reassignment.plan:io.quorate.reassignment.plan.internal.placement:io.quorate.reassignment.plan.internal.spread:io.quorate.reassignment.plan.internal.totals:io.quorate.reassignment.plan.internal.leaders:io.quorate.reassignment.durability:io.quorate.reassignment.json:io.quorate.reassignment.report</quorate.pure.packages>
   </properties>
 
   <dependencies>
