@@ -98,7 +98,7 @@ class OfflinePlanTest {
     void aPlanOfNothingIsAnEmptyListAndSaysSo() throws Exception {
         Files.writeString(racks, "broker,rack\n1,x\n2,y\n");
 
-        Examples.Ended ended = plan("--rebalance", "--topics", "nothing.*");
+        Examples.Ended ended = plan("--rebalance", "--topics", "a.*");
 
         assertThat(ended.exitCode()).as(ended.out()).isZero();
         assertThat(ended.out()).contains("Nothing to do");
@@ -112,6 +112,27 @@ class OfflinePlanTest {
         assertThat(ended.exitCode()).as(ended.out()).isEqualTo(1);
         assertThat(ended.out()).contains("There is no valid plan", "4 replicas");
         assertThat(out).doesNotExist();
+    }
+
+    @Test
+    void aRefusedPlanSaysThatTheOutputFileIsAnOldOne() throws Exception {
+        Files.writeString(out, "old");
+
+        assertThat(plan("--replication-factor", "4").out()).contains("No plan was written: " + out + " is unchanged");
+        assertThat(out).hasContent("old");
+    }
+
+    @Test
+    void noOutputOverwritesAnInputOrTheOtherOutput() throws Exception {
+        refused("would overwrite the file of --racks", "--rebalance", "--report", racks.toString());
+        refused("would overwrite the file of --out", "--rebalance", "--report", out.toString());
+        out = Files.createSymbolicLink(directory.resolve("link.json"), before);
+
+        Examples.Ended ended = plan("--add", "3");
+
+        assertThat(ended.exitCode()).as(ended.out()).isEqualTo(2);
+        assertThat(ended.out()).contains("would overwrite the file of --before");
+        assertThat(before).hasContent(BEFORE);
     }
 
     @Test
@@ -132,6 +153,7 @@ class OfflinePlanTest {
         refused("--weight bytes needs --sizes", "--rebalance", "--weight", "bytes");
         refused("expected strict, best-effort or ignore", "--rebalance", "--rack", "loose");
         refused("Expected a regular expression", "--rebalance", "--topics", "[");
+        refused("matches the whole name of no topic", "--rebalance", "--topics", "nothing.*");
         refused("its directory is missing", "--rebalance", "--report", "/no/such/directory/report.html");
     }
 

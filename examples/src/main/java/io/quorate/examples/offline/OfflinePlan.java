@@ -23,6 +23,7 @@ import java.nio.file.Path;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.concurrent.Callable;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
 import org.jspecify.annotations.Nullable;
@@ -131,6 +132,11 @@ public final class OfflinePlan implements Callable<Integer> {
     private int plan(PrintStream console) throws IOException {
         requireWritable("--out", Objects.requireNonNull(out));
         requireWritable("--report", report);
+        refuseInputs("--out", out);
+        if (report != null) {
+            refuseInputs("--report", report);
+            refuseSameFile("--report", report, "--out", out);
+        }
         BalanceWeight balance = weight();
         ReplicaMap cluster =
                 new ClusterFiles(Objects.requireNonNull(before), Objects.requireNonNull(racks), sizes).read();
@@ -150,6 +156,8 @@ public final class OfflinePlan implements Callable<Integer> {
             console.println("Report: " + report);
         }
         if (!plan.problems().isEmpty()) {
+            console.println("No plan was written"
+                    + (Files.exists(out) ? ": " + out + " is unchanged, and is not the result of this command" : ""));
             return 1;
         }
         try (OutputStream file = new BufferedOutputStream(Files.newOutputStream(out), 1 << 16)) {
@@ -173,7 +181,11 @@ public final class OfflinePlan implements Callable<Integer> {
             request.movement(movement(movement));
         }
         if (topics != null) {
-            request.topics(pattern(topics).asMatchPredicate());
+            Predicate<String> selected = pattern(topics).asMatchPredicate();
+            if (cluster.topics().stream().map(ReplicaMap.Topic::name).noneMatch(selected)) {
+                throw new BadInput("--topics " + topics + ": matches the whole name of no topic in " + before);
+            }
+            request.topics(selected);
         }
         return request.build();
     }
@@ -230,6 +242,31 @@ public final class OfflinePlan implements Callable<Integer> {
         } catch (PatternSyntaxException e) {
             throw new BadInput("--topics " + regex + ": " + e.getDescription() + " at " + e.getIndex()
                     + ". Expected a regular expression of Java for the whole name of a topic");
+        }
+    }
+
+    private void refuseInputs(String option, Path file) throws IOException {
+        refuseSameFile(option, file, "--before", before);
+        refuseSameFile(option, file, "--racks", racks);
+        refuseSameFile(option, file, "--sizes", sizes);
+        refuseSameFile(option, file, "--traffic", traffic);
+        refuseSameFile(option, file, "--topics-to-move-json-file", topicsToMove);
+    }
+
+    /** Devices such as {@code /dev/null} may be named twice. */
+    private static void refuseSameFile(String option, Path file, String otherOption, @Nullable Path other)
+            throws IOException {
+        if (other == null) {
+            return;
+        }
+        boolean same = Files.exists(file) && Files.exists(other)
+                ? Files.isRegularFile(file) && Files.isSameFile(file, other)
+                : file.toAbsolutePath()
+                        .normalize()
+                        .equals(other.toAbsolutePath().normalize());
+        if (same) {
+            throw new BadInput(
+                    option + " " + file + ": would overwrite the file of " + otherOption + ". Name another file");
         }
     }
 

@@ -98,6 +98,14 @@ class TrafficCsvTest {
         refused("topic,partition,bytes_in,bytes_out\n", " has no rates");
     }
 
+    @Test
+    void aHeaderWithOtherNamesIsRefusedWithTheExpectedOne() {
+        refused(
+                "topic,partition,out,in\na,0,1,2\n",
+                ", line 1: the header \"topic,partition,out,in\" has other column names."
+                        + " Expected topic,partition,bytes_in,bytes_out");
+    }
+
     private void refused(String text, String message) {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> TrafficCsv.read(Files.writeString(file(), text)))

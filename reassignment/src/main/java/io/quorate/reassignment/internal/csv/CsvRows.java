@@ -108,8 +108,22 @@ public final class CsvRows {
                         line, names.size(), columns.stream().map(names::indexOf).toList());
             }
         }
+        start.stream()
+                .filter(found -> !isEmpty(found) && !isForExcel(found))
+                .findFirst()
+                .ifPresent(this::refuseOtherHeader);
         return new Layout(
                 0, columns.size(), IntStream.range(0, columns.size()).boxed().toList());
+    }
+
+    /** Every row has a number. Two words alone are more likely a mistyped row than a header. */
+    private void refuseOtherHeader(Line first) {
+        List<String> fields = first.fields();
+        if (fields.size() > 2
+                && fields.stream().noneMatch(field -> DECIMAL.matcher(field).lookingAt())) {
+            line = first.number();
+            throw wrong("the header " + quoted(String.join(",", fields)) + " has other column names");
+        }
     }
 
     private String[] fields(List<String> fields, Layout layout) {
