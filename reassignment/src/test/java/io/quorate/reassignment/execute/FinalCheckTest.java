@@ -8,11 +8,14 @@ import io.quorate.cluster.TopicVisibility;
 import io.quorate.reassignment.execute.PartitionModel.Rules;
 import io.quorate.reassignment.execute.ReassignmentResult.Outcome;
 import io.quorate.reassignment.plan.MovementPolicy;
+import io.quorate.reassignment.plan.PartitionMove;
 import io.quorate.reassignment.plan.ReassignmentGoal;
 import io.quorate.reassignment.plan.ReassignmentPlan;
 import io.quorate.reassignment.plan.ReassignmentPlanner;
 import io.quorate.reassignment.plan.ReassignmentRequest;
 import io.quorate.reassignment.plan.TargetReplicas;
+import io.quorate.reassignment.progress.ReassignmentEvent;
+import io.quorate.reassignment.progress.ReassignmentPhase;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -92,6 +95,55 @@ class FinalCheckTest {
                 .throwIfFailed();
 
         assertThat(cluster.ongoing()).hasSize(1);
+    }
+
+    @Test
+    void aRebalanceWhoseFinishedMoveWasUndoneIsIncomplete() {
+        cluster.topic("more", 1, List.of(List.of(1, 2), List.of(2, 1)));
+        ReassignmentPlan plan = Plans.observed(cluster, ReassignmentGoal.rebalance());
+        PartitionMove move = firstCopy(plan);
+        afterTheMoves(
+                () -> cluster.meddle(move.partition().topic(), move.partition().partition(), move.from()));
+
+        ReassignmentResult result = rig.run(cluster, plan);
+
+        assertThat(result.outcome()).isEqualTo(Outcome.INCOMPLETE);
+        assertThat(result.describe()).contains(move.partition() + ": expected replicas " + move.to());
+    }
+
+    @Test
+    void anotherOrderAndADeletedOrRecreatedTopicDoNotUndoARebalance() {
+        cluster.topic("removed", 1, List.of(List.of(1, 2), List.of(2, 1)));
+        cluster.topic("renewed", 1, List.of(List.of(1, 2), List.of(2, 1)));
+        ReassignmentPlan plan = Plans.observed(cluster, ReassignmentGoal.rebalance());
+        PartitionMove move = firstCopy(plan);
+        afterTheMoves(() -> {
+            cluster.meddle(
+                    move.partition().topic(),
+                    move.partition().partition(),
+                    List.of(move.to().get(1), move.to().get(0)));
+            cluster.delete("removed");
+            cluster.delete("renewed");
+            cluster.topic("renewed", 1, List.of(List.of(1, 2), List.of(2, 1)));
+        });
+
+        rig.run(cluster, plan).throwIfFailed();
+    }
+
+    private static PartitionMove firstCopy(ReassignmentPlan plan) {
+        return plan.moves().stream()
+                .filter(move -> !move.adding().isEmpty())
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private void afterTheMoves(Runnable action) {
+        cluster.allowingAtOnce(2);
+        rig.on(event -> {
+            if (event.equals(new ReassignmentEvent.PhaseChanged(ReassignmentPhase.CHECKING))) {
+                action.run();
+            }
+        });
     }
 
     @Test

@@ -17,6 +17,7 @@ import io.quorate.reassignment.plan.PlacementBroker;
 import io.quorate.reassignment.plan.ReassignmentGoal;
 import io.quorate.reassignment.plan.ReassignmentRequest;
 import io.quorate.reassignment.plan.ReplicaMap;
+import io.quorate.reassignment.progress.MoveState;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -43,6 +44,10 @@ public final class PlacementCheck {
 
     private final RunContext context;
     private final ReassignmentRequest request;
+    private final MoveTable table;
+    /** Whether the goal is a balance, which is not measured again, so that it relies on the finished moves. */
+    private final boolean reliesOnMoves;
+
     private final Predicate<TopicPartition> covered;
     private final Map<TopicPartition, List<Integer>> targets = new HashMap<>();
     /** Replicas without which the goal does not hold. */
@@ -54,17 +59,26 @@ public final class PlacementCheck {
 
     public PlacementCheck(RunContext context, MoveTable table) {
         this.context = context;
+        this.table = table;
         this.request = context.plan().request();
         this.covered = Adoption.coveredBy(request)
                 .and(name -> request.inScope(name.topic()) && !request.isPinned(name.topic(), name.partition()));
         ReassignmentGoal goal = request.goal();
+        this.reliesOnMoves = goal instanceof ReassignmentGoal.AddBrokers
+                || goal instanceof ReassignmentGoal.Rebalance
+                || goal instanceof ReassignmentGoal.RepairRacks
+                || goal instanceof ReassignmentGoal.RelieveBrokers
+                || goal instanceof ReassignmentGoal.RelieveDisks;
+        if (reliesOnMoves) {
+            table.topics().forEach(topic -> topicIds.put(topic.name(), topic.id()));
+        }
         if (goal instanceof ReassignmentGoal.ExplicitTarget target
                 && !context.limits().reroutesExplicitTargets()) {
             target.placements()
                     .forEach(each -> targets.put(new TopicPartition(each.topic(), each.partition()), each.replicas()));
         } else if (goal instanceof ReassignmentGoal.AddBrokers add) {
             receivers.addAll(add.brokers());
-            requireAssumedCopies(table, receivers::contains);
+            requireAssumedCopies(receivers::contains);
             for (PartitionMove move : context.plan().moves()) {
                 String topic = move.partition().topic();
                 require(
@@ -76,16 +90,14 @@ public final class PlacementCheck {
             context.plan().after().loads().stream()
                     .filter(load -> load.replicas() > 0)
                     .forEach(load -> receivers.add(load.broker()));
-            requireAssumedCopies(table, broker -> true);
-        } else if (goal instanceof ReassignmentGoal.RepairRacks
-                || goal instanceof ReassignmentGoal.RelieveBrokers
-                || goal instanceof ReassignmentGoal.RelieveDisks) {
-            requireAssumedCopies(table, broker -> true);
+            requireAssumedCopies(broker -> true);
+        } else if (reliesOnMoves) {
+            requireAssumedCopies(broker -> true);
         }
     }
 
     /** Copies that were in flight when the plan was made appear in it as replicas that are out of sync. */
-    private void requireAssumedCopies(MoveTable table, IntPredicate brokers) {
+    private void requireAssumedCopies(IntPredicate brokers) {
         ReplicaMap before = context.plan().before();
         for (int partition = 0; partition < before.partitionCount(); partition++) {
             int first = before.firstSlot(partition);
@@ -191,9 +203,22 @@ public final class PlacementCheck {
             expected = "replicas " + targets.get(name);
         } else if (!replicas.containsAll(required.getOrDefault(name, List.of()))) {
             expected = "replicas on brokers " + required.get(name);
+        } else if (isUndone(name, replicas)) {
+            expected = "replicas " + table.route(table.find(name)).to() + " as this run moved them";
         } else {
             return Optional.empty();
         }
         return Optional.of(name + ": expected " + expected + ", found " + replicas);
+    }
+
+    /** A replica is back on a broker that a finished move took it from. Another order, or a further replica, undoes nothing. */
+    private boolean isUndone(TopicPartition name, List<Integer> replicas) {
+        int move = reliesOnMoves ? table.find(name) : -1;
+        if (move < 0 || table.state(move) != MoveState.DONE) {
+            return false;
+        }
+        Route route = table.route(move);
+        return !replicas.containsAll(Route.without(route.to(), route.from()))
+                && Route.without(route.from(), route.to()).stream().anyMatch(replicas::contains);
     }
 }
