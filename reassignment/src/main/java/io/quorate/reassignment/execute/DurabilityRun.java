@@ -133,7 +133,7 @@ final class DurabilityRun {
                 }
             }
             // A throttle may be left by a step of this run, or by a run that was killed after its last move.
-            List<String> owed = executor.leftovers().settle(plan.clusterId(), "", MoveTable.empty());
+            List<String> owed = executor.leftovers().settle(plan.clusterId(), "", MoveTable.empty(), logged -> {});
             if (!owed.isEmpty()) {
                 throw new OperationHaltedException("restoring throttles", owed, null);
             }

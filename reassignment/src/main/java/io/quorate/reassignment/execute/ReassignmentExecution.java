@@ -58,6 +58,9 @@ public final class ReassignmentExecution implements AutoCloseable {
      *
      * <p>If the process ends meanwhile, starting the same plan again continues going back. Outside a time window, what is in flight
      * is cancelled at once, and copying back waits for the window.
+     *
+     * <p>Only this plan is undone, with the copies that it adopted. What an earlier run of another plan finished stays, and so do finished
+     * moves between log dirs.
      */
     public void cancel() {
         context.control().stop(RunControl.Stop.CANCEL);

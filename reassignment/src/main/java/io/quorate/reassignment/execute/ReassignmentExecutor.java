@@ -19,7 +19,6 @@ import io.quorate.reassignment.internal.run.ThrottleKeeper;
 import io.quorate.reassignment.journal.JournalSession;
 import io.quorate.reassignment.journal.JournalState;
 import io.quorate.reassignment.journal.MemoryJournal;
-import io.quorate.reassignment.journal.PlanId;
 import io.quorate.reassignment.journal.ReassignmentJournal;
 import io.quorate.reassignment.plan.ReassignmentPlan;
 import io.quorate.reassignment.progress.ReassignmentListener;
@@ -112,7 +111,8 @@ public final class ReassignmentExecutor {
 
     /**
      * Starts a plan in a thread of its own, or continues a run of the same plan that was interrupted. Changes the cluster: replicas, leaders,
-     * throttle configs while it runs, and the cordon of brokers that are emptied.
+     * throttle configs while it runs, and the cordon of brokers that are emptied. Copies of an unfinished run of another plan in the same
+     * journal are adopted if this plan relies on them; the others are cancelled, and named in the result.
      *
      * @param plan what to do
      * @return the handle
@@ -149,7 +149,9 @@ public final class ReassignmentExecutor {
         try {
             ClusterState state = observe(plan.clusterId(), Set.of(Section.REASSIGNMENTS));
             StartCheck.Result found = startCheck.run(plan, state, control());
-            return prepare(plan, found.table(), control(), event -> {}, found.problems());
+            ReassignmentRun run = prepare(plan, found.table(), control(), event -> {}, found.problems());
+            run.context().throttle().watch(found.throttles());
+            return run;
         } catch (HaltException | KafkaException e) {
             throw OperationHaltedException.translate("starting a reassignment", e);
         }
@@ -162,10 +164,9 @@ public final class ReassignmentExecutor {
             RunControl control,
             ReassignmentListener also,
             List<String> problems) {
-        String planId = PlanId.of(plan);
-
-        leftovers.settle(plan.clusterId(), planId, table);
-        JournalSession session = leftovers.journal().open(plan.clusterId(), planId);
+        Takeover takeover = new Takeover(leftovers, plan, table);
+        takeover.run(control, rates.initial());
+        JournalSession session = leftovers.journal().open(plan.clusterId(), takeover.planId());
         try {
             JournalState before = JournalState.of(session);
             if (!problems.isEmpty() && !(before.isWhole() && before.outcome().isEmpty())) {
@@ -177,7 +178,7 @@ public final class ReassignmentExecutor {
             });
             var keeper = new ThrottleKeeper(leftovers.throttles(), session, rates, control, reporter);
             return new ReassignmentRun(
-                    new RunContext(plan, gateway, session, control, limits, keeper, reporter), table);
+                    new RunContext(plan, gateway, session, control, limits, keeper, reporter), table, takeover);
         } catch (Throwable e) {
             session.close();
             throw e;

@@ -39,7 +39,7 @@ public record ReassignmentResult(
         COMPLETED,
         /** It came to its end, and the goal does not hold. Nothing of it is in flight. */
         INCOMPLETE,
-        /** It was cancelled: every partition that it touched has the replicas of before, in their order. */
+        /** It was cancelled: every partition that it touched has the replicas of before, in their order. Moves that a run of another plan finished stay. */
         CANCELLED,
         /** It was asked to drain: what was in flight was finished, and the rest was not begun. */
         DRAINED,
@@ -116,7 +116,11 @@ public record ReassignmentResult(
     public String describe() {
         StringBuilder text = new StringBuilder();
         text.append(outcome).append(" after ").append(took.toMillis()).append(" ms\n");
-        text.append(progress.describe());
+        // The phase of the last progress no longer tells in which direction the moves went.
+        text.append(
+                outcome == Outcome.CANCELLED
+                        ? progress.describe().replace("moves done", "moves rolled back")
+                        : progress.describe());
         failure.ifPresent(e -> text.append('\n').append(e.getMessage()));
         facts.forEach(fact -> text.append('\n').append(fact));
         unfinished.stream().limit(10).forEach(move -> text.append("\nNot done: ")

@@ -62,6 +62,7 @@ final class ReassignmentRun {
     private static final int MOST_UNFINISHED = 1_000;
 
     private final RunContext context;
+    private final Takeover takeover;
     private final BrokerWatch brokers;
     private final BrokerDrain drain;
     private final LogDirPlacement logDirs;
@@ -85,8 +86,9 @@ final class ReassignmentRun {
     private record Ending(Outcome outcome, List<String> owed, Optional<KafkaOperationException> failure) {}
 
     /** Prepares a run that owns the journal and has changed nothing yet. */
-    ReassignmentRun(RunContext context, MoveTable table) {
+    ReassignmentRun(RunContext context, MoveTable table, Takeover takeover) {
         this.context = context;
+        this.takeover = takeover;
         this.drain = new BrokerDrain(
                 context, ReplacementBrokers.leaving(context.plan().request().goal()));
         this.logDirs = new LogDirPlacement(context);
@@ -98,6 +100,7 @@ final class ReassignmentRun {
                 context.limits().brokerGrace());
         this.table = table;
         this.goal = new GoalCheck(context, facts);
+        facts.addAll(takeover.facts());
     }
 
     RunContext context() {
@@ -165,6 +168,8 @@ final class ReassignmentRun {
         }
         ReassignmentRequests.journal(context.journal(), JournalRecord.Intent.Action.REASSIGN, table.adopted());
         context.reporter().tell(new ReassignmentEvent.Started(table.size(), resumed));
+        context.reporter().holding(takeover.facts());
+        context.reporter().holding(List.of());
         if (resumed && before.phase().equals(Optional.of(ReassignmentPhase.GOING_BACK.name()))) {
             return goBack();
         }
@@ -282,7 +287,13 @@ final class ReassignmentRun {
             return Outcome.DETACHED;
         }
         goal.electMoved(table);
-        return arrived() ? Outcome.CANCELLED : Outcome.INCOMPLETE;
+        takeover.notUndone().ifPresent(facts::add);
+        if (!arrived()) {
+            facts.add(
+                    "The run was cancelled, and not every move could be rolled back. The moves counted as done were rolled back.");
+            return Outcome.INCOMPLETE;
+        }
+        return Outcome.CANCELLED;
     }
 
     private List<String> cancelInFlight() {
@@ -323,6 +334,9 @@ final class ReassignmentRun {
                         outcome == Outcome.DETACHED || retired.contains(broker) || cordonedBefore.contains(broker))
                 .forEach(broker -> facts.add("broker " + broker
                         + " stays cordoned; delete its cordoned.log.dirs to let it receive replicas again"));
+        if (outcome != Outcome.DETACHED) {
+            context.throttle().checkWatched();
+        }
         facts.addAll(context.throttle().keptRates());
         return pending;
     }

@@ -3,6 +3,7 @@ package io.quorate.reassignment.execute;
 
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.OngoingReassignment;
+import io.quorate.internal.admin.ConfigCalls;
 import io.quorate.reassignment.internal.admission.Preflight;
 import io.quorate.reassignment.internal.ending.Leftovers;
 import io.quorate.reassignment.internal.moves.Adoption;
@@ -15,12 +16,14 @@ import io.quorate.reassignment.plan.ReassignmentPlan;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import org.apache.kafka.common.config.ConfigResource;
 
 /** Checks a plan against the cluster before anything is changed. */
 record StartCheck(Leftovers leftovers, ForeignReassignments foreign, boolean throttled) {
-    /** The moves to make, and the problems that refuse a new run but not one that is resumed. */
-    record Result(MoveTable table, List<String> problems) {}
+    /** The moves to make, the problems that refuse a new run but not one that is resumed, and throttles that no journal knows. */
+    record Result(MoveTable table, List<String> problems, Map<ConfigResource, Map<String, String>> throttles) {}
 
     static void refuseProblems(ReassignmentPlan plan) {
         if (!plan.problems().isEmpty()) {
@@ -46,10 +49,10 @@ record StartCheck(Leftovers leftovers, ForeignReassignments foreign, boolean thr
         }
         // Before the journal is opened, which may fence a run that is alive.
         refuseUnlessResumed(plan, problems);
-        Set<OngoingReassignment> own = new HashSet<>(leftovers.inFlight(state));
-        MoveTable table = MoveTable.adopting(plan, Adoption.of(plan, List.copyOf(own), state.onlineBrokers()));
+        var own = leftovers.inFlight(state);
+        MoveTable table = MoveTable.adopting(plan, Adoption.of(plan, own, state.onlineBrokers()));
         var others = state.reassignments().orElse(List.of()).stream()
-                .filter(found -> !own.contains(found) && table.find(found.partition()) < 0)
+                .filter(found -> !own.containsKey(found) && table.find(found.partition()) < 0)
                 .toList();
         if (throttled && !others.isEmpty()) {
             control.retryOnce(() ->
@@ -57,7 +60,28 @@ record StartCheck(Leftovers leftovers, ForeignReassignments foreign, boolean thr
                     .ifPresent(conflict -> problems.add(conflict + " Wait until it has ended, and plan again."));
             refuseUnlessResumed(plan, problems);
         }
-        return new Result(table, problems);
+        return new Result(table, problems, unknownThrottles(plan, state, control));
+    }
+
+    /**
+     * A run that was killed without a journal leaves its throttle. The signs are reassignments in flight, or a throttled plan that finds
+     * nothing left to do. Other runs meet the rates of their own brokers when they throttle them.
+     */
+    private Map<ConfigResource, Map<String, String>> unknownThrottles(
+            ReassignmentPlan plan, ClusterState state, RunControl control) {
+        Set<ConfigResource> resources = new HashSet<>();
+        Set<Integer> brokers = new HashSet<>(throttled && plan.isEmpty() ? state.onlineBrokers() : Set.of());
+        for (OngoingReassignment found : state.reassignments().orElse(List.of())) {
+            resources.add(ConfigCalls.topic(found.partition().topic()));
+            brokers.addAll(found.replicas());
+        }
+        brokers.retainAll(state.onlineBrokers());
+        brokers.forEach(broker -> resources.add(ConfigCalls.broker(broker)));
+        if (resources.isEmpty()
+                || !leftovers.journal().unfinished(plan.clusterId()).isEmpty()) {
+            return Map.of();
+        }
+        return control.retryOnce(() -> leftovers.throttles().read(resources)).found();
     }
 
     private void refuseUnlessResumed(ReassignmentPlan plan, List<String> problems) {

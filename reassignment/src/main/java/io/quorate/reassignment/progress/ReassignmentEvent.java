@@ -75,11 +75,14 @@ public sealed interface ReassignmentEvent {
      *
      * @param partition whose
      * @param state what has become of it
-     * @param detail what was seen, if it is not done; else empty
+     * @param detail what was seen, if it is not done; that it was rolled back, if the run is being cancelled; else empty
      */
     record MoveSettled(TopicPartition partition, MoveState state, String detail) implements ReassignmentEvent {
         @Override
         public String describe() {
+            if (state == MoveState.DONE && !detail.isEmpty()) {
+                return partition + " " + detail;
+            }
             return partition + " " + state + (detail.isEmpty() ? "" : ": " + detail);
         }
     }

@@ -100,7 +100,9 @@ public record ReassignmentProgress(
 
     /** {@return the progress as text for people} */
     public String describe() {
-        return phase + ": " + count(MoveState.DONE) + " of " + total() + " moves done, " + count(MoveState.IN_FLIGHT)
+        return phase + ": " + count(MoveState.DONE) + " of " + total()
+                + (phase == ReassignmentPhase.GOING_BACK ? " moves rolled back, " : " moves done, ")
+                + count(MoveState.IN_FLIGHT)
                 + " in flight, " + Math.round(Math.floor(fraction() * 100)) + " %, "
                 + Math.round(copied.bytesPerSecond() / 1024 / 102.4) / 10.0 + " MiB/s"
                 + eta.map(left -> ", about " + left.toSeconds() + " s left").orElse("");

@@ -21,11 +21,15 @@ import io.quorate.reassignment.throttle.ThrottleLease;
 import io.quorate.time.Time;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
-import java.util.LinkedHashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.slf4j.Logger;
@@ -39,16 +43,34 @@ public record Leftovers(ClusterGateway gateway, ThrottleGateway throttles, Reass
     private static final Logger LOGGER = LoggerFactory.getLogger(Leftovers.class);
     private static final Duration LONGEST = Duration.ofMinutes(1);
     private static final Duration POLL = Duration.ofMillis(250);
+    private static final int MAX_NAMES = 20;
 
-    /** Settles all unfinished plans but the next one. Returns what could not be restored, a sentence each. */
-    public List<String> settle(String clusterId, String nextPlanId, MoveTable wanted) {
+    private enum Fate {
+        CANCELLED(
+                "These reassignments were cancelled, and what they had copied is discarded. Plan them again if they are still wanted."),
+        CONTINUES("These reassignments were not cancelled, and continue in Kafka without a throttle.");
+
+        private final String text;
+
+        Fate(String text) {
+            this.text = text;
+        }
+    }
+
+    /**
+     * Settles all unfinished plans but the next one. Returns what could not be restored, a sentence each. {@code facts} hears
+     * what has become of the reassignments that the next plan does not want.
+     */
+    public List<String> settle(String clusterId, String nextPlanId, MoveTable wanted, Consumer<String> facts) {
         List<String> owed = new ArrayList<>();
         for (String planId : journal.unfinished(clusterId)) {
             if (!planId.equals(nextPlanId)) {
                 try (JournalSession session = journal.open(clusterId, planId)) {
                     RunControl control = new RunControl(time, LONGEST, POLL);
-                    List<String> left =
-                            control.retry(2, () -> control.retryOnce(() -> settle(session, wanted)), List::isEmpty);
+                    Map<TopicPartition, Fate> fates = new LinkedHashMap<>();
+                    List<String> left = control.retry(
+                            2, () -> control.retryOnce(() -> settle(session, wanted, fates)), List::isEmpty);
+                    tell(fates, facts);
                     LOGGER.warn(
                             "Cleaned up after a plan that was not finished (planId: {}, still owed: {})", planId, left);
                     owed.addAll(left);
@@ -58,10 +80,34 @@ public record Leftovers(ClusterGateway gateway, ThrottleGateway throttles, Reass
         return owed;
     }
 
-    private List<String> settle(JournalSession session, MoveTable wanted) {
+    private static void tell(Map<TopicPartition, Fate> fates, Consumer<String> facts) {
+        for (Fate fate : Fate.values()) {
+            List<TopicPartition> partitions = fates.keySet().stream()
+                    .filter(partition -> fates.get(partition) == fate)
+                    .toList();
+            if (!partitions.isEmpty()) {
+                String fact =
+                        "An unfinished run of another plan was reassigning " + names(partitions) + ". " + fate.text;
+                LOGGER.warn("{}", fact);
+                facts.accept(fact);
+            }
+        }
+    }
+
+    /** Lists partitions for a message; of many, the first. */
+    public static String names(Collection<TopicPartition> partitions) {
+        String first = partitions.stream()
+                .sorted(Comparator.comparing(TopicPartition::topic).thenComparing(TopicPartition::partition))
+                .limit(MAX_NAMES)
+                .map(TopicPartition::toString)
+                .collect(Collectors.joining(", "));
+        return first + (partitions.size() > MAX_NAMES ? " and " + (partitions.size() - MAX_NAMES) + " more" : "");
+    }
+
+    private List<String> settle(JournalSession session, MoveTable wanted, Map<TopicPartition, Fate> fates) {
         ClusterState state = gateway.observe(Set.of(Section.REASSIGNMENTS), name -> false);
         if (!state.reassignments().orElse(List.of()).isEmpty()) {
-            cancel(session, wanted, state);
+            cancel(session, wanted, state, fates);
         }
         List<String> owed = ThrottleKeeper.owed(ThrottleLease.restore(throttles, session, state.onlineBrokers()));
         owed.addAll(BrokerDrain.uncordon(gateway, session, broker -> true).keySet());
@@ -72,25 +118,31 @@ public record Leftovers(ClusterGateway gateway, ThrottleGateway throttles, Reass
         return owed;
     }
 
-    /** Returns the reassignments in flight that an unfinished run has started. */
-    public List<OngoingReassignment> inFlight(ClusterState state) {
+    /** Returns the reassignments in flight that an unfinished run has started, each with its ordered original replicas. */
+    public Map<OngoingReassignment, List<Integer>> inFlight(ClusterState state) {
         Ongoing ongoing = Ongoing.in(state);
         if (ongoing.all().isEmpty()) {
-            return List.of();
+            return Map.of();
         }
-        Set<OngoingReassignment> own = new LinkedHashSet<>();
+        Map<OngoingReassignment, List<Integer>> own = new LinkedHashMap<>();
         for (String planId : journal.unfinished(state.clusterId())) {
             try (JournalSession session = journal.open(state.clusterId(), planId)) {
                 session.replay(record -> {
                     if (record instanceof JournalRecord.Intent intent) {
                         intent.moves().forEach(move -> ongoing.of(move.partition())
                                 .filter(found -> Route.same(found.target(), move.to()))
-                                .ifPresent(own::add));
+                                .ifPresent(found -> own.putIfAbsent(found, originals(found, move))));
                     }
                 });
             }
         }
-        return List.copyOf(own);
+        return own;
+    }
+
+    /** Kafka lists the target first while it reassigns, so only the journal has the original order. */
+    private static List<Integer> originals(OngoingReassignment found, PartitionMove step) {
+        List<Integer> listed = Route.without(found.replicas(), found.adding());
+        return Route.same(listed, step.from()) ? step.from() : listed;
     }
 
     /** A journal is of no more use once its run has ended and owes nothing. */
@@ -104,7 +156,7 @@ public record Leftovers(ClusterGateway gateway, ThrottleGateway throttles, Reass
         }
     }
 
-    private void cancel(JournalSession session, MoveTable wanted, ClusterState state) {
+    private void cancel(JournalSession session, MoveTable wanted, ClusterState state, Map<TopicPartition, Fate> fates) {
         Map<TopicPartition, Route> routes = new HashMap<>();
         Map<String, Uuid> topics = new HashMap<>();
         Ongoing ongoing = Ongoing.in(state);
@@ -120,15 +172,20 @@ public record Leftovers(ClusterGateway gateway, ThrottleGateway throttles, Reass
                 intent.moves()
                         .forEach(move ->
                                 routes.computeIfPresent(move.partition(), (any, route) -> route.redirected(move.to())));
+                // Also copies that the run had adopted: they are not part of its plan, and are not cancelled.
+                intent.moves().forEach(move -> ongoing.of(move.partition())
+                        .filter(found -> Route.same(found.target(), move.to()) && !wanted.continues(found))
+                        .ifPresent(found -> fates.putIfAbsent(found.partition(), Fate.CONTINUES)));
             }
         });
-        new InFlightCancellation(gateway, new RunControl(time, LONGEST, POLL)).run(topics, found -> {
+        var left = new InFlightCancellation(gateway, new RunControl(time, LONGEST, POLL)).run(topics, found -> {
             Route old = routes.get(found.partition());
-            int move = wanted.find(found.partition());
-            return old != null
-                    && old.owns(found)
-                    && !(move >= 0
-                            && (wanted.isAdopted(move) || wanted.route(move).endsAt(found.target())));
+            boolean unwanted = old != null && old.owns(found) && !wanted.continues(found);
+            if (unwanted) {
+                fates.put(found.partition(), Fate.CANCELLED);
+            }
+            return unwanted;
         });
+        left.keySet().forEach(partition -> fates.put(partition, Fate.CONTINUES));
     }
 }

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -21,9 +22,9 @@ import org.apache.kafka.common.TopicPartition;
 public final class Adoption {
     private Adoption() {}
 
-    /** Selects the reassignments that the plan's goal relies on. */
+    /** Selects the reassignments that the plan's goal relies on. {@code inFlight} has each with its ordered original replicas. */
     public static List<PartitionMove> of(
-            ReassignmentPlan plan, List<OngoingReassignment> inFlight, Set<Integer> online) {
+            ReassignmentPlan plan, Map<OngoingReassignment, List<Integer>> inFlight, Set<Integer> online) {
         if (inFlight.isEmpty()) {
             return List.of();
         }
@@ -34,7 +35,7 @@ public final class Adoption {
         assumed.topics().forEach(topic -> topics.put(topic.name(), topic));
         Predicate<TopicPartition> covered = coveredBy(plan.request());
         List<PartitionMove> adopted = new ArrayList<>();
-        for (OngoingReassignment found : inFlight) {
+        for (OngoingReassignment found : inFlight.keySet()) {
             TopicPartition name = found.partition();
             ReplicaMap.Topic topic = topics.get(name.topic());
             if (topic == null || name.partition() >= topic.partitionCount() || !covered.test(name)) {
@@ -49,7 +50,7 @@ public final class Adoption {
             // A copy to a dead broker that the plan moves elsewhere would only block that move.
             boolean superseded = !online.containsAll(found.adding()) && planned.contains(name);
             if (Route.same(replicas, found.target()) && !superseded) {
-                adopted.add(new PartitionMove(name, Route.without(found.replicas(), found.adding()), replicas));
+                adopted.add(new PartitionMove(name, Objects.requireNonNull(inFlight.get(found)), replicas));
             }
         }
         return adopted;

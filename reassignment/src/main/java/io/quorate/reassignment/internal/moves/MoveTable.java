@@ -95,6 +95,12 @@ public final class MoveTable {
         return List.copyOf(adopted.values());
     }
 
+    /** Whether a reassignment that an earlier run started is to continue. */
+    public boolean continues(OngoingReassignment found) {
+        int move = find(found.partition());
+        return move >= 0 && (isAdopted(move) || route(move).endsAt(found.target()));
+    }
+
     public boolean isAdopted(int move) {
         return adopted.containsKey(move);
     }

@@ -153,7 +153,8 @@ public final class MoveLoop {
         List<Candidate> chosen = admit(seen.standing(), cluster, holding);
         Optional<String> conflict = inFlight.isEmpty() ? throttleConflict(chosen, cluster) : Optional.empty();
         conflict.ifPresent(holding::add);
-        Started started = requests.start(conflict.isPresent() ? List.of() : chosen, inFlight, brokers.online());
+        Started started =
+                requests.start(conflict.isPresent() ? List.of() : chosen, copying(inFlight, seen), brokers.online());
         rate.started(started.count());
         started.refused().forEach(this::settled);
         holding.addAll(started.reasons());
@@ -180,6 +181,15 @@ public final class MoveLoop {
                 missing,
                 conflict.isPresent() ? RunControl.WAITING : mark(),
                 flying > 0 ? Optional.of(news) : Optional.empty());
+    }
+
+    /** An adopted copy needs the throttle also if the plan only waits for it, and then moves its partition elsewhere. */
+    private List<ObservedMove> copying(List<ObservedMove> inFlight, Observation seen) {
+        List<ObservedMove> copying = new ArrayList<>(inFlight);
+        seen.foreign().stream()
+                .filter(move -> table.isAdopted(move.number()) && move.route().owns(move.reassignment()))
+                .forEach(copying::add);
+        return copying;
     }
 
     /** Another run may have begun since this one was checked, for example while the time window was closed. */
@@ -216,7 +226,10 @@ public final class MoveLoop {
     private void settled(Settled move) {
         meter.settled(move.move());
         order.restart();
-        reporter.tell(new ReassignmentEvent.MoveSettled(table.partition(move.move()), move.state(), move.detail()));
+        String detail = isGoingBack() && move.state() == MoveState.DONE
+                ? "rolled back to " + table.route(move.move()).to()
+                : move.detail();
+        reporter.tell(new ReassignmentEvent.MoveSettled(table.partition(move.move()), move.state(), detail));
     }
 
     private void measure(List<ObservedMove> inFlight, Map<Integer, List<LogDir>> dirs, long now) {

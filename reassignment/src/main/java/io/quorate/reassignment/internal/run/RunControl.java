@@ -123,7 +123,7 @@ public final class RunControl {
         return window.filter(hours -> !hours.contains(time.now()));
     }
 
-    boolean hasWindow() {
+    public boolean hasWindow() {
         return window.isPresent();
     }
 

@@ -50,7 +50,10 @@ public final class RunReporter {
             phase = next;
             ReassignmentProgress before = last;
             if (before != null) {
-                last = copy(before, before.moves(), before.inFlight());
+                // What was done is still to be rolled back.
+                boolean turns = next == ReassignmentPhase.GOING_BACK && before.total() > 0;
+                last = copy(
+                        before, turns ? Map.of(MoveState.PENDING, before.total()) : before.moves(), before.inFlight());
             }
             tell(new ReassignmentEvent.PhaseChanged(next));
         }

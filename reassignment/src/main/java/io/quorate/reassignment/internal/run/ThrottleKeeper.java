@@ -2,6 +2,8 @@
 package io.quorate.reassignment.internal.run;
 
 import io.quorate.cluster.OngoingReassignment;
+import io.quorate.error.KafkaOperationException;
+import io.quorate.internal.admin.AdminErrors;
 import io.quorate.reassignment.journal.JournalSession;
 import io.quorate.reassignment.journal.JournalState;
 import io.quorate.reassignment.plan.PartitionMove;
@@ -15,6 +17,7 @@ import io.quorate.reassignment.throttle.ThrottleStatus;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -27,12 +30,16 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.ConfigResource;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The throttle of a run, if it has one. The rate may be changed by any thread; the cluster hears of it from the thread of
  * the run.
  */
 public final class ThrottleKeeper {
+    private static final Logger LOGGER = LoggerFactory.getLogger(ThrottleKeeper.class);
+
     private final ThrottleGateway gateway;
     private final JournalSession journal;
     private final DataRate lowest;
@@ -40,6 +47,10 @@ public final class ThrottleKeeper {
     private final RunControl control;
     private volatile Optional<DataRate> wanted;
     private final Map<String, String> keptRates = new TreeMap<>();
+    private final Set<String> keptLists = new TreeSet<>();
+    /** Throttle configs that were set before the run, and that no journal knows. */
+    private final Map<ConfigResource, Map<String, String>> watched = new HashMap<>();
+
     private @Nullable ThrottleLease lease;
     private boolean releasing;
 
@@ -168,11 +179,47 @@ public final class ThrottleKeeper {
         }
     }
 
-    /** A sentence for each rate of another client that the release has left. That client may have ended meanwhile. */
+    /** Remembers the throttle configs that were found before the run. */
+    public void watch(Map<ConfigResource, Map<String, String>> found) {
+        watched.putAll(found);
+        watched.values().removeIf(values -> values.values().stream().allMatch(String::isEmpty));
+    }
+
+    /** Notes the watched configs that are still set. Where that cannot be read, they are taken to be. */
+    public void checkWatched() {
+        if (watched.isEmpty()) {
+            return;
+        }
+        Map<ConfigResource, Map<String, String>> now = new HashMap<>(watched);
+        try {
+            ThrottleGateway.Reading reading = gateway.read(watched.keySet());
+            now.putAll(reading.found());
+            reading.failed().forEach((resource, error) -> {
+                if (AdminErrors.classify(error) == AdminErrors.Kind.NOT_FOUND) {
+                    now.remove(resource);
+                }
+            });
+        } catch (KafkaException | KafkaOperationException e) {
+            LOGGER.debug("It is not known whether the throttles of other clients are still set", e);
+        }
+        now.forEach((resource, values) -> values.forEach((key, value) -> {
+            if (!value.isEmpty() && watched.getOrDefault(resource, Map.of()).containsKey(key)) {
+                if (resource.type() == ConfigResource.Type.BROKER) {
+                    kept(resource, key, value);
+                } else {
+                    keptLists.add(resource.name());
+                }
+            }
+        }));
+    }
+
+    /** A sentence for each throttle of another client that the release has left. That client may have ended meanwhile. */
     public List<String> keptRates() {
-        return keptRates.entrySet().stream()
-                .map(rate -> rate.getKey() + "=" + rate.getValue()
-                        + ", a throttle that another client set; ThrottleJanitor removes it if it is not wanted")
+        return Stream.concat(
+                        keptRates.entrySet().stream().map(rate -> rate.getKey() + "=" + rate.getValue()),
+                        keptLists.stream().map(topic -> "topic " + topic + " keeps its throttled replicas"))
+                .map(kept -> kept + ", a throttle that another client set, or a run without a journal;"
+                        + " ThrottleJanitor removes it if it is not wanted")
                 .toList();
     }
 

@@ -1,0 +1,169 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.reassignment.execute;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.reassignment.execute.PartitionModel.Rules;
+import io.quorate.reassignment.execute.ReassignmentResult.Outcome;
+import io.quorate.reassignment.plan.ReassignmentGoal;
+import io.quorate.reassignment.plan.ReassignmentPlan;
+import io.quorate.reassignment.plan.TargetReplicas;
+import io.quorate.reassignment.progress.ReassignmentEvent;
+import io.quorate.reassignment.throttle.DataRate;
+import io.quorate.reassignment.throttle.ThrottleGateway;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A tool is killed while it copies, and then starts another plan. */
+class TakeoverTest {
+    private static final TopicPartition ORDERS_0 = new TopicPartition("orders", 0);
+    private static final TopicPartition LEDGER_0 = new TopicPartition("ledger", 0);
+    private static final ConfigResource ORDERS = new ConfigResource(ConfigResource.Type.TOPIC, "orders");
+    private static final ConfigResource BROKER_3 = new ConfigResource(ConfigResource.Type.BROKER, "3");
+    private static final ReassignmentGoal MOVE =
+            ReassignmentGoal.explicitTarget(TargetReplicas.of("orders", 0, List.of(2, 3)));
+
+    private final Rig rig = new Rig();
+    private final ControllerModel cluster = new ControllerModel(Rules.FROM_4_3, 1, 2, 3, 4)
+            .topic("orders", 1, List.of(List.of(1, 2)))
+            .topic("ledger", 1, List.of(List.of(1, 2)));
+
+    @Test
+    void namesTheCopiesThatItCancels() {
+        kill(rig, MOVE);
+        cluster.copying(10);
+
+        ReassignmentResult result = rig.run(cluster, Plans.of(cluster, Map.of(LEDGER_0, List.of(1, 4))));
+
+        assertThat(result.isSuccess()).isTrue();
+        assertThat(result.facts()).singleElement().asString().contains("reassigning orders-0.", "were cancelled");
+        assertThat(rig.events)
+                .anyMatch(event -> event.describe().contains(result.facts().get(0)));
+    }
+
+    @Test
+    void namesAnAdoptedCopyThatAThirdPlanLeavesInFlight() {
+        kill(rig, MOVE);
+        kill(rig, MOVE);
+
+        assertThat(rig.run(cluster, Plans.of(cluster, Map.of(LEDGER_0, List.of(2, 1))))
+                        .describe())
+                .contains("reassigning orders-0.", "continue in Kafka without a throttle");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {3, 4})
+    void anAdoptedCopyIsThrottledAtEveryCall(int finalBroker) {
+        cluster.throttles.set(BROKER_3, ThrottleGateway.LEADER_RATE, "777");
+        kill(rig, MOVE);
+        ReassignmentPlan plan = Plans.observed(
+                cluster, ReassignmentGoal.explicitTarget(TargetReplicas.of("orders", 0, List.of(2, finalBroker))));
+        List<Integer> gaps = watchForGaps();
+        rig.throttle = Optional.of(DataRate.ofMegabytesPerSecond(20));
+        cluster.copying(5);
+
+        rig.run(cluster, plan).throwIfFailed();
+
+        assertThat(gaps).isEmpty();
+        assertThat(cluster.throttles.set()).isEqualTo(Map.of(BROKER_3, Map.of(ThrottleGateway.LEADER_RATE, "777")));
+        assertThat(rig.journal.unfinished(ControllerModel.CLUSTER)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3, 4, 5, 6, 7})
+    void aKillWhileTheThrottleChangesJournalsLeavesNoGapAndNoThrottle(int write) {
+        kill(rig, MOVE);
+        List<Integer> gaps = watchForGaps();
+        rig.killAtWrite(write, true);
+        kill(rig, MOVE);
+        rig.killAtWrite(0, true);
+        rig.atFirstFlight(() -> cluster.copying(40));
+
+        assertThat(rig.run(cluster, Plans.observed(cluster, MOVE)).facts()).isEmpty();
+
+        assertThat(gaps).isEmpty();
+        assertThat(cluster.throttles.set()).isEmpty();
+        assertThat(rig.journal.unfinished(ControllerModel.CLUSTER)).isEmpty();
+    }
+
+    @Test
+    void aCancellationRestoresTheOrderOfAnAdoptedCopyAndNamesWhatStays() {
+        var both = ReassignmentGoal.explicitTarget(
+                TargetReplicas.of("orders", 0, List.of(2, 3)), TargetReplicas.of("ledger", 0, List.of(2, 1)));
+        kill(rig, both);
+        kill(rig, both);
+        rig.atFirstFlight(rig::cancel);
+        rig.run(cluster, Plans.observed(cluster, both));
+        assertThat(cluster.replicas()).containsEntry(ORDERS_0, List.of(1, 2)).containsEntry(LEDGER_0, List.of(2, 1));
+
+        var back = ReassignmentGoal.explicitTarget(
+                TargetReplicas.of("orders", 0, List.of(2, 3)), TargetReplicas.of("ledger", 0, List.of(1, 2)));
+        kill(rig, back);
+        rig.atFirstFlight(rig::cancel);
+        ReassignmentResult result = rig.run(cluster, Plans.observed(cluster, back));
+
+        assertThat(result.outcome()).isEqualTo(Outcome.CANCELLED);
+        assertThat(result.describe()).contains("are not rolled back. That run had started to move ledger-0;");
+    }
+
+    @Test
+    void aCancellationSaysRolledBackInsteadOfDone() {
+        rig.atFirstFlight(rig::cancel);
+
+        ReassignmentResult result = rig.run(cluster, Plans.observed(cluster, MOVE));
+
+        assertThat(rig.events)
+                .map(ReassignmentEvent::describe)
+                .contains("orders-0 rolled back to [1, 2]")
+                .anyMatch(text -> text.startsWith("GOING_BACK: 1 of 1 moves rolled back"))
+                .noneMatch(text -> text.contains("DONE") || text.contains("1 of 1 moves done"));
+        assertThat(result.describe()).contains("1 of 1 moves rolled back");
+    }
+
+    @Test
+    void namesTheThrottleOfARunWithoutAJournal() {
+        kill(new Rig(), MOVE);
+        ReassignmentPlan plan = Plans.observed(cluster, MOVE);
+        cluster.copying(10);
+        String rate = "broker 3 keeps follower.replication.throttled.rate=10000000";
+
+        assertThat(rig.run(cluster, plan).throwIfFailed().describe())
+                .contains(rate, "topic orders keeps its throttled replicas", "ThrottleJanitor");
+        assertThat(rig.run(cluster, Plans.observed(cluster, MOVE)).describe())
+                .as("also once the copy has ended")
+                .contains(rate);
+    }
+
+    private void kill(Rig tool, ReassignmentGoal goal) {
+        cluster.copying(0);
+        tool.atFirstFlight(CallFault.kill());
+        assertThatThrownBy(() -> tool.run(cluster, Plans.observed(cluster, goal)))
+                .isInstanceOf(CallFault.Killed.class);
+        tool.on(event -> {});
+    }
+
+    /** Collects the calls at which the copy to broker 3 is not throttled. */
+    private List<Integer> watchForGaps() {
+        List<Integer> gaps = new ArrayList<>();
+        cluster.under(() -> {
+            var set = cluster.throttles.set();
+            boolean throttled = set.getOrDefault(BROKER_3, Map.of()).containsKey(ThrottleGateway.FOLLOWER_RATE)
+                    && set.getOrDefault(ORDERS, Map.of())
+                            .getOrDefault(ThrottleGateway.FOLLOWER_REPLICAS, "")
+                            .contains("0:3");
+            if (!throttled && cluster.partition("orders", 0).adding.contains(3)) {
+                gaps.add(cluster.calls());
+            }
+            return CallFault.none();
+        });
+        return gaps;
+    }
+}
