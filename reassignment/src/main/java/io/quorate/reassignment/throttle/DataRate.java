@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
  */
 public record DataRate(long bytesPerSecond) implements Comparable<DataRate> {
     private static final Pattern TEXT =
-            Pattern.compile("(\\d+(?:\\.\\d+)?)\\s*([kmgt]?i?)(b(?:its?)?(?:/s|ps)?)", Pattern.CASE_INSENSITIVE);
+            Pattern.compile("(\\d+(?:\\.\\d+)?)\\s*([kmgt]?i?)b(?:/s|ps)?", Pattern.CASE_INSENSITIVE);
 
     /**
      * Checks the rate.
@@ -51,8 +51,8 @@ public record DataRate(long bytesPerSecond) implements Comparable<DataRate> {
     }
 
     /**
-     * Reads a rate as people write it: {@code 50MB/s}, {@code 1.5 GB/s}, {@code 64 MiB/s}, {@code 800000 B/s}. A unit is
-     * needed. Units of bits ({@code Mb/s}, {@code Mbit/s}, {@code Mbps}, {@code mbps}) are refused; {@code mb/s} in lower case is bytes.
+     * Reads a rate as people write it: {@code 50MB/s}, {@code 1.5 GB/s}, {@code 64 MiB/s}, {@code 800000 B/s}. Upper and lower
+     * case are the same, so {@code Mb/s} and {@code Mbps} are bytes too, never bits. A unit is needed.
      *
      * @param text the text
      * @return the rate
@@ -65,23 +65,12 @@ public record DataRate(long bytesPerSecond) implements Comparable<DataRate> {
             throw new IllegalArgumentException("Not a rate: \"" + text
                     + "\". Write a number and a unit of B/s, kB/s, MB/s, GB/s, KiB/s, MiB/s or GiB/s, like 50MB/s.");
         }
-        refuseBits(text, new BigDecimal(matcher.group(1)), matcher.group(2), matcher.group(3));
         try {
             BigDecimal bytes = new BigDecimal(matcher.group(1)).multiply(BigDecimal.valueOf(unit.get()));
             return new DataRate(bytes.stripTrailingZeros().longValueExact());
         } catch (ArithmeticException e) {
             throw new IllegalArgumentException(
                     "Not a rate: \"" + text + "\" is not a whole number of bytes per second, or too many.", e);
-        }
-    }
-
-    private static void refuseBits(String text, BigDecimal number, String prefix, String unit) {
-        boolean mixedCase = unit.startsWith("b") && !prefix.equals(prefix.toLowerCase(Locale.ROOT));
-        if (mixedCase || unit.equals("bps") || unit.toLowerCase(Locale.ROOT).startsWith("bit")) {
-            String bytes = prefix.toUpperCase(Locale.ROOT).replace('I', 'i') + "B/s";
-            throw new IllegalArgumentException("Not a rate in bytes: \"" + text + "\" is in bits. Write "
-                    + number.divide(BigDecimal.valueOf(8)).toPlainString() + bytes + " for the same rate, or "
-                    + number.toPlainString() + bytes + " if you mean bytes.");
         }
     }
 

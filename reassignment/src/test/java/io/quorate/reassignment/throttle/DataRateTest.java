@@ -17,7 +17,6 @@ class DataRateTest {
         "64 MiB/s, 67108864, 67.11 MB/s",
         "800000 B/s, 800000, 800 kB/s",
         "1kBps, 1000, 1 kB/s",
-        "50mb, 50000000, 50 MB/s",
         "7b, 7, 7 B/s",
         "2TB/s, 2000000000000, 2 TB/s",
         "1000 TB/s, 1000000000000000, 1000 TB/s",
@@ -46,13 +45,6 @@ class DataRateTest {
             })
     void refusesWhatIsNoRate(String text) {
         assertThatThrownBy(() -> DataRate.parse(text)).isInstanceOf(IllegalArgumentException.class);
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"50Mb/s", "50 Mb", "50Mbit/s", "50 MBit/s", "50mbits", "50Mbps", "50mbps"})
-    void refusesBitsAndNamesBothReadings(String text) {
-        assertThatThrownBy(() -> DataRate.parse(text))
-                .hasMessageContainingAll("is in bits", "6.25MB/s for the same rate", "50MB/s if you mean bytes");
     }
 
     @Test
