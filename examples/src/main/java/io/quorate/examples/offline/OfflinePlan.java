@@ -259,8 +259,8 @@ public final class OfflinePlan implements Callable<Integer> {
         if (other == null) {
             return;
         }
-        boolean same = Files.exists(file) && Files.exists(other)
-                ? Files.isRegularFile(file) && Files.isSameFile(file, other)
+        boolean same = (Files.exists(file) && Files.exists(other))
+                ? (Files.isRegularFile(file) && Files.isSameFile(file, other))
                 : file.toAbsolutePath()
                         .normalize()
                         .equals(other.toAbsolutePath().normalize());
