@@ -20,7 +20,7 @@ import java.util.Set;
  * <p>Arguments: numbers of partitions, or none for 10000 100000 1000000.
  */
 final class PlanTable {
-    private static final int WARM = 8;
+    private static final int WARM = 3;
     private static final int KAFKAS_WARM = 3;
 
     private PlanTable() {}
