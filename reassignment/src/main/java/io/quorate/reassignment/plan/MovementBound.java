@@ -7,7 +7,7 @@ import java.util.List;
  * How much a plan moves, and the least that any plan with the same balance could move.
  *
  * <p>The request's {@link PlacementStrategy} says which balance that is. By default it is each topic's spread and the brokers' replica
- * counts, and for the bytes also their disk usage. Such a bound is a sum that no plan can beat, but that no plan may reach. With {@link
+ * counts, and for the bytes also their disk usage. Such a bound is a sum that no plan can beat, and may be out of reach. With {@link
  * PlacementStrategy#TOTALS_ONLY} it is the brokers' totals alone, and by count the plan reaches it unless a warning says otherwise.
  *
  * @param moves replicas that are copied to a broker that had none of that partition, or, with {@link
