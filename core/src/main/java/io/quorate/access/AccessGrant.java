@@ -38,9 +38,12 @@ public final class AccessGrant {
 
     private AccessGrant(Builder builder) {
         this.principal = builder.principal;
-        this.hosts = builder.hosts.isEmpty() ? Set.of(ANYWHERE) : Collections.unmodifiableSet(builder.hosts);
-        this.roles = Collections.unmodifiableMap(builder.roles);
-        this.rawAcls = Collections.unmodifiableSet(builder.acls);
+        this.hosts =
+                builder.hosts.isEmpty() ? Set.of(ANYWHERE) : Collections.unmodifiableSet(new TreeSet<>(builder.hosts));
+        Map<AccessRole, Set<String>> copy = new EnumMap<>(AccessRole.class);
+        builder.roles.forEach((role, names) -> copy.put(role, Collections.unmodifiableSet(new TreeSet<>(names))));
+        this.roles = Collections.unmodifiableMap(copy);
+        this.rawAcls = Collections.unmodifiableSet(new LinkedHashSet<>(builder.acls));
         Set<AclBinding> expanded = new LinkedHashSet<>();
         roles.forEach((role, names) ->
                 names.forEach(name -> hosts.forEach(host -> expanded.addAll(role.acls(principal, host, name)))));

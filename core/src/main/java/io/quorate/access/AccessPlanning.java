@@ -4,37 +4,57 @@ package io.quorate.access;
 import io.quorate.topic.Mode;
 import io.quorate.topic.Risk;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.acl.AclBinding;
 
 /** Turns drifts into steps, as far as the mode, the consents and the caller's own access go. */
 final class AccessPlanning {
     private AccessPlanning() {}
 
     static AccessChanges plan(AccessReport report, Mode mode, Set<AccessConsent> consents, Caller caller) {
-        Set<AccessStep> steps = new LinkedHashSet<>();
         List<AccessDrift> planned = new ArrayList<>();
         List<AccessChanges.LeftOut> leftOut = new ArrayList<>();
         for (AccessDrift drift : report.violations()) {
-            Optional<String> refusal = refusal(drift, mode, consents);
-            if (refusal.isPresent()) {
-                leftOut.add(new AccessChanges.LeftOut(drift, refusal.get()));
-            } else {
-                planned.add(drift);
-                steps.addAll(drift.steps());
+            refusal(drift, mode, consents)
+                    .ifPresentOrElse(
+                            reason -> leftOut.add(new AccessChanges.LeftOut(drift, reason)), () -> planned.add(drift));
+        }
+        Set<AccessStep> steps;
+        LockOut lockOut;
+        // A DENY may be left out because it would lock the caller out, and the ALLOWs that then wait may change who is
+        // locked out.
+        do {
+            steps = planned.stream()
+                    .flatMap(drift -> drift.steps().stream())
+                    .collect(Collectors.toCollection(LinkedHashSet::new));
+            lockOut = LockOut.of(report.state(), steps, caller);
+            steps.removeAll(lockOut.steps());
+        } while (holdBackAllows(new MissingDenies(report, steps), planned, leftOut));
+        for (AccessDrift drift : planned) {
+            if (!Collections.disjoint(drift.steps(), lockOut.steps())) {
+                leftOut.add(new AccessChanges.LeftOut(drift, lockOut.reason()));
             }
         }
-        LockOut lockOut = LockOut.of(report.state(), steps, caller);
-        steps.removeAll(lockOut.steps());
-        planned.stream()
-                .filter(drift -> drift.steps().stream().anyMatch(lockOut.steps()::contains))
-                .forEach(drift -> leftOut.add(new AccessChanges.LeftOut(drift, lockOut.reason())));
         List<AccessStep> ordered = new ArrayList<>(steps);
         // Nobody is without a right for a moment because it is given by another ACL from now on.
         ordered.sort(java.util.Comparator.comparing(AccessStep.RemoveAcl.class::isInstance));
         return new AccessChanges(report.state().clusterId(), ordered, leftOut);
+    }
+
+    /** Without its DENY, an ALLOW would permit what neither the cluster nor the file does. Returns whether any was held back. */
+    private static boolean holdBackAllows(
+            MissingDenies missing, List<AccessDrift> planned, List<AccessChanges.LeftOut> leftOut) {
+        return planned.removeIf(drift -> {
+            Optional<AclBinding> deny = missing.restricting(drift);
+            deny.ifPresent(acl -> leftOut.add(new AccessChanges.LeftOut(
+                    drift, "it waits for the DENY ACL that restricts it: " + AclText.of(acl))));
+            return deny.isPresent();
+        });
     }
 
     private static Optional<String> refusal(AccessDrift drift, Mode mode, Set<AccessConsent> consents) {

@@ -144,7 +144,7 @@ public record ConfigRisk(Risk risk, String reason) {
     }
 
     /**
-     * In Kafka -1 stands for no limit; local.retention.* has -2 for the limit of the whole log, which we do not look up,
+     * In Kafka a negative value stands for no limit; local.retention.* has -2 for the limit of the whole log, which we do not look up,
      * so it counts as lower.
      */
     private static boolean isLower(String seen, String declared) {
@@ -160,6 +160,6 @@ public record ConfigRisk(Risk risk, String reason) {
 
     private static long limit(String value) {
         long number = Long.parseLong(value.trim());
-        return number == -1 ? Long.MAX_VALUE : number;
+        return number < 0 ? Long.MAX_VALUE : number;
     }
 }

@@ -95,9 +95,15 @@ public record ExistingTopics(TopicPolicies policies, List<String> leftOut) {
         }
         List<TopicPolicy> all = new ArrayList<>();
         new TreeMap<>(state.topics().orElse(Map.of()))
-                .values().stream()
-                        .filter(topic -> !topic.isInternal())
-                        .forEach(topic -> all.add(policy(state, topic, owners, leftOut)));
+                .values().stream().filter(topic -> !topic.isInternal()).forEach(topic -> {
+                    if (topic.name().startsWith("__")) {
+                        leftOut.add(
+                                topic.name()
+                                        + ": the whole topic, because names that begin with __ are reserved for Kafka and its tools");
+                    } else {
+                        all.add(policy(state, topic, owners, leftOut));
+                    }
+                });
         return new ExistingTopics(policies(all, TopicRules.none()), leftOut);
     }
 

@@ -42,6 +42,19 @@ class AccessPolicyTest {
             .build();
 
     @Test
+    void aGrantDoesNotChangeWithItsBuilder() {
+        AccessGrant.Builder builder =
+                AccessGrant.toUser("shop").host("10.0.0.1").role(AccessRole.READ_TOPICS, "orders");
+        AccessGrant grant = builder.build();
+        String before = grant.describe();
+        AclBinding more = allow(SHOP, ALL, "*");
+
+        builder.host("10.0.0.2").role(AccessRole.READ_TOPICS, "payments").acl(more.pattern(), more.entry());
+
+        assertThat(grant.describe()).isEqualTo(before);
+    }
+
+    @Test
     void aMissingRightIsGrantedAsSoonAsAnythingMayBeCreated() {
         AccessReport report = READS_ORDERS.validate(acls(List.of()));
 

@@ -20,6 +20,7 @@ class ConfigRiskTest {
         "retention.ms,1000,-1,SAFE",
         "retention.ms,-1,1000,DATA_LOSS",
         "retention.bytes,-1,1000,DATA_LOSS",
+        "retention.bytes,-1073741824,1000,DATA_LOSS",
         "local.retention.ms,-2,1000,DATA_LOSS",
         "local.retention.ms,1000,-2,DATA_LOSS",
         "delete.retention.ms,1000,10,DATA_LOSS",

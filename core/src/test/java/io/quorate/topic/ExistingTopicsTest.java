@@ -41,6 +41,18 @@ class ExistingTopicsTest {
     }
 
     @Test
+    void aTopicOfAHostedServiceIsLeftOutAndNamed() {
+        Topic canary = topic("__amazon_msk_canary", partition(0, List.of(1, 2, 3), List.of(1, 2, 3)));
+
+        ExistingTopics existing = ExistingTopics.of(healthy(3, 2, ORDERS, canary));
+
+        assertThat(TopicPolicyFile.format(existing.policies()))
+                .contains("orders.placed")
+                .doesNotContain("canary");
+        assertThat(existing.leftOut()).singleElement().asString().startsWith("__amazon_msk_canary: the whole topic");
+    }
+
+    @Test
     void aFileHasWhatWasSetAndWhoOwnsIt() {
         ExistingTopics existing = ExistingTopics.of(
                 state(ORDERS, Map.of("min.insync.replicas", "2", "retention.ms", "604800000", "segment.ms", "1000")),

@@ -27,15 +27,18 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.quota.ClientQuotaAlteration;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Makes the changes of one plan: refuses what is stale, then gives rights, changes limits, and takes rights last. */
+/** Makes the changes of one plan: refuses what is stale, then creates ACLs, changes quotas, and removes ACLs last. */
 final class AccessRun {
     private static final Logger LOG = LoggerFactory.getLogger(AccessRun.class);
 
@@ -71,26 +74,26 @@ final class AccessRun {
                 take(limit, limits);
             }
         }
-        write(
-                created.stream().map(CreateAcl::new).toList(),
-                steps -> AdminCalls.byKey(
-                        steps,
-                        CreateAcl::acl,
-                        calls.access()
-                                .createAcls(steps.stream().map(CreateAcl::acl).toList())));
+        // At no point may a principal do what neither the old state nor the plan allows: DENYs come first and go last.
+        create(created, AclPermissionType.DENY);
+        if (isDone(step -> step instanceof CreateAcl acl && !allows(acl.acl()))) {
+            create(created, AclPermissionType.ALLOW);
+        } else {
+            skip(
+                    created.stream().filter(AccessRun::allows).map(CreateAcl::new),
+                    "a DENY ACL of the plan was not created");
+        }
         write(limits, this::alter);
         // Somebody may need the right that was to be given in place of this one.
-        boolean isAllGiven =
-                results.values().stream().noneMatch(result -> result.step() instanceof CreateAcl && !result.isDone());
-        if (isAllGiven) {
-            write(
-                    removed.stream().map(RemoveAcl::new).toList(),
-                    steps -> AdminCalls.byKey(
-                            steps,
-                            RemoveAcl::acl,
-                            calls.access()
-                                    .deleteAcls(
-                                            steps.stream().map(RemoveAcl::acl).toList())));
+        if (isDone(CreateAcl.class::isInstance)) {
+            remove(removed, AclPermissionType.ALLOW);
+            if (isDone(step -> step instanceof RemoveAcl acl && allows(acl.acl()))) {
+                remove(removed, AclPermissionType.DENY);
+            } else {
+                skip(
+                        removed.stream().filter(acl -> !allows(acl)).map(RemoveAcl::new),
+                        "an ALLOW ACL of the plan was not removed");
+            }
         }
         return changes.steps().stream()
                 .map(step -> results.getOrDefault(
@@ -100,6 +103,45 @@ final class AccessRun {
                                 Outcome.REFUSED_STALE,
                                 "not every right was given, so none was taken; see to that, and plan again")))
                 .toList();
+    }
+
+    private static boolean allows(AclBinding acl) {
+        return acl.entry().permissionType() == AclPermissionType.ALLOW;
+    }
+
+    /** Whether none of these steps has failed so far. */
+    private boolean isDone(Predicate<AccessStep> steps) {
+        return results.values().stream().noneMatch(result -> steps.test(result.step()) && !result.isDone());
+    }
+
+    private void skip(Stream<AccessStep> steps, String reason) {
+        steps.forEach(step -> end(step, Outcome.REFUSED_STALE, reason + "; fix that, and plan again"));
+    }
+
+    private void create(List<AclBinding> acls, AclPermissionType type) {
+        write(
+                acls.stream()
+                        .filter(acl -> acl.entry().permissionType() == type)
+                        .map(CreateAcl::new)
+                        .toList(),
+                steps -> AdminCalls.byKey(
+                        steps,
+                        CreateAcl::acl,
+                        calls.access()
+                                .createAcls(steps.stream().map(CreateAcl::acl).toList())));
+    }
+
+    private void remove(List<AclBinding> acls, AclPermissionType type) {
+        write(
+                acls.stream()
+                        .filter(acl -> acl.entry().permissionType() == type)
+                        .map(RemoveAcl::new)
+                        .toList(),
+                steps -> AdminCalls.byKey(
+                        steps,
+                        RemoveAcl::acl,
+                        calls.access()
+                                .deleteAcls(steps.stream().map(RemoveAcl::acl).toList())));
     }
 
     /** What may not be seen is not gone. */
@@ -168,6 +210,9 @@ final class AccessRun {
     }
 
     private <S extends AccessStep> void write(List<S> steps, Function<List<S>, Map<S, KafkaException>> write) {
+        if (steps.isEmpty()) {
+            return;
+        }
         Map<S, KafkaException> failures = AdminCalls.writeAndRecheck(steps, write, unsure -> {
             AccessBackup access = SeenAccess.observe(calls.admin(), calls.callTimeout());
             Set<AclBinding> acls = new HashSet<>(access.acls().orElse(List.of()));

@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 
 /** Writes access in the words that {@link AccessSections} reads. */
 final class AccessWriter {
@@ -54,12 +55,13 @@ final class AccessWriter {
 
     private static Map<String, Object> quota(QuotaBackup quota) {
         Map<String, Object> words = new LinkedHashMap<>();
-        AccessSections.ENTITIES.forEach((word, type) -> {
+        // Sorted, because the order of Map.of differs from one JVM to the next. In reverse, the user comes first.
+        new TreeMap<>(AccessSections.ENTITIES).descendingMap().forEach((word, type) -> {
             if (quota.entity().containsKey(type)) {
                 words.put(word, quota.entity().get(type).orElse(AccessSections.DEFAULT));
             }
         });
-        AccessSections.LIMITS.forEach((word, key) -> {
+        new TreeMap<>(AccessSections.LIMITS).forEach((word, key) -> {
             Double limit = quota.limits().get(key);
             if (limit != null) {
                 boolean isWhole = limit == Math.rint(limit) && Math.abs(limit) < 1L << 53;

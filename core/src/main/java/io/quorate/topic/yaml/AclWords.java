@@ -88,6 +88,10 @@ final class AclWords {
     private static ResourcePattern pattern(String word, String name, String kind) {
         ResourceType type = RESOURCES.getOrDefault(word, ResourceType.UNKNOWN);
         if (type == ResourceType.CLUSTER) {
+            if (Set.of("false", "no", "off").contains(name.toLowerCase(Locale.ROOT))) {
+                throw new IllegalArgumentException("'cluster: " + name
+                        + "' names no resource; write 'cluster: true', name a topic or group, or remove the ACL");
+            }
             return new ResourcePattern(type, Resource.CLUSTER_NAME, PatternType.LITERAL);
         }
         return switch (kind) {

@@ -92,6 +92,17 @@ class ClusterPolicyFileTest {
         assertThat(TopicPolicyFile.parse(WHOLE, "shop.yaml").topics()).containsExactly("shop.orders");
     }
 
+    @Test
+    void theKeysOfAQuotaAreWrittenInOneOrder() {
+        String text = ClusterPolicyFile.format(ClusterPolicyFile.parse(
+                "quotas: [{requestPercentage: 3, clientId: b, producerByteRate: 1, user: a, consumerByteRate: 2}]",
+                "f"));
+
+        assertThat(text)
+                .containsSubsequence(
+                        "user: a", "clientId: b", "consumerByteRate", "producerByteRate", "requestPercentage");
+    }
+
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
@@ -102,6 +113,7 @@ class ClusterPolicyFileTest {
                 "'access: [{user: shop, streams: a*}]'|f:1: streams needs one id",
                 "'access: [{user: shop, acls: [{allow: JUMP, topic: a}]}]'|f:1: an operation is one of Kafka's",
                 "'access: [{user: shop, acls: [{allow: READ}]}]'|f:1: an ACL needs either 'allow' or 'deny'",
+                "'access: [{user: shop, acls: [{allow: ALL, cluster: false}]}]'|names no resource",
                 "'access: shop'|f:1: access must be a list",
                 "'quotas: [{user: shop}]'|f:1: an entry of quotas needs one of",
                 "'quotas: [{user: shop, producerByteRate: fast}]'|f:1: producerByteRate must be a number",
