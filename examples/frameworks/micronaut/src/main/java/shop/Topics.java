@@ -25,6 +25,7 @@ public class Topics {
         Properties configs = new Properties();
         configs.putAll(kafka.getConfig());
         configs.put("request.timeout.ms", "5000"); // leaves time to try another broker if one hangs
+        configs.put("metadata.recovery.rebootstrap.trigger.ms", "9500"); // in case the client misses that timeout
         try (Admin admin = Admin.create(configs)) {
             TopicReconciler.using(admin).require(DECLARED, Mode.CREATE_MISSING, Duration.ofSeconds(30));
         }

@@ -29,6 +29,7 @@ public class Topics {
             @Observes @Priority(1) StartupEvent start, @Identifier("default-kafka-broker") Map<String, Object> kafka) {
         Map<String, Object> configs = new HashMap<>(kafka);
         configs.put("request.timeout.ms", "5000"); // leaves time to try another broker if one hangs
+        configs.put("metadata.recovery.rebootstrap.trigger.ms", "9500"); // in case the client misses that timeout
         try (Admin admin = Admin.create(configs)) {
             TopicReconciler.using(admin).require(DECLARED, Mode.CREATE_MISSING, Duration.ofSeconds(30));
         }

@@ -88,6 +88,7 @@ final class FaultColumns {
                     "bootstrap.servers", String.join(",", brokers.address(3), brokers.address(2), brokers.address(1)));
         }
         f.config.put("request.timeout.ms", 5000);
+        f.config.put("metadata.recovery.rebootstrap.trigger.ms", 9500);
         cell.run(f.user());
     }
 

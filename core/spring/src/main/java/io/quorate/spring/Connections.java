@@ -2,6 +2,7 @@
 package io.quorate.spring;
 
 import io.quorate.cluster.Gap;
+import io.quorate.internal.admin.AdminClients;
 import io.quorate.observe.ClusterObservationException;
 import io.quorate.time.Time;
 import io.quorate.topic.TopicDrift;
@@ -131,7 +132,7 @@ final class Connections implements AutoCloseable {
         configs.put(AdminClientConfig.SOCKET_CONNECTION_SETUP_TIMEOUT_MS_CONFIG, millis);
         configs.remove(AdminClientConfig.DEFAULT_API_TIMEOUT_MS_CONFIG);
         configs.merge(AdminClientConfig.CLIENT_ID_CONFIG, "quorate", (own, ours) -> own + "-" + ours);
-        return configs;
+        return AdminClients.leavingFrozenBrokers(configs);
     }
 
     /** Does not wait for requests that the check has given up. */

@@ -7,9 +7,12 @@ import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.clients.admin.ForwardingAdmin;
+import org.apache.kafka.common.config.ConfigDef;
 
 /** Creates the clients that Quorate owns. */
 public final class AdminClients {
+    private static final String REBOOTSTRAP_TRIGGER = "metadata.recovery.rebootstrap.trigger.ms";
+
     private AdminClients() {}
 
     /** A client that gives up on a frozen broker early enough to try another within the same call. */
@@ -22,6 +25,21 @@ public final class AdminClients {
         Map<String, Object> own = new HashMap<>(configs);
         own.put(AdminClientConfig.DEFAULT_API_TIMEOUT_MS_CONFIG, millis);
         own.put(AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG, Math.max(1, millis / 2));
+        return leavingFrozenBrokers(own);
+    }
+
+    /**
+     * Makes sure that a client gives up on a frozen bootstrap broker. It should do so after {@code request.timeout.ms}, but does only
+     * if its thread wakes up in that very millisecond; otherwise the timer starts again. A rebootstrap (clients of 4.0 or newer) closes
+     * the connection for certain. It is due shortly before the second timeout, so that the two cannot undo each other.
+     */
+    public static Map<String, Object> leavingFrozenBrokers(Map<String, ?> configs) {
+        Map<String, Object> own = new HashMap<>(configs);
+        String key = AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG;
+        if (AdminClientConfig.configNames().contains(REBOOTSTRAP_TRIGGER)
+                && ConfigDef.parseType(key, own.get(key), ConfigDef.Type.INT) instanceof Integer millis) {
+            own.put(REBOOTSTRAP_TRIGGER, millis * 19L / 10);
+        }
         return own;
     }
 

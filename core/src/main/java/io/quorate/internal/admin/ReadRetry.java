@@ -37,6 +37,9 @@ final class ReadRetry {
     /** The client's timeouts run on the system clock, whichever clock the caller has. */
     private final long start = Time.system().nanos();
 
+    /** Remembered, because the client has no connection for a moment after it has given up on the frozen broker. */
+    private boolean timedOutWhileConnected;
+
     ReadRetry(Admin admin, Duration timeout, boolean enabled, Deadline deadline) {
         this.admin = admin;
         this.timeout = timeout;
@@ -61,7 +64,7 @@ final class ReadRetry {
                 .intervalFunction(BACKOFF)
                 .retryOnException(error -> error instanceof KafkaException
                         && deadline.left().compareTo(MAX_BACKOFF) > 0
-                        && (attempts.get() <= (call.trial().isPresent() ? 2 : 1) || bootstrapHangs(call, error)))
+                        && (bootstrapHangs(call, error) || attempts.get() <= (call.trial().isPresent() ? 2 : 1)))
                 .build();
         try {
             Retry.of(call.name(), config).executeRunnable(() -> {
@@ -81,13 +84,15 @@ final class ReadRetry {
     }
 
     private boolean bootstrapHangs(Call<?, ?> call, Throwable error) {
+        if (!call.isBootstrapping() || AdminErrors.classify(error) != AdminErrors.Kind.OUTCOME_UNKNOWN) {
+            return false;
+        }
+        timedOutWhileConnected = timedOutWhileConnected || AdminClients.mayBeStuckOnOneBroker(admin);
         Duration elapsed = elapsed();
-        return call.isBootstrapping()
-                && AdminErrors.classify(error) == AdminErrors.Kind.OUTCOME_UNKNOWN
+        return timedOutWhileConnected
                 && elapsed.compareTo(timeout) >= 0
                 && elapsed.compareTo(timeout.multipliedBy(4)) < 0
-                && elapsed.compareTo(MAX_BOOTSTRAP) < 0
-                && AdminClients.mayBeStuckOnOneBroker(admin);
+                && elapsed.compareTo(MAX_BOOTSTRAP) < 0;
     }
 
     private Duration elapsed() {

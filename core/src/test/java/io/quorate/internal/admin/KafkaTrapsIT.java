@@ -174,7 +174,9 @@ class KafkaTrapsIT {
                     "bootstrap.servers",
                     "127.0.0.1:" + frozen.getLocalPort() + "," + cluster.bootstrapServers(),
                     "request.timeout.ms",
-                    8_000);
+                    6_000,
+                    "metadata.recovery.rebootstrap.trigger.ms",
+                    11_400);
             // A client picks its first broker at random: make clients until one has picked the frozen one.
             boolean picked = false;
             for (int clients = 0; clients < 40 && !picked; clients++) {

@@ -4,6 +4,7 @@ package io.quorate.examples.connection;
 import io.quorate.client.AdminPreset;
 import io.quorate.client.ClientConfig;
 import io.quorate.internal.TextFile;
+import io.quorate.internal.admin.AdminClients;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.file.Path;
@@ -106,7 +107,7 @@ public final class Connection {
 
     private Admin open(Map<String, Object> settings) {
         try {
-            return Admin.create(settings);
+            return Admin.create(AdminClients.leavingFrozenBrokers(settings));
         } catch (KafkaException e) {
             Throwable cause = e.getCause() == null ? e : e.getCause();
             throw bad("No client can be made: " + cause.getMessage());
