@@ -61,7 +61,7 @@ record Optimum(boolean inBytes, long moved, long least, PlacementStrategy strate
                 + switch (strategy) {
                     case SPREAD_TOPICS -> "spread of topics and load";
                     case TOTALS_ONLY -> "balance of " + thing;
-                    case TRAFFIC_ONLY -> "balance of traffic";
+                    case TRAFFIC_ONLY -> "balance of traffic, replica counts and disks";
                 };
         if (isReached()) {
             return "Proven to be the least" + (gap() == 0 ? "" : ", but for less than 0.01 %") + ": no plan " + under

@@ -5,8 +5,11 @@ import static io.quorate.reassignment.plan.ReassignmentGoal.addBrokers;
 import static io.quorate.reassignment.plan.ReassignmentGoal.moveTopics;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
@@ -184,6 +187,42 @@ class TopicSpreadTest {
                 .singleElement()
                 .asString()
                 .contains("needs rates");
+    }
+
+    @Test
+    void theWarningOfABusyBrokerDescribesThePlanAndNotADiscardedSearch() {
+        Random random = new Random(1);
+        int warned = 0;
+        for (int round = 0; round < 300; round++) {
+            ReplicaMap map = striped(4, 4, 2 + round % 4, GIB, GIB);
+            Map<TopicPartition, TrafficRates.Rate> rates = new HashMap<>();
+            IntStream.range(0, map.partitionCount())
+                    .forEach(partition -> rates.put(
+                            map.name(partition), new TrafficRates.Rate(0, 1e7 * Math.pow(random.nextDouble(), 3))));
+
+            ReassignmentPlan plan = Clusters.plan(
+                    map, withRates(ReassignmentGoal.rebalance(), rates).build());
+
+            List<TrafficRates.BrokerTraffic> brokers = TrafficRates.of(rates).byBroker(plan.after());
+            TrafficRates.BrokerTraffic busiest =
+                    Collections.max(brokers, Comparator.comparingDouble(TrafficRates.BrokerTraffic::bytesOut));
+            double share = brokers.stream()
+                    .mapToDouble(TrafficRates.BrokerTraffic::bytesOut)
+                    .average()
+                    .orElseThrow();
+            if (busiest.bytesOut() > 1.2 * share) {
+                warned++;
+                assertThat(plan.describe())
+                        .contains(String.format(
+                                Locale.ROOT,
+                                "Broker %d still sends %.1f times",
+                                busiest.broker(),
+                                busiest.bytesOut() / share));
+            } else {
+                assertThat(plan.describe()).doesNotContain("still sends");
+            }
+        }
+        assertThat(warned).isPositive();
     }
 
     private static ReassignmentRequest.Builder withRates(

@@ -66,10 +66,19 @@ public final class SpreadPlacement {
     }
 
     private Placement placeLeaders() {
+        Found found = reorder();
+        SpreadWarnings.add(found.run().layout, found.run().objective, findings);
+        return new Placement(found.after(), Placement.NO_MOVES, findings.warnings(), List.of());
+    }
+
+    /** A placement, and a run whose loads are those of that placement. */
+    private record Found(ReplicaMap after, SpreadRun run) {}
+
+    private Found reorder() {
         SpreadRun run = new SpreadRun(new ReplicaSlots(task), null);
-        ReplicaMap after = run.reorder();
-        SpreadWarnings.add(run.layout, run.objective, findings);
-        return new Placement(after, Placement.NO_MOVES, findings.warnings(), List.of());
+        return run.reorder()
+                .map(after -> new Found(after, run))
+                .orElseGet(() -> new Found(task.cluster, new SpreadRun(new ReplicaSlots(task), null)));
     }
 
     private Placement placeReplicas() {
@@ -97,8 +106,9 @@ public final class SpreadPlacement {
         if (isForced || Imbalance.ofReplicas(run.layout, run.objective).isClearlyLessThan(before, run.order.length)) {
             after = run.finish();
         } else {
-            run = new SpreadRun(new ReplicaSlots(task), null);
-            after = run.reorder();
+            Found found = reorder();
+            run = found.run();
+            after = found.after();
         }
         findings.racks(run.layout.slots);
         findings.disks(run.layout.slots);

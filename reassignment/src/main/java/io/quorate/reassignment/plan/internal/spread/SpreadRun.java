@@ -5,6 +5,7 @@ import io.quorate.reassignment.plan.ReassignmentGoal;
 import io.quorate.reassignment.plan.ReplicaMap;
 import io.quorate.reassignment.plan.internal.placement.ReplicaOrder;
 import io.quorate.reassignment.plan.internal.placement.ReplicaSlots;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** The steps of a search from one valid placement. */
@@ -24,15 +25,15 @@ final class SpreadRun {
         this.search = Search.of(layout, objective, rules, order);
     }
 
-    /** Changes leaders only, if that is worth it. */
-    ReplicaMap reorder() {
+    /** Changes leaders only. Empty if that is not worth it: the loads of this run are then those of a discarded placement. */
+    Optional<ReplicaMap> reorder() {
         Imbalance before = Imbalance.ofLeaders(layout, objective);
         search.balanceLeaders();
         ReplicaMap after = finish();
         boolean isAsked = layout.task.request.goal() instanceof ReassignmentGoal.EvacuateLeadership;
         return isAsked || Imbalance.ofLeaders(layout, objective).isClearlyLessThan(before, order.length)
-                ? after
-                : layout.task.cluster;
+                ? Optional.of(after)
+                : Optional.empty();
     }
 
     void moveReplicas() {
