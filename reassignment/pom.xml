@@ -16,7 +16,7 @@
     <quorate.module.name>io.quorate.reassignment</quorate.module.name>
     <quorate.it.order>alphabetical</quorate.it.order>
     <quorate.module.phase>prepare-package</quorate.module.phase>
-    <quorate.pure.packages>io.quorate.reassignment.plan:io.quorate.reassignment.plan.internal.placement:io.quorate.reassignment.plan.internal.spread:io.quorate.reassignment.plan.internal.totals:io.quorate.reassignment.plan.internal.leaders:io.quorate.reassignment.durability:io.quorate.reassignment.json:io.quorate.reassignment.report</quorate.pure.packages>
+    <quorate.pure.packages>io.quorate.reassignment.durability:io.quorate.reassignment.json:io.quorate.reassignment.report</quorate.pure.packages>
   </properties>
 
   <dependencies>
@@ -141,6 +141,37 @@
                   <version>${jmh.version}</version>
                 </path>
               </annotationProcessorPaths>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.jacoco</groupId>
+        <artifactId>jacoco-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <!-- The planner and its internal packages count as one. -->
+            <id>the-planner-is-covered-by-unit-tests</id>
+            <phase>verify</phase>
+            <goals>
+              <goal>check</goal>
+            </goals>
+            <configuration>
+              <includes>
+                <include>io/quorate/reassignment/plan/**/*</include>
+              </includes>
+              <rules>
+                <rule>
+                  <element>BUNDLE</element>
+                  <limits>
+                    <limit>
+                      <counter>BRANCH</counter>
+                      <value>COVEREDRATIO</value>
+                      <minimum>${quorate.pure.branches}</minimum>
+                    </limit>
+                  </limits>
+                </rule>
+              </rules>
             </configuration>
           </execution>
         </executions>
