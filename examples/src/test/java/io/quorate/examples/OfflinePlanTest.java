@@ -98,10 +98,10 @@ class OfflinePlanTest {
     void aPlanOfNothingIsAnEmptyListAndSaysSo() throws Exception {
         Files.writeString(racks, "broker,rack\n1,x\n2,y\n");
 
-        Examples.Ended ended = plan("--rebalance", "--topics", "a.*");
+        Examples.Ended ended = plan("--rebalance", "--topics", "nothing.*");
 
         assertThat(ended.exitCode()).as(ended.out()).isZero();
-        assertThat(ended.out()).contains("Nothing to do");
+        assertThat(ended.out()).contains("Nothing to do", "matches the whole name of no topic");
         assertThat(out).content().isEqualToIgnoringWhitespace("{\"version\":1,\"partitions\":[]}");
     }
 
@@ -153,7 +153,6 @@ class OfflinePlanTest {
         refused("--weight bytes needs --sizes", "--rebalance", "--weight", "bytes");
         refused("expected strict, best-effort or ignore", "--rebalance", "--rack", "loose");
         refused("Expected a regular expression", "--rebalance", "--topics", "[");
-        refused("matches the whole name of no topic", "--rebalance", "--topics", "nothing.*");
         refused("its directory is missing", "--rebalance", "--report", "/no/such/directory/report.html");
     }
 

@@ -140,7 +140,7 @@ public final class OfflinePlan implements Callable<Integer> {
         BalanceWeight balance = weight();
         ReplicaMap cluster =
                 new ClusterFiles(Objects.requireNonNull(before), Objects.requireNonNull(racks), sizes).read();
-        ReassignmentRequest request = request(cluster, balance);
+        ReassignmentRequest request = request(cluster, balance, console);
 
         long wall = Time.system().nanos();
         long cpu = cpuNanos();
@@ -168,7 +168,7 @@ public final class OfflinePlan implements Callable<Integer> {
         return 0;
     }
 
-    private ReassignmentRequest request(ReplicaMap cluster, BalanceWeight balance) throws IOException {
+    private ReassignmentRequest request(ReplicaMap cluster, BalanceWeight balance, PrintStream console) throws IOException {
         ReassignmentRequest.Builder request = ReassignmentRequest.builder(
                         Objects.requireNonNull(goal).goal(cluster, topicsToMove))
                 .strategy(strategy())
@@ -183,7 +183,7 @@ public final class OfflinePlan implements Callable<Integer> {
         if (topics != null) {
             Predicate<String> selected = pattern(topics).asMatchPredicate();
             if (cluster.topics().stream().map(ReplicaMap.Topic::name).noneMatch(selected)) {
-                throw new BadInput("--topics " + topics + ": matches the whole name of no topic in " + before);
+                console.println("Warning: --topics " + topics + " matches the whole name of no topic in " + before);
             }
             request.topics(selected);
         }
