@@ -64,7 +64,8 @@ final class ReadRetry {
                 .intervalFunction(BACKOFF)
                 .retryOnException(error -> error instanceof KafkaException
                         && deadline.left().compareTo(MAX_BACKOFF) > 0
-                        && (bootstrapHangs(call, error) || attempts.get() <= (call.trial().isPresent() ? 2 : 1)))
+                        && (bootstrapHangs(call, error)
+                                || attempts.get() <= (call.trial().isPresent() ? 2 : 1)))
                 .build();
         try {
             Retry.of(call.name(), config).executeRunnable(() -> {

@@ -168,7 +168,8 @@ public final class OfflinePlan implements Callable<Integer> {
         return 0;
     }
 
-    private ReassignmentRequest request(ReplicaMap cluster, BalanceWeight balance, PrintStream console) throws IOException {
+    private ReassignmentRequest request(ReplicaMap cluster, BalanceWeight balance, PrintStream console)
+            throws IOException {
         ReassignmentRequest.Builder request = ReassignmentRequest.builder(
                         Objects.requireNonNull(goal).goal(cluster, topicsToMove))
                 .strategy(strategy())
