@@ -6,9 +6,11 @@ import io.quorate.backup.QuotaBackup;
 import io.quorate.cluster.Gap;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -36,6 +38,14 @@ public record ExistingAccess(AccessPolicy policy, List<String> leftOut) {
             AccessRole.WRITE_TOPICS,
             AccessRole.GROUPS,
             AccessRole.TRANSACTIONS);
+
+    private static final Set<String> ENTITIES = Set.of("user", "client-id", "ip");
+    private static final Set<String> LIMITS = Set.of(
+            "producer_byte_rate",
+            "consumer_byte_rate",
+            "request_percentage",
+            "controller_mutation_rate",
+            "connection_creation_rate");
 
     /**
      * Copies the sentences.
@@ -77,18 +87,41 @@ public record ExistingAccess(AccessPolicy policy, List<String> leftOut) {
                 leftOut.add("ACLs of " + principal + ": " + e.getMessage());
             }
         }));
-        for (QuotaBackup quota : access.quotas().orElse(List.of())) {
-            try {
-                policy.quota(quota);
-            } catch (IllegalArgumentException e) {
-                leftOut.add(String.valueOf(e.getMessage()));
+        access.quotas().orElse(List.of()).forEach(quota -> quota(quota, policy, leftOut));
+        access.scramUsers().orElse(Map.of()).forEach((name, mechanisms) -> {
+            policy.user(name);
+            for (String mechanism : mechanisms.keySet()) {
+                try {
+                    policy.user(name, mechanism);
+                } catch (IllegalArgumentException e) {
+                    leftOut.add(String.valueOf(e.getMessage()));
+                }
             }
-        }
-        access.scramUsers()
-                .orElse(Map.of())
-                .forEach((name, mechanisms) ->
-                        policy.user(name, mechanisms.keySet().toArray(String[]::new)));
+        });
         return new ExistingAccess(policy.build(), leftOut);
+    }
+
+    private static void quota(QuotaBackup quota, AccessPolicy.Builder policy, List<String> leftOut) {
+        if (quota.entity().isEmpty() || !ENTITIES.containsAll(quota.entity().keySet())) {
+            leftOut.add(quota.subject() + ": a policy file has quotas only for users, client ids and addresses");
+            return;
+        }
+        if (quota.entity().containsValue(Optional.of("<default>"))) {
+            leftOut.add(quota.subject() + ": a policy file would take this name for the default");
+            return;
+        }
+        Map<String, Double> limits = new TreeMap<>(quota.limits());
+        limits.keySet().retainAll(LIMITS);
+        quota.limits().keySet().stream()
+                .filter(key -> !LIMITS.contains(key))
+                .forEach(key -> leftOut.add(quota.subject() + ": " + key + ", which Apache Kafka does not have"));
+        try {
+            if (!limits.isEmpty()) {
+                policy.quota(new QuotaBackup(quota.entity(), limits));
+            }
+        } catch (IllegalArgumentException e) {
+            leftOut.add(String.valueOf(e.getMessage()));
+        }
     }
 
     private static AccessGrant grant(String principal, String host, Set<AclBinding> acls) {
@@ -114,7 +147,7 @@ public record ExistingAccess(AccessPolicy policy, List<String> leftOut) {
                 .filter(acl -> !given.contains(acl))
                 .filter(acl -> !AclRules.allows(acl)
                         || index.covering(principal, acl.pattern()).noneMatch(other -> AclRules.implies(other, acl)))
-                .sorted(java.util.Comparator.comparing(AclText::of))
+                .sorted(Comparator.comparing(AclText::of))
                 .forEach(acl -> grant.acl(acl.pattern(), acl.entry()));
         return grant.build();
     }

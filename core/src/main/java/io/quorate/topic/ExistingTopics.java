@@ -10,6 +10,7 @@ import io.quorate.cluster.Topic;
 import io.quorate.internal.ReplicaLists;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -94,6 +95,7 @@ public record ExistingTopics(TopicPolicies policies, List<String> leftOut) {
             leftOut.add("Not seen: " + gap.describe());
         }
         List<TopicPolicy> all = new ArrayList<>();
+        Map<String, String> folded = new HashMap<>();
         new TreeMap<>(state.topics().orElse(Map.of()))
                 .values().stream().filter(topic -> !topic.isInternal()).forEach(topic -> {
                     if (topic.name().startsWith("__")) {
@@ -101,7 +103,18 @@ public record ExistingTopics(TopicPolicies policies, List<String> leftOut) {
                                 topic.name()
                                         + ": the whole topic, because names that begin with __ are reserved for Kafka and its tools");
                     } else {
-                        all.add(policy(state, topic, owners, leftOut));
+                        try {
+                            TopicPolicy policy = policy(state, topic, owners, leftOut);
+                            String twin = folded.putIfAbsent(TopicNames.folded(topic.name()), topic.name());
+                            if (twin == null) {
+                                all.add(policy);
+                            } else {
+                                leftOut.add(topic.name() + ": the whole topic, because its name differs from " + twin + " only in '.' and '_'");
+                            }
+                        } catch (IllegalArgumentException e) {
+                            // Services that only speak Kafka's protocol can have topics that Kafka would refuse.
+                            leftOut.add(topic.name() + ": the whole topic. " + e.getMessage());
+                        }
                     }
                 });
         return new ExistingTopics(policies(all, TopicRules.none()), leftOut);
@@ -127,8 +140,8 @@ public record ExistingTopics(TopicPolicies policies, List<String> leftOut) {
             leftOut.add(topic.name() + ": its partitions have different numbers of replicas");
         }
         Optional.ofNullable(state.topicConfigs().orElse(Map.of()).get(topic.name()))
-                .map(ConfigSet::values)
-                .orElse(Map.of())
+                .map(configs -> new TreeMap<>(configs.values()))
+                .orElseGet(TreeMap::new)
                 .forEach((key, value) -> {
                     if (value.source() == ConfigValue.Source.DYNAMIC_TOPIC && !PASSING.contains(key)) {
                         config(policy, key, value.value(), replicas)
@@ -156,6 +169,9 @@ public record ExistingTopics(TopicPolicies policies, List<String> leftOut) {
 
     /** Declares a config, or returns why that cannot be. */
     private static Optional<String> config(TopicPolicy.Builder policy, String key, String value, int replicas) {
+        if (key.equals(MIN_ISR) && !value.strip().matches("\\+?0*[1-9]\\d{0,8}")) {
+            return Optional.of(", which is not a number of replicas");
+        }
         if (key.equals(MIN_ISR) && replicas > 1 && Integer.parseInt(value.strip()) >= replicas) {
             return Optional.of(" with " + replicas
                     + " replicas, which stops writes when one broker is lost; lower it or add replicas");

@@ -53,6 +53,20 @@ class ExistingTopicsTest {
     }
 
     @Test
+    void whatKafkaWouldRefuseDoesNotStopTheExport() {
+        Topic path = topic("tenant/orders", partition(0, List.of(1, 2, 3), List.of(1, 2, 3)));
+        Topic twin = topic("orders_placed", partition(0, List.of(1, 2, 3), List.of(1, 2, 3)));
+
+        ExistingTopics names = ExistingTopics.of(healthy(3, 2, ORDERS, path, twin));
+        ExistingTopics configs = ExistingTopics.of(state(ORDERS, Map.of("min.insync.replicas", "0")));
+
+        assertThat(names.policies().topics()).containsExactly("orders.placed");
+        assertThat(names.leftOut()).map(line -> line.split(":", -1)[0]).containsExactly("orders_placed", "tenant/orders");
+        assertThat(configs.policies().topics()).containsExactly("orders.placed");
+        assertThat(configs.leftOut()).singleElement().asString().contains("min.insync.replicas=0");
+    }
+
+    @Test
     void aFileHasWhatWasSetAndWhoOwnsIt() {
         ExistingTopics existing = ExistingTopics.of(
                 state(ORDERS, Map.of("min.insync.replicas", "2", "retention.ms", "604800000", "segment.ms", "1000")),

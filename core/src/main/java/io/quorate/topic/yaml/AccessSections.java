@@ -17,9 +17,12 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.resource.ResourceType;
+import org.jspecify.annotations.Nullable;
 
 /** Reads who may do what, and how much of it: the sections {@code access}, {@code quotas}, {@code users} and {@code owns}. */
 final class AccessSections {
@@ -46,6 +49,9 @@ final class AccessSections {
 
     /** The default of all users, client ids or addresses. */
     static final String DEFAULT = "<default>";
+
+    private static final Set<AccessRole> OF_TOPICS =
+            Set.of(AccessRole.READ_TOPICS, AccessRole.WRITE_TOPICS, AccessRole.MANAGE_TOPICS);
 
     private final DeclarationReader values;
     private final Claims claims;
@@ -77,7 +83,7 @@ final class AccessSections {
 
     private void owns(Declared value) {
         for (Declared name : list(value, "owns")) {
-            values.text(name, "owns")
+            values.text(name, "owns", text -> Slips.name(ResourceType.ANY, text).filter(any -> !text.contains("=")))
                     .ifPresent(text -> values.checked(name, text, t -> {
                         claims.owns(t, name);
                         owned.add(t);
@@ -107,15 +113,15 @@ final class AccessSections {
 
     private void grant(Declared at, Map<String, Declared> entries) {
         known(entries, GRANT_KEYS, "an entry of access");
-        Optional<String> user = text(entries, "user").map(name -> "User:" + name);
-        Optional<String> principal = text(entries, "principal");
+        Optional<String> user = text(entries, "user", Slips::aclUser).map(name -> "User:" + name);
+        Optional<String> principal = text(entries, "principal", Slips::principal);
         if (user.isPresent() == principal.isPresent()) {
             values.problem(at, "an entry of access needs either 'user' or 'principal'");
             return;
         }
         values.checked(at, user.or(() -> principal).orElse(""), who -> {
             AccessGrant.Builder grant = AccessGrant.to(who);
-            Set<String> hosts = new TreeSet<>(texts(entries, "hosts"));
+            Set<String> hosts = hosts(entries.get("hosts"));
             hosts.forEach(grant::host);
             for (AccessRole role : AccessRole.values()) {
                 role(grant, role, entries.get(role.word()), who);
@@ -139,7 +145,7 @@ final class AccessSections {
     }
 
     private void role(
-            AccessGrant.Builder grant, AccessRole role, @org.jspecify.annotations.Nullable Declared value, String who) {
+            AccessGrant.Builder grant, AccessRole role, @Nullable Declared value, String who) {
         if (value == null) {
             return;
         }
@@ -149,8 +155,9 @@ final class AccessSections {
             }
             return;
         }
+        ResourceType type = OF_TOPICS.contains(role) ? ResourceType.TOPIC : ResourceType.ANY;
         for (Declared item : list(value, role.word())) {
-            values.text(item, role.word())
+            values.text(item, role.word(), name -> Slips.name(type, name))
                     .ifPresent(name -> values.checked(item, name, n -> {
                         grant.role(role, n);
                         claims.says(
@@ -165,9 +172,9 @@ final class AccessSections {
         known(entries, QUOTA_KEYS, "an entry of quotas");
         Map<String, Optional<String>> entity = new TreeMap<>();
         Map<String, Double> limits = new TreeMap<>();
-        ENTITIES.forEach((word, type) -> text(entries, word)
+        new TreeMap<>(ENTITIES).forEach((word, type) -> text(entries, word, word.equals("user") ? Slips::quotaUser : Slips::clientId)
                 .ifPresent(name -> entity.put(type, Optional.of(name).filter(n -> !n.equals(DEFAULT)))));
-        LIMITS.forEach((word, key) -> {
+        new TreeMap<>(LIMITS).forEach((word, key) -> {
             Declared value = entries.get(word);
             if (value != null) {
                 number(value, word).ifPresent(limit -> limits.put(key, limit));
@@ -187,7 +194,8 @@ final class AccessSections {
     }
 
     private Optional<Double> number(Declared value, String word) {
-        Optional<String> text = values.text(value, word);
+        // YAML's word for it, which is what an export has for an infinite limit.
+        Optional<String> text = values.text(value, word).map(t -> t.equals(".inf") ? "Infinity" : t);
         try {
             return text.map(t ->
                     Double.valueOf(word.endsWith("ByteRate") ? Sizes.bytes(t).orElse(t) : t));
@@ -215,7 +223,7 @@ final class AccessSections {
         String[] wanted = mechanisms.stream()
                 .flatMap(mechanism -> values.text(mechanism, "a mechanism").stream())
                 .toArray(String[]::new);
-        values.text(at, "a user").ifPresent(name -> {
+        values.text(at, "user", Slips::user).ifPresent(name -> {
             values.checked(at, name, n -> policy.user(n, wanted));
             claims.says("user " + name, at, owned -> owned.owns(name));
         });
@@ -229,18 +237,19 @@ final class AccessSections {
         });
     }
 
-    private Optional<String> text(Map<String, Declared> entries, String key) {
-        Declared value = entries.get(key);
-        return value == null ? Optional.empty() : values.text(value, key);
+    private Optional<String> text(Map<String, Declared> entries, String key, Function<String, Optional<String>> slip) {
+        return Optional.ofNullable(entries.get(key)).flatMap(value -> values.text(value, key, slip));
     }
 
-    private List<String> texts(Map<String, Declared> entries, String key) {
-        Declared value = entries.get(key);
-        List<String> texts = new ArrayList<>();
+    private Set<String> hosts(@Nullable Declared value) {
+        Set<String> hosts = new TreeSet<>();
         if (value != null) {
-            list(value, key).forEach(item -> values.text(item, key).ifPresent(texts::add));
+            if (value.items().filter(List::isEmpty).isPresent()) {
+                values.problem(value, "'hosts: []' would mean every host; list the addresses, or remove 'hosts' if every host is meant");
+            }
+            list(value, "hosts").forEach(item -> values.text(item, "host", AclHosts::slip).ifPresent(hosts::add));
         }
-        return texts;
+        return hosts;
     }
 
     /** One value stands for a list of it. */

@@ -24,6 +24,8 @@ final class AclWords {
     private static final Map<String, ResourceType> RESOURCES = resources();
     static final Set<String> KEYS = keys();
 
+    private static final Set<String> NO = Set.of("false", "no", "n", "off", "0", "none", "null", "~", "");
+
     private final DeclarationReader values;
 
     AclWords(DeclarationReader values) {
@@ -60,23 +62,31 @@ final class AclWords {
         }
         String type = types.get(0);
         Declared named = entries.getOrDefault(type, item);
-        Set<String> from = text(entries, "host").map(Set::of).orElse(hosts);
+        Set<String> from = Optional.ofNullable(entries.get("host"))
+                .flatMap(host -> values.text(host, "host", AclHosts::slip))
+                .map(Set::of)
+                .orElse(hosts);
+        String kind = text(entries, "pattern").orElse("");
         List<ResourcePattern> patterns = new ArrayList<>();
-        values.text(named, type)
+        values.text(named, type, name -> slip(type, name, kind))
                 .ifPresent(name -> values.checked(
                         named,
                         name,
                         n -> patterns.add(
-                                pattern(type, n, text(entries, "pattern").orElse("")))));
+                                pattern(type, n, kind))));
         Declared operations = allowed != null ? allowed : denied;
         AclPermissionType permission = allowed != null ? AclPermissionType.ALLOW : AclPermissionType.DENY;
+        if (operations != null && operations.items().filter(List::isEmpty).isPresent()) {
+            values.problem(operations, "an ACL with no operation has no effect; name some, write ALL, or remove it");
+        }
         List<AclBinding> acls = new ArrayList<>();
         for (Declared word :
                 operations == null ? List.<Declared>of() : operations.items().orElse(List.of(operations))) {
             AclOperation operation =
                     AclOperation.fromString(values.text(word, "an operation").orElse(""));
             if (operation.isUnknown() || operation == AclOperation.ANY) {
-                values.problem(word, "an operation is one of Kafka's, for example READ or ALTER_CONFIGS");
+                values.problem(word, "an operation is one of Kafka's, for example READ or ALTER_CONFIGS, not '"
+                        + word.text().orElse("") + "'; write several as [READ, WRITE]");
             } else {
                 patterns.forEach(pattern -> from.forEach(host -> acls.add(
                         new AclBinding(pattern, new AccessControlEntry(principal, host, operation, permission)))));
@@ -85,14 +95,26 @@ final class AclWords {
         return acls;
     }
 
+    private static Optional<String> slip(String word, String name, String kind) {
+        ResourceType type = RESOURCES.getOrDefault(word, ResourceType.UNKNOWN);
+        if (type == ResourceType.CLUSTER || type == ResourceType.USER) {
+            return Optional.empty();
+        }
+        if (kind.equals("prefixed")) {
+            return Slips.prefix(type, name);
+        }
+        // 'pattern: literal' is how a file says that a name really ends with a star.
+        return kind.equals("literal") && name.endsWith("*") ? Optional.empty() : Slips.name(type, name);
+    }
+
     private static ResourcePattern pattern(String word, String name, String kind) {
         ResourceType type = RESOURCES.getOrDefault(word, ResourceType.UNKNOWN);
         if (type == ResourceType.CLUSTER) {
-            if (Set.of("false", "no", "off").contains(name.toLowerCase(Locale.ROOT))) {
+            if (NO.contains(name.toLowerCase(Locale.ROOT))) {
                 throw new IllegalArgumentException("'cluster: " + name
                         + "' names no resource; write 'cluster: true', name a topic or group, or remove the ACL");
             }
-            return new ResourcePattern(type, Resource.CLUSTER_NAME, PatternType.LITERAL);
+            return new ResourcePattern(type, Resource.CLUSTER_NAME, kind.equals("prefixed") ? PatternType.PREFIXED : PatternType.LITERAL);
         }
         return switch (kind) {
             case "" -> AclText.pattern(type, name);
@@ -123,8 +145,9 @@ final class AclWords {
                                 : AclText.name(pattern).orElse(pattern.name()));
             }
         });
-        if (pattern.resourceType() != ResourceType.CLUSTER
-                && AclText.name(pattern).isEmpty()) {
+        if (pattern.resourceType() == ResourceType.CLUSTER
+                ? pattern.patternType() == PatternType.PREFIXED
+                : AclText.name(pattern).isEmpty()) {
             words.put("pattern", pattern.patternType().name().toLowerCase(Locale.ROOT));
         }
         if (!hosts.equals(Set.of(acl.entry().host()))) {

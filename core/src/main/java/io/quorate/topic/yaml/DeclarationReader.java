@@ -13,10 +13,16 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /** Takes typed values out of what is declared, and collects what is wrong with the place where it stands. */
 final class DeclarationReader {
     private final List<String> problems = new ArrayList<>();
+    private final Verbatim verbatim = new Verbatim();
+
+    Verbatim verbatim() {
+        return verbatim;
+    }
 
     List<String> problems() {
         return problems;
@@ -60,6 +66,13 @@ final class DeclarationReader {
         return text;
     }
 
+    /** The text of a value, which is doubted if {@code slip} finds something in it. */
+    Optional<String> text(Declared value, String what, Function<String, Optional<String>> slip) {
+        Optional<String> text = text(value, what);
+        text.ifPresent(found -> slip.apply(found).ifPresent(why -> verbatim.doubt(value, what, found, why)));
+        return text;
+    }
+
     OptionalInt number(Declared value, String what) {
         Optional<String> text = text(value, what);
         try {
@@ -82,12 +95,22 @@ final class DeclarationReader {
     /** As 7d, 12h, 30m, 15s, 200ms, or ISO 8601 like P7D. */
     Optional<Duration> duration(Declared value, String what) {
         Optional<String> text = text(value, what);
+        if (isAmbiguousTime(value, what)) {
+            return Optional.empty();
+        }
         try {
             return text.map(Durations::parse);
         } catch (DateTimeParseException | ArithmeticException e) {
             problem(value, what + " must be a time like 7d, 12h, 30m or PT36H, not '" + text.orElse("") + "'");
             return Optional.empty();
         }
+    }
+
+    /** True, and a problem, for a time such as 6M. */
+    boolean isAmbiguousTime(Declared value, String what) {
+        Optional<String> why = value.text().flatMap(Durations::ambiguity);
+        why.ifPresent(text -> problem(value, what + " " + text));
+        return why.isPresent();
     }
 
     /** Does something that checks its arguments, and puts the place to what it says. */

@@ -4,12 +4,14 @@ package io.quorate.topic.yaml;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Times as people write them. */
 final class Durations {
     private static final Pattern SHORT = Pattern.compile("(\\d{1,15})\\s*(ms|s|m|h|d)");
+    private static final Pattern MONTHS = Pattern.compile("[Pp]?(\\d{1,15})\\s*M");
     private static final Map<String, Duration> UNITS = Map.of(
             "ms", Duration.ofMillis(1),
             "s", Duration.ofSeconds(1),
@@ -27,7 +29,21 @@ final class Durations {
         if (time.compareTo(LONGEST) > 0) {
             throw new ArithmeticException(text + " is too long");
         }
+        // Kafka would take a negative retention for an unlimited one. -1 ms is its own way to say so.
+        if (time.isNegative() && !time.equals(Duration.ofMillis(-1))) {
+            throw new ArithmeticException(text + " is negative");
+        }
         return time;
+    }
+
+    /** What to write in place of a time whose unit is a capital M, which people use for months. */
+    static Optional<String> ambiguity(String text) {
+        Matcher matcher = MONTHS.matcher(text.strip());
+        if (!matcher.matches()) {
+            return Optional.empty();
+        }
+        long count = Long.parseLong(matcher.group(1));
+        return Optional.of("'" + text + "' could be months or minutes; write " + count * 30 + "d or " + count + "m");
     }
 
     /** Writes what {@link #parse} reads, in days or hours if it is whole ones. */

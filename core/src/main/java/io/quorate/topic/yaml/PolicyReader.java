@@ -18,6 +18,11 @@ import org.apache.kafka.common.Uuid;
 /** Makes policies of what is declared, wherever that stands: the words and their errors are the same everywhere. */
 final class PolicyReader {
     static final Set<String> KEYS = Set.of("clusterId", "rules", "defaults", "topics");
+    /** The sections of a file. */
+    static final Set<String> SECTIONS = Stream.of(KEYS, AccessSections.KEYS, Set.of(Verbatim.KEY))
+            .flatMap(Set::stream)
+            .collect(Collectors.toUnmodifiableSet());
+
     static final Set<String> RULE_KEYS = Set.of(
             "minReplicationFactor",
             "minInSyncReplicas",
@@ -45,42 +50,61 @@ final class PolicyReader {
     static final Set<String> TOPIC_KEYS =
             Stream.of(NAME_KEYS, DEFAULT_KEYS).flatMap(Set::stream).collect(Collectors.toUnmodifiableSet());
 
-    private final DeclarationReader values = new DeclarationReader();
+    private final DeclarationReader values;
     private final TopicPolicies.Builder policies = TopicPolicies.builder();
     private final Map<String, Declared> once = new HashMap<>();
     private final PlacedPolicies placed = new PlacedPolicies();
     private final Claims claims = new Claims();
-    private final AccessSections access = new AccessSections(values, claims);
+    private final AccessSections access;
     private TopicDefaults defaults = TopicDefaults.NONE;
 
-    private PolicyReader() {}
+    private PolicyReader(DeclarationReader values, List<? extends Declared> documents, Set<String> sections) {
+        this.values = values;
+        this.access = new AccessSections(values, claims);
+        documents.forEach(document -> root(document, sections));
+    }
 
     /** Reads what is declared about topics, in one document or several; {@code source} names it in messages. */
     static TopicPolicies read(String source, List<? extends Declared> documents) {
-        return read(source, documents, KEYS).topics();
+        DeclarationReader values = new DeclarationReader();
+        return new PolicyReader(values, documents, KEYS)
+                .build(source, values.verbatim().problems())
+                .topics();
     }
 
-    /** Reads everything that is declared about a cluster. */
-    static SeveralFiles.Part readAll(String source, List<? extends Declared> documents) {
-        Set<String> sections = new TreeSet<>(KEYS);
-        sections.addAll(AccessSections.KEYS);
-        return read(source, documents, sections);
+    /** Reads everything that a file declares; {@code values} has the problems that were found on the way to its documents. */
+    static SeveralFiles.Part readAll(String source, String text, List<Declared> documents, DeclarationReader values) {
+        PolicyReader reader = new PolicyReader(values, documents, SECTIONS);
+        List<String> slips = values.verbatim().problems().stream()
+                .map(slip -> slip + ". If it is meant as written, list it under '" + Verbatim.KEY + "'")
+                .toList();
+        if (!slips.isEmpty() && values.problems().isEmpty()) {
+            SeveralFiles.Part part = reader.build(source, List.of());
+            if (PolicyWriter.isEarlierExport(text, part.policy())) {
+                return part;
+            }
+        }
+        return reader.build(source, slips);
     }
 
-    private static SeveralFiles.Part read(String source, List<? extends Declared> documents, Set<String> sections) {
-        PolicyReader reader = new PolicyReader();
-        documents.forEach(document -> reader.root(document, sections));
-        List<String> problems = reader.values.problems();
+    /** The values of a document that would be refused unless it lists them under {@code verbatim}. */
+    static List<String> doubtful(Map<String, Object> document) {
+        List<Declared> documents = List.of(new SettingValue(document, List.of(), path -> ""));
+        return new PolicyReader(new DeclarationReader(), documents, SECTIONS).values.verbatim().values();
+    }
+
+    private SeveralFiles.Part build(String source, List<String> slips) {
+        List<String> problems = values.problems();
+        problems.addAll(slips);
         if (problems.isEmpty()) {
-            reader.placed.check(reader.values, reader.access.owned());
+            placed.check(values, access.owned());
         }
         if (!problems.isEmpty()) {
             throw new TopicPolicyFileException(source, problems, null);
         }
         try {
-            reader.placed.addTo(reader.policies);
-            return new SeveralFiles.Part(
-                    source, reader.policies.owned(reader.access.owned()).build(), reader.access.build(), reader.claims);
+            placed.addTo(policies);
+            return new SeveralFiles.Part(source, policies.owned(access.owned()).build(), access.build(), claims);
         } catch (IllegalArgumentException e) {
             throw new TopicPolicyFileException(source, List.of(source + ": " + e.getMessage()), e);
         }
@@ -107,6 +131,8 @@ final class PolicyReader {
                     }
                 }
                 case "topics" -> topics(value);
+                case Verbatim.KEY ->
+                    value.items().orElse(List.of(value)).forEach(item -> values.text(item, key).ifPresent(values.verbatim()::insistOn));
                 case "defaults" -> {
                     // they are read
                 }
@@ -160,7 +186,7 @@ final class PolicyReader {
                 }
                 case "racksSpanned" -> ifTrue(rule, key, rules::racksSpanned);
                 case "namePattern" ->
-                    values.text(rule, key).ifPresent(text -> values.checked(rule, text, rules::namePattern));
+                    values.text(rule, key, Slips::regex).ifPresent(text -> values.checked(rule, text, rules::namePattern));
                 default -> range(rule, key, rules::partitionsBetween);
             }
         });
@@ -197,7 +223,7 @@ final class PolicyReader {
         }
         List<TopicPolicy.Builder> opened = new ArrayList<>();
         if (pattern != null) {
-            values.text(pattern, "matching")
+            values.text(pattern, "matching", Slips::regex)
                     .ifPresent(text -> values.checked(pattern, text, t -> opened.add(TopicPolicy.matching(t))));
         } else {
             Declared at = name == null ? value : name;
@@ -272,6 +298,9 @@ final class PolicyReader {
     }
 
     private void config(TopicPolicy.Builder policy, String key, Declared value) {
+        if (key.endsWith(".ms") && values.isAmbiguousTime(value, key)) {
+            return;
+        }
         values.text(value, key)
                 .ifPresent(text -> values.checked(value, Units.withoutUnit(key, text), t -> policy.config(key, t)));
     }

@@ -6,6 +6,8 @@ import io.quorate.topic.PartitionRange;
 import io.quorate.topic.TopicPolicies;
 import io.quorate.topic.TopicPolicy;
 import io.quorate.topic.TopicRules;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -13,16 +15,51 @@ import java.util.TreeMap;
 
 /** Writes policies in the words that {@link PolicyReader} reads. */
 final class PolicyWriter {
+    /** Also tells this file from an {@link #isEarlierExport earlier export}, so that whatever is added to it is checked. */
+    private static final String HEADER = "# A policy file for Quorate.\n";
+
     private PolicyWriter() {}
 
     static String write(TopicPolicies policies) {
-        return YamlText.of(root(policies));
+        return text(root(policies));
     }
 
     static String write(ClusterPolicy policy) {
+        return HEADER + text(root(policy));
+    }
+
+    private static String text(Map<String, Object> root) {
+        List<String> doubtful = PolicyReader.doubtful(root);
+        if (!doubtful.isEmpty()) {
+            root.put(Verbatim.KEY, doubtful);
+        }
+        return YamlText.of(root);
+    }
+
+    /**
+     * Whether a text is, line for line, what releases without {@code verbatim} wrote for the policy that it declares. Its values came from a
+     * cluster and are no slips. Those files have no marker, so only their form tells.
+     */
+    static boolean isEarlierExport(String text, ClusterPolicy policy) {
+        return comparable(text).equals(comparable(YamlText.of(root(policy))));
+    }
+
+    /** The keys of a quota were written in any order. */
+    private static List<String> comparable(String text) {
+        List<String> lines = new ArrayList<>(text.replace("\uFEFF", "").strip().lines().toList());
+        int quotas = lines.indexOf("quotas:");
+        if (quotas >= 0) {
+            List<String> rest = lines.subList(quotas, lines.size());
+            rest.replaceAll(line -> line.replaceFirst("^  - ", "    "));
+            Collections.sort(rest);
+        }
+        return lines;
+    }
+
+    private static Map<String, Object> root(ClusterPolicy policy) {
         Map<String, Object> root = root(policy.topics());
         AccessWriter.write(policy.access(), root);
-        return YamlText.of(root);
+        return root;
     }
 
     private static Map<String, Object> root(TopicPolicies policies) {

@@ -92,7 +92,7 @@ public final class TopicPolicyFile {
 
     static SeveralFiles.Part parseAll(String text, String name) {
         OptionalJar.SNAKEYAML_ENGINE.require("Did not read " + name);
-        return PolicyReader.readAll(name, YamlValue.parse(text, name, LARGEST));
+        return PolicyReader.readAll(name, text, List.copyOf(YamlValue.parse(text, name, LARGEST)), new DeclarationReader());
     }
 
     /**

@@ -50,6 +50,7 @@ class PolicySchemaTest {
 
         Set<String> sections = new TreeSet<>(PolicyReader.KEYS);
         sections.addAll(AccessSections.KEYS);
+        sections.add(Verbatim.KEY);
         assertThat(words(SCHEMA)).isEqualTo(sections);
         assertThat(words(parts.get("access"))).isEqualTo(AccessSections.GRANT_KEYS);
         assertThat(words(parts.get("quota"))).isEqualTo(AccessSections.QUOTA_KEYS);
@@ -123,6 +124,7 @@ class PolicySchemaTest {
                 "x-own: &own {partitions: 3}\ntopics:\n- {<<: *own, name: a}\n- <<: [*own]\n  name: b",
                 "defaults: {replicationFactor: 3, configs: {preallocate: false}}\ntopics: [{name: a}]",
                 "topics: [{name: a}]\n---\ndefaults: {keyed: true}\ntopics: [{name: b}]",
+                "verbatim: [localhost]\naccess: {shop: {read: a, hosts: localhost}}",
                 "owns: shop.*\naccess: {shop: {read: a, hosts: [10.0.0.1], operate: true}}",
                 "access: [{principal: 'User:CN=a', acls: {deny: [READ, ALL], cluster: true, host: '*'}, streams: s}]",
                 "quotas: [{user: <default>, clientId: a, producerByteRate: 10 MB, requestPercentage: 12.5}]",
@@ -165,6 +167,10 @@ class PolicySchemaTest {
                 "quotas: [{user: a, producerByteRate: fast}]",
                 "users: {a: PLAIN}",
                 "rules: {minReplicationFactor: 0}",
+                "topics: [{name: a, retention: 6M}]",
+                "topics: [{name: a, configs: {segment.ms: 6M}}]",
+                "access: [{user: a, read: b, hosts: []}]",
+                "access: [{user: a, acls: [{deny: [], topic: b}]}]",
                 "- a"
             })
     void whatIsWrongIsWrongForBoth(String text) {

@@ -1,0 +1,133 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.topic.yaml;
+
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import org.apache.kafka.common.resource.ResourceType;
+
+/**
+ * Finds values that Kafka accepts but that are almost certainly mistakes, because they match nothing. Each method returns what is wrong
+ * and what was probably meant. A cluster can really hold such a value, so a file can insist on it: see {@link Verbatim}.
+ */
+final class Slips {
+    private static final Set<String> YAML_WORDS = Set.of("true", "false", "null", "~");
+    private static final Pattern TOPIC = Pattern.compile("[a-zA-Z0-9._-]+");
+    private static final Pattern PRINCIPAL = Pattern.compile("(?is)(user|group):.*");
+    private static final Pattern SPACED_DN = Pattern.compile("(?<!\\\\), +[A-Za-z]+=");
+    private static final Pattern GLOB = Pattern.compile("[\\w.-]*[\\w-]\\*");
+
+    private Slips() {}
+
+    /** A resource name in which a final {@code *} stands for a prefix. */
+    static Optional<String> name(ResourceType type, String name) {
+        if (name.equals("*")) {
+            return Optional.empty();
+        }
+        if (name.equals(".*")) {
+            return Optional.of("is not a regular expression here, but the prefix '.'; write '*' for all names");
+        }
+        if (YAML_WORDS.contains(name.toLowerCase(Locale.ROOT))) {
+            return Optional.of("would be taken for a name; list the names, write '*' for all, or remove the key");
+        }
+        return exact(type, name.endsWith("*") ? name.substring(0, name.length() - 1) : name, name);
+    }
+
+    /** A name beside {@code pattern: prefixed}. */
+    static Optional<String> prefix(ResourceType type, String name) {
+        return name.endsWith("*")
+                ? Optional.of("with 'pattern: prefixed' makes the * part of the prefix; remove 'pattern'")
+                : exact(type, name, name);
+    }
+
+    private static Optional<String> exact(ResourceType type, String stem, String name) {
+        if (stem.contains(",")) {
+            return Optional.of("is one name with a comma in it; for several, write [" + name + "]");
+        }
+        if (stem.contains("*")) {
+            return Optional.of("has a * that is no wildcard, because Kafka matches only whole names and prefixes;"
+                    + " list the names, or write a prefix such as 'shop.*'");
+        }
+        if (type == ResourceType.TOPIC && !TOPIC.matcher(stem).matches()) {
+            return Optional.of("matches no topic, because topic names have only letters, digits, '.', '_' and '-';"
+                    + " write a name, a prefix such as 'shop.*', or a list of them");
+        }
+        return blanks(stem);
+    }
+
+    /** A principal with its type. */
+    static Optional<String> principal(String principal) {
+        int colon = principal.indexOf(':');
+        String type = principal.substring(0, Math.max(0, colon));
+        String name = principal.substring(colon + 1);
+        if (!type.equals("User") && type.strip().equalsIgnoreCase("User")) {
+            return Optional.of("matches nobody, because the type is spelled 'User'; write 'User:" + name.strip() + "'");
+        }
+        return aclUser(name);
+    }
+
+    /** The user of an ACL, where {@code *} is everybody. */
+    static Optional<String> aclUser(String name) {
+        return name.equals("*") ? Optional.empty() : user(name);
+    }
+
+    /** The user of a quota. */
+    static Optional<String> quotaUser(String name) {
+        return name.equals("*") ? clientId(name) : user(name);
+    }
+
+    static Optional<String> user(String name) {
+        if (PRINCIPAL.matcher(name).matches()) {
+            return Optional.of("is a principal where a user name is expected; write '"
+                    + name.substring(name.indexOf(':') + 1).strip() + "', or use the key 'principal' in access");
+        }
+        if (name.equals("~") || name.equals("null")) {
+            return Optional.of("would be taken for a user name; name the user");
+        }
+        // The subject of a certificate has commas, and may have a star.
+        if (name.contains("=")) {
+            return SPACED_DN.matcher(name).find()
+                    ? Optional.of("does not match a certificate, whose subject Kafka writes without spaces after"
+                            + " the commas; remove them")
+                    : blanks(name);
+        }
+        if (name.contains(",")) {
+            return Optional.of("is one user with a comma in its name; write an entry for each user");
+        }
+        return name.contains("*")
+                ? Optional.of("has a * that is no wildcard, because Kafka matches whole user names; name each user")
+                : blanks(name);
+    }
+
+    static Optional<String> clientId(String id) {
+        if (id.contains("*") || id.contains(",")) {
+            return Optional.of("is taken literally, because a quota has no wildcards or lists; write an entry for"
+                    + " each name, or " + AccessSections.DEFAULT + " for all that have no quota of their own");
+        }
+        return blanks(id);
+    }
+
+    /** A regular expression for whole topic names. */
+    static Optional<String> regex(String regex) {
+        if (GLOB.matcher(regex).matches()) {
+            return Optional.of("is a regular expression, in which * repeats the last character; for a prefix, write '"
+                    + regex.substring(0, regex.length() - 1).replace(".", "\\.") + ".*'");
+        }
+        if (regex.isBlank() || regex.startsWith("/")) {
+            return Optional.of("matches no topic; write a regular expression without slashes around it");
+        }
+        return regex.contains(",") && !regex.contains("{") && !regex.contains("[")
+                ? Optional.of("matches no topic, because no name has a comma; separate alternatives with |")
+                : Optional.empty();
+    }
+
+    private static Optional<String> blanks(String name) {
+        if (name.isBlank()) {
+            return Optional.of("is empty; write a name");
+        }
+        return name.equals(name.strip())
+                ? Optional.empty()
+                : Optional.of("begins or ends with a space; write '" + name.strip() + "'");
+    }
+}
