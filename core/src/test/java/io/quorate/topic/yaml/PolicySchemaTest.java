@@ -14,6 +14,7 @@ import com.networknt.schema.SpecVersion;
 import io.quorate.architecture.ReleasedFile;
 import io.quorate.internal.JsonText;
 import io.quorate.internal.JsonTree;
+import io.quorate.internal.yaml.YamlNode;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -34,8 +35,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.snakeyaml.engine.v2.common.ScalarStyle;
-import org.snakeyaml.engine.v2.nodes.ScalarNode;
 
 /** What editors take for right is what is read, and the page for users has the same words. */
 class PolicySchemaTest {
@@ -196,7 +195,7 @@ class PolicySchemaTest {
             return value.items().get().stream().map(PolicySchemaTest::json).toList();
         }
         String text = value.text().orElseThrow();
-        boolean isPlain = ((ScalarNode) ((YamlValue) value).node()).getScalarStyle() == ScalarStyle.PLAIN;
+        boolean isPlain = ((YamlNode.Scalar) ((YamlValue) value).node()).plain();
         if (isPlain && text.isEmpty()) {
             return Optional.empty();
         }

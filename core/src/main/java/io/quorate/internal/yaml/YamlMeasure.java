@@ -1,0 +1,140 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.internal.yaml;
+
+import org.snakeyaml.engine.v2.events.MappingStartEvent;
+import org.jspecify.annotations.Nullable;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import org.snakeyaml.engine.v2.common.Anchor;
+import org.snakeyaml.engine.v2.events.AliasEvent;
+import org.snakeyaml.engine.v2.events.CollectionEndEvent;
+import org.snakeyaml.engine.v2.events.CollectionStartEvent;
+import org.snakeyaml.engine.v2.events.DocumentStartEvent;
+import org.snakeyaml.engine.v2.events.Event;
+import org.snakeyaml.engine.v2.events.ScalarEvent;
+
+/** Checks the size and depth that a text has with its aliases expanded, without expanding them or keeping a value. */
+final class YamlMeasure {
+    private static final class Size {
+        long values = 1;
+        long characters;
+        int height;
+        boolean open;
+        boolean mapping;
+        boolean expectsValue;
+        boolean afterMergeKey;
+        boolean hasOtherThanMappings;
+        boolean hasRepeats;
+        /** For the list of a merge key: the anchors in it. Merging one again adds nothing. */
+        @Nullable
+        Set<Size> merged;
+    }
+
+    private final YamlLimits limits;
+    private final Deque<Size> open = new ArrayDeque<>();
+    private final Map<String, Size> anchors = new HashMap<>();
+    private long values;
+    private long characters;
+
+    YamlMeasure(YamlLimits limits) {
+        this.limits = limits;
+    }
+
+    void accept(Event event, int line) {
+        if (event instanceof DocumentStartEvent) {
+            anchors.clear();
+        } else if (event instanceof AliasEvent alias) {
+            Size size = anchored(alias.getAlias().getValue(), line);
+            if (!isMergedAgain(size)) {
+                count(size, line);
+                addToParent(size, false);
+            }
+        } else if (event instanceof ScalarEvent scalar) {
+            Size size = begin(scalar.getAnchor(), line);
+            size.characters = scalar.getValue().length();
+            count(size, line);
+            addToParent(size, scalar.isPlain() && scalar.getValue().equals("<<"));
+        } else if (event instanceof CollectionStartEvent start) {
+            Size size = begin(start.getAnchor(), line);
+            size.height = 1;
+            size.open = true;
+            size.mapping = start instanceof MappingStartEvent;
+            if (!size.mapping && start.getAnchor().isEmpty() && !open.isEmpty() && open.element().afterMergeKey) {
+                size.merged = new HashSet<>();
+            }
+            count(size, line);
+            open.push(size);
+        } else if (event instanceof CollectionEndEvent) {
+            Size size = open.pop();
+            size.open = false;
+            size.merged = null;
+            if (size.hasRepeats && size.hasOtherThanMappings) {
+                throw new YamlException(line, "the list of a merge key (<<) may contain only mappings");
+            }
+            addToParent(size, false);
+        }
+    }
+
+    private boolean isMergedAgain(Size size) {
+        Size list = open.peek();
+        if (list == null || list.merged == null || list.merged.add(size)) {
+            return false;
+        }
+        list.hasRepeats = true;
+        return true;
+    }
+
+    private Size begin(Optional<Anchor> anchor, int line) {
+        Size size = new Size();
+        anchor.ifPresent(name -> anchors.put(name.getValue(), size));
+        if (anchors.size() > YamlLimits.ANCHORS) {
+            throw new YamlException(line, "the document has more than " + YamlLimits.ANCHORS + " anchors");
+        }
+        return size;
+    }
+
+    private Size anchored(String name, int line) {
+        Size size = anchors.get(name);
+        if (size == null) {
+            throw new YamlException(
+                    line,
+                    "no YAML: found undefined alias " + name + "; if *" + name + " is meant as text, put it in quotes");
+        }
+        if (size.open) {
+            throw new YamlException(line, "alias *" + name + " refers to a value that contains it");
+        }
+        return size;
+    }
+
+    private void count(Size size, int line) {
+        values += size.values;
+        characters += size.characters;
+        if (open.size() + size.height > YamlLimits.DEPTH) {
+            throw new YamlException(line, "values are nested more than " + YamlLimits.DEPTH + " levels deep");
+        }
+        if (values > limits.nodes()) {
+            throw new YamlException(
+                    line, "the file has more than " + limits.nodes() + " keys and values, with aliases expanded");
+        }
+        if (characters > 2L * limits.characters()) {
+            throw new YamlException(line, "aliases expand to more than " + 2L * limits.characters() + " characters");
+        }
+    }
+
+    private void addToParent(Size size, boolean isMergeKey) {
+        Size parent = open.peek();
+        if (parent != null) {
+            parent.values += size.values;
+            parent.characters += size.characters;
+            parent.height = Math.max(parent.height, size.height + 1);
+            parent.hasOtherThanMappings |= !size.mapping;
+            parent.expectsValue = parent.mapping && !parent.expectsValue;
+            parent.afterMergeKey = parent.expectsValue && isMergeKey;
+        }
+    }
+}
