@@ -1,0 +1,58 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.deploy.lint;
+
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+
+/**
+ * Voters that share a machine: K08, and K13 beside it. Other rules do not count the nodes of a properties file, because it describes only
+ * one. These are warnings, as such a cluster works and is usual for development.
+ */
+final class VoterMachines implements Rules {
+    private static final String OFFSETS = "offsets.topic.replication.factor";
+    private static final Pattern LOOPBACK = Pattern.compile("localhost|127(\\.\\d+){3}|\\[?::1]?");
+
+    @Override
+    public void check(Cluster cluster, Findings findings) {
+        for (KafkaNode node : cluster.nodes()) {
+            if (node.origin == KafkaNode.Origin.FILE) {
+                Map<String, Set<String>> idsByMachine = new TreeMap<>();
+                Voter.of(node).forEach(voter -> idsByMachine.computeIfAbsent(machine(voter), any -> new TreeSet<>()).add(voter.id()));
+                idsByMachine.forEach((machine, ids) -> {
+                    if (ids.size() > 1) {
+                        shared(node, machine, ids, findings);
+                    }
+                });
+            }
+        }
+    }
+
+    private static String machine(Voter voter) {
+        String host = voter.host().toLowerCase(Locale.ROOT);
+        return LOOPBACK.matcher(host).matches() ? "localhost" : host;
+    }
+
+    private static void shared(KafkaNode node, String machine, Set<String> ids, Findings findings) {
+        int voters = node.list(Voter.KEY).size();
+        findings.warning(
+                LintRule.K08,
+                node,
+                Voter.KEY,
+                "voters " + String.join(", ", ids) + " are on one machine, " + machine + ": "
+                        + (2 * ids.size() >= voters ? "the quorum is lost with it" : "they fail together")
+                        + (voters == 2 ? ", and two controllers survive the loss of neither" : ""),
+                "Run three or five controllers, each on its own machine, unless it is for development only");
+        if (node.isBroker() && node.isController() && node.number(OFFSETS).orElse(0) == 1) {
+            findings.warning(
+                    LintRule.K13,
+                    node,
+                    OFFSETS,
+                    OFFSETS + " is 1, but there are " + voters + " nodes: the loss of one broker breaks consumer groups",
+                    "Set " + OFFSETS + "=" + Math.min(voters, 3) + " if the other voters are brokers too");
+        }
+    }
+}

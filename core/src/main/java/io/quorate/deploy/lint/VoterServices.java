@@ -1,0 +1,70 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.deploy.lint;
+
+import io.quorate.deploy.lint.Manifests.Resource;
+import java.util.List;
+
+/** A voter that is addressed through a Service which does not have its port: K05. */
+final class VoterServices implements Rules {
+    @Override
+    public void check(Cluster cluster, Findings findings) {
+        for (KafkaNode node : cluster.nodes()) {
+            node.workload.ifPresent(workload -> Voter.of(node).stream()
+                    .filter(voter -> !isResolvedInPod(voter.host(), node, workload))
+                    .forEach(voter -> check(node, voter, named(voter.host(), workload, cluster), findings)));
+        }
+    }
+
+    /** Several Services of one name are a base and its patches, or environments: one that may have the port is enough. */
+    private static void check(KafkaNode node, Voter voter, List<Resource> services, Findings findings) {
+        if (!services.isEmpty() && services.stream().allMatch(service -> lacks(service, voter.port()))) {
+            String service = services.get(0).name();
+            findings.error(
+                    LintRule.K05,
+                    node,
+                    Voter.KEY,
+                    "voter " + voter.id() + " is at " + voter.host() + ":" + voter.port() + ", but Service " + service
+                            + " has no port " + voter.port() + ": no broker can register with the controller",
+                    "Add port " + voter.port() + " to Service " + service + ", or use a headless Service");
+        }
+    }
+
+    private static boolean isResolvedInPod(String host, KafkaNode node, Workload workload) {
+        return node.hosts.contains(host)
+                || workload.pod().at("hostname").is(host)
+                || workload.pod().at("hostAliases").items().stream()
+                        .flatMap(alias -> alias.at("hostnames").items().stream())
+                        .anyMatch(name -> name.is(host));
+    }
+
+    /** The Services that a host name stands for. {@code pod.service} is none, even if a Service is named after the pod. */
+    private static List<Resource> named(String host, Workload from, Cluster cluster) {
+        String[] labels = host.split("\\.", -1);
+        boolean isQualified = labels.length > 2 && labels[2].equals("svc");
+        String own = from.document().at("metadata", "namespace").textOr("");
+        String wanted = labels.length > 1 ? labels[1] : own;
+        return cluster.resources("Service").stream()
+                .filter(service -> service.name().equals(labels[0]))
+                .filter(service -> {
+                    String namespace = service.document().at("metadata", "namespace").textOr("");
+                    // Without a namespace in the files, a qualified name may be that of another Service.
+                    return labels.length == 1
+                            ? namespace.equals(wanted) || namespace.isEmpty() || wanted.isEmpty()
+                            : (labels.length == 2 || isQualified)
+                                    && (namespace.equals(wanted)
+                                            || (isQualified && namespace.isEmpty() && from.isSelectedBy(service.document().at("spec", "selector"))));
+                })
+                .toList();
+    }
+
+    /** A headless or external name leads straight to its target, on any port. */
+    private static boolean lacks(Resource service, String port) {
+        Yaml spec = service.document().at("spec");
+        List<Yaml> ports = spec.at("ports").items();
+        return !spec.at("clusterIP").is("None")
+                && !spec.at("clusterIPs").words().contains("None")
+                && !spec.at("type").is("ExternalName")
+                && !ports.isEmpty()
+                && ports.stream().map(each -> each.at("port")).allMatch(each -> each.number().isPresent() && !each.is(port));
+    }
+}
