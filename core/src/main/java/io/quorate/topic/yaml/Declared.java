@@ -20,4 +20,21 @@ interface Declared {
 
     /** Where it stands, as messages begin. */
     String place();
+
+    /** The value below these keys, if there is one. */
+    default Optional<Declared> at(String... keys) {
+        Optional<Declared> found = Optional.of(this);
+        for (String key : keys) {
+            found = found.flatMap(Declared::members).orElse(List.of()).stream()
+                    .filter(member -> member.key().text().filter(key::equals).isPresent())
+                    .map(Member::value)
+                    .findFirst();
+        }
+        return found;
+    }
+
+    /** The text below these keys; empty if there is none. */
+    default String textAt(String... keys) {
+        return at(keys).flatMap(Declared::text).orElse("");
+    }
 }

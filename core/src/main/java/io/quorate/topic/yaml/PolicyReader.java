@@ -100,7 +100,7 @@ final class PolicyReader {
             placed.check(values, access.owned());
         }
         if (!problems.isEmpty()) {
-            throw new TopicPolicyFileException(source, problems, null);
+            throw new TopicPolicyFileException(source, problems.stream().distinct().toList(), null);
         }
         try {
             placed.addTo(policies);

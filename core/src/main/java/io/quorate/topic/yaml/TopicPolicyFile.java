@@ -41,6 +41,9 @@ import java.util.List;
  * name} or {@code matching} beside the rest. A file may have several documents, anchors and merge keys; keys that begin with {@code x-} are
  * for these. A JSON Schema for editors is in the jar, {@code io/quorate/topic/yaml/topics.schema.json}.
  *
+ * <p>Existing declarations are read too: Strimzi's {@code KafkaTopic} resources, and literal {@code kafka-topics --create} commands in a
+ * shell script, a Kubernetes Job or a Compose file. Nothing is executed; a command that needs a shell is a problem.
+ *
  * <p>The file may also say who may use the topics. That is checked here, and {@link ClusterPolicyFile} returns it.
  *
  * <p>Needs {@code org.snakeyaml:snakeyaml-engine}, which is an optional dependency.
@@ -92,7 +95,8 @@ public final class TopicPolicyFile {
 
     static SeveralFiles.Part parseAll(String text, String name) {
         OptionalJar.SNAKEYAML_ENGINE.require("Did not read " + name);
-        return PolicyReader.readAll(name, text, List.copyOf(YamlValue.parse(text, name, LARGEST)), new DeclarationReader());
+        DeclarationReader values = new DeclarationReader();
+        return PolicyReader.readAll(name, text, Imports.documents(text, name, LARGEST, values), values);
     }
 
     /**

@@ -1,0 +1,192 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.topic.yaml;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Turns the text of a file into policy documents, whether it is a policy file, Kubernetes or Compose YAML, or a shell script. */
+final class Imports {
+    /** The name may be a description, such as {@code class path resource [topics.yaml]}. */
+    private static final Pattern YAML_NAME = Pattern.compile("(?i)\\.(ya?ml|json)]?$");
+
+    private static final Pattern SCRIPT_NAME = Pattern.compile("\\.(ba)?sh]?$");
+    private static final Pattern SECTION = Pattern.compile(
+            "(?m)^(apiVersion|kind|services|" + String.join("|", PolicyReader.SECTIONS) + "):");
+    private static final Pattern EMBEDDED = Pattern.compile("kind: *[\"']?KafkaTopic\\b");
+    private static final Pattern TEMPLATE = Pattern.compile("(?m)^[^#\\n]*?\\{\\{");
+    private static final Set<String> ALSO_IN_KUBERNETES = Set.of("rules", "users");
+    private static final List<String> COMMAND = List.of("entrypoint", "command", "args");
+
+    private final String name;
+    private final String text;
+    private final DeclarationReader values;
+    private final Mentions mentions;
+    private final StrimziTopics strimzi;
+    private final ScriptTopics scripts;
+
+    private Imports(String name, String text, DeclarationReader values) {
+        this.name = name;
+        this.text = text;
+        this.values = values;
+        this.mentions = new Mentions(name, text);
+        this.strimzi = new StrimziTopics(values);
+        this.scripts = new ScriptTopics(values, mentions);
+    }
+
+    /** The documents; what cannot be translated is added to the problems of {@code values}. */
+    static List<Declared> documents(String text, String name, int largest, DeclarationReader values) {
+        Imports file = new Imports(name, text, values);
+        if (text.length() <= largest && file.isScript()) {
+            String script = text.replace("\uFEFF", "").replace("\r\n", "\n");
+            EMBEDDED.matcher(script).results().findFirst().ifPresent(topic -> file.embedded(
+                    Translated.text(name + ":" + script.substring(0, topic.end()).lines().count(), script)));
+            file.scripts.script(script, 1);
+            return List.of(file.translated(name + ":1"));
+        }
+        List<YamlValue> documents;
+        try {
+            documents = YamlValue.parse(text, name, largest);
+        } catch (TopicPolicyFileException e) {
+            throw file.otherFormat().orElse(e);
+        }
+        return file.yaml(documents);
+    }
+
+    private boolean isScript() {
+        return SCRIPT_NAME.matcher(name).find()
+                || (!YAML_NAME.matcher(name).find()
+                        && (text.startsWith("#!/")
+                                || (text.contains("kafka-topics") && !text.stripLeading().startsWith("{") && !SECTION.matcher(text).find())));
+    }
+
+    /** A better explanation for a text that is no YAML mapping. */
+    private Optional<TopicPolicyFileException> otherFormat() {
+        OptionalInt terraform = OtherTools.terraform(text, name);
+        if (terraform.isPresent()) {
+            return Optional.of(refusal(terraform.getAsInt(), OtherTools.refusal("Terraform")));
+        }
+        Matcher template = TEMPLATE.matcher(text);
+        if (!text.contains("apiVersion") || !template.find()) {
+            return Optional.empty();
+        }
+        return Optional.of(refusal(
+                (int) text.substring(0, template.end()).lines().count(),
+                text.contains("jikkou.io")
+                        ? OtherTools.refusal("Jikkou")
+                        : "this is a template; render it first, for example with helm template"));
+    }
+
+    private TopicPolicyFileException refusal(int line, String why) {
+        return new TopicPolicyFileException(name, List.of(name + ":" + line + ": " + why), null);
+    }
+
+    private List<Declared> yaml(List<YamlValue> all) {
+        List<Declared> documents = new ArrayList<>();
+        List<YamlValue> manifests = new ArrayList<>();
+        for (YamlValue document : all) {
+            Optional<String> tool = OtherTools.of(document);
+            if (tool.isPresent()) {
+                throw refusal(document.node().line(), OtherTools.refusal(tool.get()));
+            }
+            if (isManifest(document)) {
+                manifests.add(document);
+            } else if (all.size() == 1 && sections(document).isEmpty() && otherFormat().isPresent()) {
+                throw otherFormat().get();
+            } else {
+                documents.add(document);
+            }
+        }
+        if (!manifests.isEmpty()) {
+            manifests.forEach(manifest -> search(manifest, ""));
+            documents.add(translated(manifests.get(0).place()));
+        }
+        return documents;
+    }
+
+    /** A policy section beside these keys would be ignored, so such a document is left to the policy reader, which refuses it. */
+    private static boolean isManifest(Declared document) {
+        List<Declared> resources = document.items().filter(items -> !items.isEmpty()).orElse(List.of(document));
+        return resources.stream().allMatch(one -> one.at("kind").isPresent() || one.at("services").isPresent())
+                && (document.at("apiVersion").isPresent() ? ALSO_IN_KUBERNETES : Set.of()).containsAll(sections(document));
+    }
+
+    private static List<String> sections(Declared document) {
+        return PolicyReader.SECTIONS.stream().filter(key -> document.at(key).isPresent()).toList();
+    }
+
+    private Declared translated(String place) {
+        List<Declared> topics = new ArrayList<>(strimzi.topics());
+        topics.addAll(scripts.topics());
+        Declared document = Translated.document(place, topics);
+        if (topics.isEmpty() && values.problems().isEmpty()) {
+            values.problem(document, "found no KafkaTopic of Strimzi and no kafka-topics --create command; " + OtherTools.EXPORT);
+        }
+        return document;
+    }
+
+    /** Searches at any depth, which the loader limits. The items of a typed list may leave out the list's {@code apiVersion}. */
+    private void search(Declared value, String topicList) {
+        if (value.text().isPresent()) {
+            embedded(value);
+            scripts.script(value.text().get(), line(value));
+        } else if (value.items().isPresent()) {
+            value.items().get().forEach(item -> search(item, topicList));
+        } else if (isTopic(value, topicList)) {
+            String api = value.at("apiVersion").flatMap(Declared::text).orElse(topicList);
+            if (api.startsWith("kafka.strimzi.io/") && Set.of("KafkaTopic", "").contains(value.textAt("kind"))) {
+                strimzi.read(value);
+            } else {
+                values.problem(value, "found a " + value.textAt("kind") + " of apiVersion '" + api
+                        + "', but only a KafkaTopic of kafka.strimzi.io is read; " + OtherTools.EXPORT);
+            }
+        } else {
+            members(value);
+        }
+    }
+
+    private static boolean isTopic(Declared value, String topicList) {
+        // A reference to a resource has a kind too.
+        return (!topicList.isEmpty() || value.textAt("kind").toLowerCase(Locale.ROOT).matches(".*topics?"))
+                && (value.at("metadata").isPresent() || value.at("spec").isPresent());
+    }
+
+    private void members(Declared mapping) {
+        List<Declared> command = COMMAND.stream().flatMap(key -> mapping.at(key).stream()).filter(part -> part.items().isPresent()).toList();
+        List<Declared> words = command.stream().flatMap(part -> part.items().orElseThrow().stream()).toList();
+        boolean isCommand = !words.isEmpty() && words.stream().allMatch(word -> word.text().isPresent());
+        if (isCommand) {
+            words.forEach(this::embedded);
+            scripts.arguments(words.stream().map(word -> new ShellText.Word(word.text().orElseThrow(), mentions.before(line(word)))).toList());
+        }
+        boolean isList = mapping.textAt("kind").equals("KafkaTopicList");
+        for (Declared.Member member : mapping.members().orElse(List.of())) {
+            String key = member.key().text().orElse("");
+            embedded(member.key());
+            // kubectl keeps a copy of the resource in an annotation.
+            boolean isRead = key.equals("annotations") || (isCommand && COMMAND.contains(key) && member.value().items().isPresent());
+            if (!isRead) {
+                search(member.value(), isList && key.equals("items") ? mapping.textAt("apiVersion") : "");
+            }
+        }
+    }
+
+    /** Topics that are declared in a way that is not read. */
+    private void embedded(Declared value) {
+        String found = value.text().orElse("");
+        if (EMBEDDED.matcher(found).find() && found.contains("kafka.strimzi.io/")) {
+            values.problem(value, "this text has a KafkaTopic inside; move it to a YAML document of its own");
+        } else if (found.startsWith("KAFKA_CREATE_TOPICS")) {
+            values.problem(value, "the topics of KAFKA_CREATE_TOPICS are not read; " + OtherTools.EXPORT);
+        }
+    }
+
+    private static int line(Declared value) {
+        return ((YamlValue) value).node().line();
+    }
+}

@@ -1,0 +1,62 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.topic.yaml;
+
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+
+/**
+ * Finds the lines of commands. Quoting and YAML's folding change the lines of a script, but not the order in which it mentions Kafka's
+ * tools. So a word remembers how many mentions precede it in the file, and that number leads back to the line.
+ */
+final class Mentions {
+    private static final Pattern MENTION = Pattern.compile("kafka-topics|kafka-configs|--create|topic create");
+
+    private final String file;
+    private final int[] lines;
+
+    Mentions(String file, String text) {
+        this.file = file;
+        this.lines = offsets(text);
+        int line = 1;
+        int offset = 0;
+        for (int index = 0; index < lines.length; index++) {
+            for (; offset < lines[index]; offset++) {
+                line += text.charAt(offset) == '\n' ? 1 : 0;
+            }
+            lines[index] = line;
+        }
+    }
+
+    static boolean areIn(String text) {
+        return MENTION.matcher(text).find();
+    }
+
+    static int[] offsets(String text) {
+        return MENTION.matcher(text).results().mapToInt(MatchResult::start).toArray();
+    }
+
+    /** How many of the sorted numbers are below a limit. */
+    static int countBelow(int[] sorted, int limit) {
+        int low = 0;
+        int high = sorted.length;
+        while (low < high) {
+            int middle = (low + high) >>> 1;
+            if (sorted[middle] < limit) {
+                low = middle + 1;
+            } else {
+                high = middle;
+            }
+        }
+        return low;
+    }
+
+    /** How many mentions precede a line. */
+    int before(int line) {
+        return countBelow(lines, line);
+    }
+
+    /** The place of the mention that has so many before it. */
+    String place(int before) {
+        return file + ":" + (lines.length == 0 ? 1 : lines[Math.min(before, lines.length - 1)]);
+    }
+}

@@ -1,0 +1,73 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.topic.yaml;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** Translates Strimzi's {@code KafkaTopic} resources into the topics of a policy document. */
+final class StrimziTopics {
+    private static final Set<String> SPEC = Set.of("topicName", "partitions", "replicas", "config");
+    private static final Set<String> NOTHING = Set.of("", "null", "~");
+
+    private final DeclarationReader values;
+    private final List<Declared> topics = new ArrayList<>();
+    private String cluster = "";
+
+    StrimziTopics(DeclarationReader values) {
+        this.values = values;
+    }
+
+    List<Declared> topics() {
+        return topics;
+    }
+
+    void read(Declared resource) {
+        sameCluster(resource);
+        Map<String, Declared> spec = new LinkedHashMap<>(present(resource.at("spec"))
+                .map(found -> values.mapping(found, "the spec of a KafkaTopic", SPEC))
+                .orElse(Map.of()));
+        Optional<Declared> name = present(resource.at("spec", "topicName")).or(() -> resource.at("metadata", "name"));
+        if (name.isEmpty()) {
+            values.problem(resource, "a KafkaTopic needs metadata.name or spec.topicName");
+            return;
+        }
+        spec.values().removeIf(value -> present(Optional.of(value)).isEmpty());
+        List<Declared.Member> words = new ArrayList<>(List.of(Translated.member("name", name.get())));
+        Optional.ofNullable(spec.get("partitions")).ifPresent(count -> words.add(Translated.member("partitions", count)));
+        // The operator leaves an omitted factor to the brokers.
+        words.add(Translated.member("replicationFactor", spec.getOrDefault("replicas", Translated.text(resource.place(), "default"))));
+        Optional.ofNullable(spec.get("config")).ifPresent(config -> words.add(Translated.member("configs", configs(config))));
+        topics.add(Translated.mapping(resource.place(), words));
+    }
+
+    private void sameCluster(Declared resource) {
+        String own = resource.textAt("metadata", "labels", "strimzi.io/cluster");
+        if (cluster.isEmpty()) {
+            cluster = own;
+        } else if (!own.isEmpty() && !own.equals(cluster)) {
+            values.problem(resource, "this KafkaTopic is for cluster " + own + ", an earlier one for " + cluster
+                    + "; keep one file for each cluster");
+        }
+    }
+
+    /** The operator joins a list with commas. */
+    private Declared configs(Declared config) {
+        List<Declared.Member> configs = new ArrayList<>();
+        values.mapping(config, "config", Set.of()).forEach((key, value) -> configs.add(Translated.member(
+                key,
+                value.items()
+                        .map(items -> items.stream().flatMap(item -> values.text(item, key).stream()).collect(Collectors.joining(",")))
+                        .map(text -> Translated.text(value.place(), text))
+                        .orElse(value))));
+        return Translated.mapping(config.place(), configs);
+    }
+
+    private static Optional<Declared> present(Optional<Declared> value) {
+        return value.filter(found -> found.text().filter(NOTHING::contains).isEmpty());
+    }
+}

@@ -1,0 +1,203 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.topic.yaml;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class ImportsTest {
+    private static final String TOPIC = """
+            apiVersion: kafka.strimzi.io/v1
+            kind: KafkaTopic
+            metadata: {name: orders}
+            spec: {partitions: 6, replicas: 3, config: {retention.ms: 86400000}}
+            """;
+    private static final String ORDERS = "{topics: [{name: orders, partitions: 6, replicationFactor: 3, retention: 1d}]}";
+    private static final String CREATE =
+            "kafka-topics --create --topic orders --partitions 6 --replication-factor 3 --config retention.ms=86400000";
+
+    @Test
+    void aKafkaTopicIsADeclaredTopic() {
+        assertSame(TOPIC, "f.yaml", ORDERS);
+    }
+
+    @Test
+    void topicsAreFoundInListsAndBesideOtherKinds() {
+        assertSame("""
+                apiVersion: rbac.authorization.k8s.io/v1
+                kind: Role
+                metadata: {ownerReferences: [{apiVersion: kafka.strimzi.io/v1, kind: KafkaTopic, name: x}]}
+                rules: []
+                ---
+                apiVersion: v1
+                kind: List
+                items:
+                  - apiVersion: kafka.strimzi.io/v1beta2
+                    kind: KafkaTopic
+                    metadata: {name: a-1}
+                    spec: {topicName: A_1, partitions: 2, config: {cleanup.policy: [compact, delete]}}
+                    status: {topicName: A_1}
+                ---
+                apiVersion: kafka.strimzi.io/v1
+                kind: KafkaTopicList
+                items: [{metadata: {name: b}, spec: {replicas: 2, config: }}, {metadata: {name: c}}]
+                ---
+                rules: {minReplicationFactor: 2}
+                """, "f.yaml", """
+                rules: {minReplicationFactor: 2}
+                topics:
+                  - {name: A_1, partitions: 2, replicationFactor: default, cleanupPolicy: 'compact,delete'}
+                  - {name: b, replicationFactor: 2}
+                  - {name: c, replicationFactor: default}
+                """);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            partitions: 6    | partition: 6           | f.yaml:4: the spec of a KafkaTopic has no 'partition'
+            replicas: 3      | replicas: three        | f.yaml:4: replicationFactor must be a whole number
+            {name: orders}   | {}                     | f.yaml:1: a KafkaTopic needs metadata.name
+            kafka.strimzi.io | platform.confluent.com | f.yaml:1: found a KafkaTopic of apiVersion 'platform.confluent.com/v1'
+            kafka.strimzi.io | kafka.jikkou.io        | f.yaml:1: this looks like a file of Jikkou
+            kind: KafkaTopic | kind: Kafka            | f.yaml:1: found no KafkaTopic
+            kind: KafkaTopic | {{- if .Values.on }}   | f.yaml:2: this is a template
+            """)
+    void aResourceThatCannotBeReadIsRefused(String place, String replacement, String problem) {
+        assertThat(problems(TOPIC.replace(place, replacement), "f.yaml")).singleElement().asString().startsWith(problem);
+    }
+
+    @Test
+    void topicsOfTwoClustersAreNotMixed() {
+        String labelled = TOPIC.replace("{name: orders}", "{name: X, labels: {strimzi.io/cluster: X}}");
+
+        assertThat(problems(labelled.replace("X", "a") + "---\n" + labelled.replace("X", "b"), "f.yaml"))
+                .containsExactly("f.yaml:6: this KafkaTopic is for cluster b, an earlier one for a; keep one file for each cluster");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {
+        "CREATE",
+        "\uFEFF#!/bin/sh\r\n# it's kafka-topics --create --topic old\r\nCREATE \\\r\n  --if-not-exists\r\n",
+        "docker exec \"$NAME\" $HOME/bin/CREATE --bootstrap-server \"${B:-a:1}\" >/dev/null 2>&1 || true",
+        "docker exec kafka-topics bash -ec -a 'cub ready $(host \"a)\") && CREATE'",
+        "ssh host \"CREATE\"",
+        "docker exec -i k sh <<-'EOF'\n\tCREATE\n\tEOF\necho done",
+        "echo 'kafka-topics --create --topic hint'; cat <<EOF\nkafka-topics --create --topic usage\nEOF\nCREATE",
+        "until CREATE; do sleep 1; done; CREATE; kafka-topics --describe --topic $T",
+        "if [ -z \"$(kafka-topics --list | grep orders)\" ]; then CREATE; fi",
+        "if [ -z \"$B\" ]; then exit 1; fi; case $1 in a) ;; esac; useradd --create-home $U; CREATE",
+        "kafka-topics --delete --topic orders; CREATE; kafka-configs --alter --entity-type users",
+        "kafka-topics.sh --topic=\"orders\" -create --partition 6 --replication-factor='3' --config \"retention.ms\"=86400000"
+    })
+    void aLiteralCommandIsADeclaredTopic(String script) {
+        assertSame(script.replace("CREATE", CREATE), "topics", ORDERS);
+    }
+
+    @Test
+    void whatACommandOmitsIsLeftToTheCluster() {
+        assertSame("kafka-topics --create --topic a", "f.sh", "topics: {a: {replicationFactor: default}}");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '@', quoteCharacter = '^', textBlock = """
+            for t in a b; do kafka-topics --create --topic $t; done       @ needs a shell: it has $t
+            kafka-topics --create --topic a --partitions $(nproc --all)   @ it has $(nproc --all)
+            kafka-topics --create --topic `cat name`                      @ it has `cat name`
+            kafka-topics --create --topic a $MORE                         @ it has $MORE
+            kt() { kafka-topics --bootstrap-server b "$1"; }              @ it has $1
+            $KT --create "$1"                                             @ needs a shell
+            OUT=$(kafka-topics --create --topic a)                        @ needs a shell
+            echo "$(kafka-topics --create --topic a)"                     @ needs a shell
+            echo kafka-topics --create --topic a | sh                     @ needs a shell
+            cat names | xargs -I T kafka-topics --create --topic T        @ needs a shell
+            [ -n "$DEV" ] && kafka-topics --create --topic a              @ under a condition
+            if test -f x; then :; else kafka-topics --create --topic a; fi @ under a condition
+            case $1 in dev) kafka-topics --create --topic a;; esac        @ under a condition
+            kafka-topics --create --topic a --replica-assignment 1:2      @ cannot place replicas
+            kafka-topics --create --topic a --topic b                     @ needs one --topic
+            kafka-topics --create --topic <name> --partitions 1           @ Did not declare topic ''
+            kafka-topics --create --topic a --config compact              @ needs key=value
+            kafka-topics --create --topic a --partitons 3                 @ cannot read the argument '--partitons'
+            kafka-topics --create --topic a~  --partitions 3              @ end the line before it with a backslash
+            kafka-topics --create --topic orders --partitions 1           @ is declared in f.sh:1 already
+            kafka-topics --alter --topic orders --partitions 9            @ changes a topic after its creation
+            kafka-configs --alter --topic orders --add-config a=b         @ changes a topic after its creation
+            kafka-topics --delete --topic orders                          @ may remove a topic
+            rpk topic create a                                            @ only kafka-topics --create is read
+            kubectl apply -f - <<< '{apiVersion: kafka.strimzi.io/v1, kind: KafkaTopic}' @ has a KafkaTopic inside
+            """)
+    void noTopicIsDroppedInSilence(String line, String problem) {
+        assertThat(problems(CREATE + "\n\n" + line.replace('~', '\n'), "f.sh"))
+                .singleElement()
+                .asString()
+                .startsWith("f.sh:3: ")
+                .contains(problem);
+    }
+
+    @Test
+    void aBrokenOrHugeScriptIsRefused() {
+        assertThat(problems("echo it's\n" + CREATE, "f.sh")).singleElement().asString().contains("not closed");
+        assertThat(problems(CREATE + " ".repeat(3 << 20), "f.sh")).singleElement().asString().contains("more than");
+        assertThat(problems("sh <<A\n".repeat(5_000) + CREATE, "f.sh")).singleElement().asString().contains("nested");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {
+        "kind: Job\nspec:\n  containers:\n    - command: [sh, -c]\n      args:\n        - |\n          set -e\n          CREATE\n",
+        "kind: Job\nspec:\n  command: [kafka-topics.sh, --create, --topic, orders]\n"
+                + "  args: [--partitions, 6, --replication-factor=3, --config, retention.ms=86400000]\n",
+        "kind: ConfigMap\ndata:\n  init.sh: |\n    CREATE\n",
+        "services:\n  init:\n    entrypoint: [/bin/sh, -c]\n    command: |\n      \"\n      # wait\n      CREATE\n      \"\n",
+        "services:\n  kafka-topics:\n    command: >\n      bash -c 'sleep 5 &&\n      CREATE'\n"
+    })
+    void commandsAreFoundInJobsAndServices(String yaml) {
+        assertSame(yaml.replace("CREATE", CREATE), "class path resource [job.yaml]", ORDERS);
+    }
+
+    @Test
+    void problemsInAJobHaveTheLinesOfTheFile() {
+        assertThat(problems("""
+                # runs kafka-topics --create
+                kind: Job
+                spec:
+                  env: [{name: KAFKA_CREATE_TOPICS, value: 'c:1:1'}]
+                  args:
+                    - >
+                      kafka-topics --create --topic a &&
+                      sleep 1 &&
+                      kafka-topics --create --topic $(NAME)
+                """, "f.yaml")).map(problem -> problem.substring(0, 9)).containsExactlyInAnyOrder("f.yaml:4:", "f.yaml:9:");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            {meta: {name: a, cluster: b}, spec: {partitions: 3}}    | topicctl
+            topics: {a: {partitions: 3, replication: 3}}            | kafka-gitops
+            services: {shop: {type: application, produces: [a]}}    | kafka-gitops
+            resource "kafka_topic" "a" {~  name = "a"~}             | Terraform
+            resource "kafka_topic" "a" {~  config = {a: 1, b: 2}~}  | Terraform
+            """)
+    void filesOfOtherToolsPointToTheExport(String text, String tool) {
+        assertThat(problems(text.replace('~', '\n'), "f")).singleElement().asString().contains("a file of " + tool, "export-topics");
+    }
+
+    @Test
+    void aPolicyFileThatMentionsTheToolStaysOne() {
+        assertSame("# was: " + CREATE + "\n" + "x-old: " + CREATE + "\ntopics: {a: }", "f", "topics: [{name: a}]");
+        assertThat(problems("kind: Policy\ntopics: {a: }", "f")).singleElement().asString().contains("has no 'kind'");
+    }
+
+    private static void assertSame(String text, String name, String policy) {
+        assertThat(TopicPolicyFile.format(ClusterPolicyFile.parse(text, name).topics()))
+                .isEqualTo(TopicPolicyFile.format(TopicPolicyFile.parse(policy, "expected.yaml")));
+    }
+
+    private static List<String> problems(String text, String name) {
+        return assertThrows(TopicPolicyFileException.class, () -> TopicPolicyFile.parse(text, name)).problems();
+    }
+}
