@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.backup;
 
+import org.apache.kafka.common.acl.AclBinding;
+import java.util.ArrayList;
+import java.util.HashMap;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import io.quorate.cluster.ClusterFeatures;
@@ -18,59 +21,91 @@ import java.util.function.Function;
 
 /** Reads what {@link BackupWriter} writes, and says where a document differs from that. */
 final class BackupReader {
-    private static final JsonFactory JSON = new JsonFactory();
+    private static final JsonFactory JSON = JsonTree.parsers().build();
+
+    /** Everything that grows with a cluster is translated as it is read, so the document is never in memory as a tree. */
+    private static final Map<String, Function<JsonTree, ?>> PARTS = parts();
 
     private BackupReader() {}
+
+    private static Map<String, Function<JsonTree, ?>> parts() {
+        Map<String, Function<JsonTree, ?>> parts = new HashMap<>();
+        List<String> sections = new ArrayList<>(List.of(
+                "features", "brokers", "topics", "groups", "groups.content.*.offsets", "acls", "quotas", "scramUsers"));
+        for (ConfigScope scope : ConfigScope.values()) {
+            sections.add(scope.section());
+            parts.put(scope.section() + ".content.*", ContentReader::configs);
+        }
+        sections.forEach(section -> parts.put(section + ".gaps.[]", BackupReader::gap));
+        parts.put("schemaVersion", BackupReader::version);
+        parts.put("topics.content.*", ContentReader::topic);
+        parts.put("topics.content.*.partitions.*", ContentReader::replicas);
+        parts.put("groups.content.*", ContentReader::group);
+        parts.put("groups.content.*.offsets.content.[]", ContentReader::offset);
+        parts.put("acls.content.[]", ContentReader::acl);
+        parts.put("quotas.content.[]", ContentReader::quota);
+        parts.put("scramUsers.content.*", ContentReader::iterations);
+        return Map.copyOf(parts);
+    }
 
     static ClusterBackup read(Path file) {
         try (InputStream in = TextFile.open(file);
                 JsonParser json = JSON.createParser(in)) {
-            return backup(JsonTree.parse(json));
+            return backup(JsonTree.parse(json, PARTS));
         } catch (IOException | IllegalArgumentException e) {
             throw BackupException.notRead(file, e);
         }
     }
 
-    private static ClusterBackup backup(JsonTree document) {
-        int version = document.get("schemaVersion").integer();
+    private static long version(JsonTree field) {
+        int version = field.integer();
         if (version != BackupWriter.SCHEMA_VERSION) {
             throw new IllegalArgumentException("schemaVersion is " + version + ", and this Quorate knows "
                     + BackupWriter.SCHEMA_VERSION + " only");
         }
+        return version;
+    }
+
+    private static ClusterBackup backup(JsonTree document) {
+        version(document.get("schemaVersion"));
         ClusterBackup.Builder backup = ClusterBackup.builder(
                         document.get("clusterId").text(),
                         document.get("observedAt").parse(Instant::parse, "a time"))
                 .features(section(
                         document.get("features"), levels -> new ClusterFeatures(levels.fields(JsonTree::integer))))
                 .racks(section(document.get("brokers"), ContentReader::racks))
-                .topics(fields(document.get("topics"), ContentReader::topic));
+                .topics(fields(document.get("topics"), TopicBackup.class));
         for (ConfigScope scope : ConfigScope.values()) {
-            backup.configs(scope, fields(document.get(scope.section()), ContentReader::configs));
+            backup.configs(scope, fields(document.get(scope.section()), ConfigBackup.class));
         }
-        return backup.groups(fields(document.get("groups"), ContentReader::group))
+        return backup.groups(fields(document.get("groups"), GroupBackup.class))
                 .access(new AccessBackup(
-                        elements(document.get("acls"), ContentReader::acl),
-                        elements(document.get("quotas"), ContentReader::quota),
-                        fields(document.get("scramUsers"), user -> user.fields(JsonTree::integer))))
+                        elements(document.get("acls"), AclBinding.class),
+                        elements(document.get("quotas"), QuotaBackup.class),
+                        section(document.get("scramUsers"), users -> users.fields(user -> user.translated(ContentReader.Iterations.class).byMechanism()))))
                 .build();
     }
 
-    private static <T> Observed<Map<String, T>> fields(JsonTree section, Function<JsonTree, T> translate) {
-        return section(section, content -> content.fields(translate));
+    private static <T> Observed<Map<String, T>> fields(JsonTree section, Class<T> type) {
+        return section(section, content -> content.fields(part -> part.translated(type)));
     }
 
-    private static <T> Observed<List<T>> elements(JsonTree section, Function<JsonTree, T> translate) {
-        return section(section, content -> content.list(translate));
+    private static <T> Observed<List<T>> elements(JsonTree section, Class<T> type) {
+        return section(section, content -> content.list(part -> part.translated(type)));
+    }
+
+    private static Gap gap(JsonTree gap) {
+        return new Gap(
+                gap.get("subject").text(),
+                gap.get("kind").parse(Gap.Kind::valueOf, "a kind of gap"),
+                gap.get("cause").text());
     }
 
     static <T> Observed<T> section(JsonTree section, Function<JsonTree, T> translate) {
         SectionStatus status =
                 section.get("status").parse(SectionStatus::valueOf, "OK, PARTIAL, NOT_AVAILABLE or DENIED");
         List<Gap> gaps = section.get("gaps")
-                .list(gap -> new Gap(
-                        gap.get("subject").text(),
-                        gap.get("kind").parse(Gap.Kind::valueOf, "a kind of gap"),
-                        gap.get("cause").text()));
+                .list(gap -> gap.translated(Gap.class));
         if (status.hasContent() != section.get("content").isThere()) {
             throw new IllegalArgumentException(section.path() + " says " + status + " and has "
                     + (status.hasContent() ? "no content" : "content"));

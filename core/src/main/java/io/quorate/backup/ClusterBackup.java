@@ -165,7 +165,7 @@ public record ClusterBackup(
     }
 
     /**
-     * Reads a backup.
+     * Reads a backup of any size, as a stream. {@code docs/limits.md} says how much heap the result takes.
      *
      * @param file one that {@link #writeTo} has written
      * @return an equal backup

@@ -25,7 +25,24 @@ import org.apache.kafka.common.resource.ResourceType;
 
 /** Reads what {@link ContentWriter} writes. */
 final class ContentReader {
+    /** The replicas of a partition. */
+    record Replicas(List<Integer> nodes) {}
+
+    /** An element of a group's offsets. */
+    record Offset(TopicPartition partition, OffsetBackup offset) {}
+
+    /** The credentials of a SCRAM user. */
+    record Iterations(Map<String, Integer> byMechanism) {}
+
     private ContentReader() {}
+
+    static Replicas replicas(JsonTree replicas) {
+        return new Replicas(List.copyOf(replicas.list(JsonTree::integer)));
+    }
+
+    static Iterations iterations(JsonTree user) {
+        return new Iterations(user.fields(JsonTree::integer));
+    }
 
     static Map<Integer, Optional<String>> racks(JsonTree brokers) {
         return brokers.fields(Integer::valueOf, "a node id", broker -> broker.optional("rack", JsonTree::text));
@@ -33,7 +50,7 @@ final class ContentReader {
 
     static TopicBackup topic(JsonTree topic) {
         Map<String, List<Integer>> byIndex =
-                topic.get("partitions").fields(replicas -> replicas.list(JsonTree::integer));
+                topic.get("partitions").fields(replicas -> replicas.translated(Replicas.class).nodes());
         List<List<Integer>> inOrder = new ArrayList<>();
         for (int index = 0; index < byIndex.size(); index++) {
             List<Integer> replicas = byIndex.get(String.valueOf(index));
@@ -68,17 +85,17 @@ final class ContentReader {
 
     private static Map<TopicPartition, OffsetBackup> offsets(JsonTree offsets) {
         Map<TopicPartition, OffsetBackup> all = new HashMap<>();
-        for (JsonTree one : offsets.list(Function.identity())) {
-            TopicPartition partition = new TopicPartition(
-                    one.get("topic").text(), one.get("partition").integer());
-            if (all.put(partition, offset(one)) != null) {
-                throw new IllegalArgumentException(one.path() + " is about " + partition + ", which was there before");
+        for (Offset one : offsets.list(element -> element.translated(Offset.class))) {
+            if (all.put(one.partition(), one.offset()) != null) {
+                throw new IllegalArgumentException(offsets.path() + ".[" + all.size() + "] is about " + one.partition()
+                        + ", which was there before");
             }
         }
         return all;
     }
 
-    private static OffsetBackup offset(JsonTree one) {
+    static Offset offset(JsonTree one) {
+        TopicPartition partition = new TopicPartition(one.get("topic").text(), one.get("partition").integer());
         CommittedOffset commit = new CommittedOffset(
                 one.get("offset").number(),
                 one.optional("leaderEpoch", JsonTree::integer),
@@ -86,7 +103,7 @@ final class ContentReader {
         Optional<LogRange> log = one.optional("logStart", JsonTree::number)
                 .map(start -> new LogRange(start, one.get("logEnd").number()));
         Optional<Instant> time = one.optional("recordTime", at -> at.parse(Instant::parse, "a time"));
-        return new OffsetBackup(commit, time, log);
+        return new Offset(partition, new OffsetBackup(commit, time, log));
     }
 
     static AclBinding acl(JsonTree acl) {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.internal;
 
-import java.io.BufferedReader;
+import java.io.InputStream;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.ByteBuffer;
@@ -13,7 +13,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
-import java.util.zip.CRC32;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,7 +22,6 @@ import org.jspecify.annotations.Nullable;
  * <p>For one owner at a time: the directory is locked until it is closed. For one thread at a time.
  */
 public final class JournalFile implements AutoCloseable {
-    private static final int CHECKSUM = 8;
     private static final int BLOCK = 1 << 16;
 
     private final Path file;
@@ -121,66 +119,13 @@ public final class JournalFile implements AutoCloseable {
 
     /** Reads all whole lines of a file; where there is no file there are none. */
     public static void read(Path file, Failure failure, Reader reader) {
-        Lines lines = new Lines(file, failure, reader);
-        try (BufferedReader text = Files.newBufferedReader(file)) {
-            StringBuilder line = new StringBuilder();
-            char[] buffer = new char[BLOCK];
-            for (int length = text.read(buffer); length >= 0; length = text.read(buffer)) {
-                int from = 0;
-                for (int i = 0; i < length; i++) {
-                    if (buffer[i] == '\n') {
-                        lines.next(line.append(buffer, from, i - from).toString());
-                        line.setLength(0);
-                        from = i + 1;
-                    }
-                }
-                line.append(buffer, from, length - from);
-            }
+        try (InputStream in = Files.newInputStream(file)) {
+            new JournalLines(file, failure, reader).read(in);
         } catch (NoSuchFileException e) {
             return;
         } catch (IOException e) {
             throw failure.because("Did not read the journal " + file + ": " + e + ".", e);
         }
-    }
-
-    private static final class Lines {
-        private final Path file;
-        private final Failure failure;
-        private final Reader reader;
-        private int number;
-        private boolean checked;
-
-        private Lines(Path file, Failure failure, Reader reader) {
-            this.file = file;
-            this.failure = failure;
-            this.reader = reader;
-        }
-
-        /** The first release wrote reassignments without checksums; what it began, a later one continues with. */
-        private void next(String line) {
-            number++;
-            String where = "line " + number + " of " + file;
-            if (!checked && line.startsWith("{")) {
-                reader.read(line, where);
-                return;
-            }
-            checked = true;
-            String text = line.substring(Math.min(line.length(), CHECKSUM + 1));
-            if (!line.equals(checksum(text) + " " + text)) {
-                throw failure.because(
-                        "Did not read the journal: " + where
-                                + " is damaged, its checksum is wrong. Restore the file from a"
-                                + " copy, or move it away and start again from what the cluster shows.",
-                        null);
-            }
-            reader.read(text, where);
-        }
-    }
-
-    private static String checksum(String text) {
-        CRC32 crc = new CRC32();
-        crc.update(text.getBytes(StandardCharsets.UTF_8));
-        return String.format("%08x", crc.getValue());
     }
 
     /** Reads all lines, also those of earlier owners. */
@@ -197,8 +142,7 @@ public final class JournalFile implements AutoCloseable {
                     null);
         }
         StringBuilder lines = new StringBuilder();
-        texts.forEach(
-                text -> lines.append(checksum(text)).append(' ').append(text).append('\n'));
+        texts.forEach(text -> lines.append(JournalLines.line(text)).append('\n'));
         ByteBuffer bytes = ByteBuffer.wrap(lines.toString().getBytes(StandardCharsets.UTF_8));
         try {
             while (bytes.hasRemaining()) {

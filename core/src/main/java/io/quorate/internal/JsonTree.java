@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.internal;
 
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.core.JsonFactoryBuilder;
+import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
 import java.io.IOException;
 import java.time.DateTimeException;
 import java.util.ArrayList;
@@ -25,50 +27,37 @@ public record JsonTree(String path, @Nullable Object value) {
     /**
      * Reads the whole document.
      *
-     * @throws IllegalArgumentException if it has a field twice, or more after its end
+     * @throws IllegalArgumentException if it has a field twice, has more after its end, or is too large or too deep
      * @throws IOException if it is not JSON, or cannot be read
      */
     public static JsonTree parse(JsonParser json) throws IOException {
-        JsonTree document = new JsonTree("", value(json, json.nextToken()));
-        if (json.nextToken() != null) {
-            throw new Wrong("there is more after its end", null);
-        }
-        return document;
+        return parse(json, Map.of());
     }
 
-    private static @Nullable Object value(JsonParser json, @Nullable JsonToken token) throws IOException {
-        if (token == null) {
-            return null;
-        }
-        return switch (token) {
-            case START_OBJECT -> fields(json);
-            case START_ARRAY -> elements(json);
-            case VALUE_NUMBER_INT -> json.getLongValue();
-            case VALUE_NUMBER_FLOAT -> json.getDoubleValue();
-            case VALUE_STRING -> json.getText();
-            case VALUE_TRUE, VALUE_FALSE -> json.getBooleanValue();
-            default -> null;
-        };
+    /**
+     * Reads a document of any size, by translating its parts as soon as they end. {@link #translated} returns the results, or
+     * throws what the first translator that failed has thrown.
+     *
+     * @param translators by path, such as {@code topics.content.*} for each field or {@code acls.content.[]} for each element
+     */
+    public static JsonTree parse(JsonParser json, Map<String, Function<JsonTree, ?>> translators) throws IOException {
+        return new JsonTree("", new JsonReader(json, translators).document());
     }
 
-    private static Map<String, @Nullable Object> fields(JsonParser json) throws IOException {
-        Map<String, @Nullable Object> fields = new LinkedHashMap<>();
-        while (json.nextToken() == JsonToken.FIELD_NAME) {
-            String name = json.currentName();
-            if (fields.containsKey(name)) {
-                throw new Wrong("the field " + name + " is there twice", null);
-            }
-            fields.put(name, value(json, json.nextToken()));
-        }
-        return fields;
+    /** Begins a factory of parsers whose limits do not depend on the version of Jackson or on an application's defaults. */
+    public static JsonFactoryBuilder parsers() {
+        return new JsonFactoryBuilder()
+                .disable(JsonFactory.Feature.FAIL_ON_SYMBOL_HASH_OVERFLOW)
+                .streamReadConstraints(StreamReadConstraints.builder()
+                        .maxNestingDepth(JsonReader.DEPTH + 1)
+                        .maxStringLength(JsonReader.CHARACTERS)
+                        .maxNameLength(1 << 20)
+                        .build());
     }
 
-    private static List<@Nullable Object> elements(JsonParser json) throws IOException {
-        List<@Nullable Object> elements = new ArrayList<>();
-        for (JsonToken next = json.nextToken(); next != JsonToken.END_ARRAY; next = json.nextToken()) {
-            elements.add(value(json, next));
-        }
-        return elements;
+    /** What a translator of {@link #parse(JsonParser, Map)} has made of this. */
+    public <T> T translated(Class<T> type) {
+        return as(type, "a " + type.getSimpleName());
     }
 
     /** The field of an object, which may have no value. */
@@ -182,6 +171,9 @@ public record JsonTree(String path, @Nullable Object value) {
     }
 
     private <T> T as(Class<T> type, String what) {
+        if (value instanceof IllegalArgumentException failure) {
+            throw failure;
+        }
         if (!type.isInstance(value)) {
             throw wrong(what, null);
         }
@@ -189,7 +181,10 @@ public record JsonTree(String path, @Nullable Object value) {
     }
 
     private Wrong wrong(String what, @Nullable Exception cause) {
-        return new Wrong(place() + " is not " + what + " but " + value, cause);
+        String found = String.valueOf(value);
+        return new Wrong(
+                place() + " is not " + what + " but " + (found.length() > 200 ? found.substring(0, 200) + "..." : found),
+                cause);
     }
 
     private String place() {

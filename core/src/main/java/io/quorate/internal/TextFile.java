@@ -1,8 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.internal;
 
+import io.quorate.internal.yaml.YamlLimits;
+import java.nio.charset.CoderResult;
+import java.nio.charset.CharsetDecoder;
+import java.io.InputStreamReader;
+import java.util.regex.Pattern;
+import java.util.Optional;
 import java.io.BufferedInputStream;
-import java.io.ByteArrayInputStream;
 import java.io.CharConversionException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -19,20 +24,46 @@ import java.nio.file.Path;
 public final class TextFile {
     private static final char MARK = '\uFEFF';
 
+    /** No text that is read whole is larger: see {@code docs/limits.md}. */
+    private static final int MOST_BYTES = 32 << 20;
+
+    private static final int MOST_CHARACTERS = YamlLimits.CONFIGURATION.characters();
+    private static final int MOST_LINES = 400_000;
+    private static final Pattern LINE_END = Pattern.compile("\\R");
+
     private TextFile() {}
+
+    /** What is wrong with the size of a file of settings or a manifest, if anything. */
+    public static Optional<String> tooLarge(String text) {
+        if (text.length() > MOST_CHARACTERS) {
+            return Optional.of("it has more than " + MOST_CHARACTERS + " characters");
+        }
+        return LINE_END.matcher(text).results().skip(MOST_LINES).findAny().map(any -> "it has more than " + MOST_LINES + " lines");
+    }
+
+    /** The size is not asked for, because a pipe or a device has none. */
+    private static byte[] bytes(Path file) throws IOException {
+        try (InputStream in = Files.newInputStream(file)) {
+            byte[] bytes = in.readNBytes(MOST_BYTES);
+            if (in.read() >= 0) {
+                throw new CharConversionException("the file has more than " + MOST_BYTES + " bytes");
+            }
+            return bytes;
+        }
+    }
 
     /**
      * Reads a file.
      *
-     * @throws CharConversionException if it is in another encoding; its message says where, and what to do
+     * @throws CharConversionException if it is in another encoding or larger than 32 MiB; its message says where, and what to do
      */
     public static String read(Path file) throws IOException {
-        return text(Files.readAllBytes(file));
+        return text(bytes(file));
     }
 
     /** Reads a file for {@link java.util.Properties}: what is not in UTF-8 is in ISO-8859-1. */
     public static String readProperties(Path file) throws IOException {
-        byte[] bytes = Files.readAllBytes(file);
+        byte[] bytes = bytes(file);
         try {
             return text(bytes);
         } catch (CharConversionException e) {
@@ -42,7 +73,7 @@ public final class TextFile {
 
     /** Reads a file of another program: what is not in UTF-8 or UTF-16 becomes U+FFFD, so that the rest can be looked at. */
     public static String readAllOfIt(Path file) throws IOException {
-        byte[] bytes = Files.readAllBytes(file);
+        byte[] bytes = bytes(file);
         try {
             return text(bytes);
         } catch (CharConversionException e) {
@@ -58,9 +89,8 @@ public final class TextFile {
             byte[] start = in.readNBytes(4);
             in.reset();
             if (isUtf16(start)) {
-                try (in) {
-                    return new ByteArrayInputStream(text(in.readAllBytes()).getBytes(StandardCharsets.UTF_8));
-                }
+                in.skipNBytes(new String(start, charset(start)).charAt(0) == MARK ? 2 : 0);
+                return new Utf8Stream(new InputStreamReader(in, charset(start).newDecoder()));
             }
             in.skipNBytes(utf8Mark(start));
             return in;
@@ -92,15 +122,19 @@ public final class TextFile {
     private static String text(byte[] bytes) throws CharConversionException {
         Charset charset = charset(bytes);
         ByteBuffer in = ByteBuffer.wrap(bytes);
-        CharBuffer text = CharBuffer.allocate(bytes.length);
-        if (charset.newDecoder().decode(in, text, true).isError()) {
+        CharsetDecoder decoder = charset.newDecoder();
+        CharBuffer block = CharBuffer.allocate(8_192);
+        CoderResult result;
+        do {
+            result = decoder.decode(in, block.clear(), true);
+        } while (result.isOverflow());
+        if (result.isError()) {
             throw new CharConversionException("line " + line(bytes, in.position()) + " is not in " + charset
                     + ", but perhaps in Windows-1252 or ISO-8859-1. Save the file as UTF-8");
         }
-        text.flip();
-        return !text.isEmpty() && text.charAt(0) == MARK
-                ? text.subSequence(1, text.length()).toString()
-                : text.toString();
+        int mark = utf8Mark(bytes);
+        String text = new String(bytes, mark, bytes.length - mark, charset);
+        return mark == 0 && !text.isEmpty() && text.charAt(0) == MARK ? text.substring(1) : text;
     }
 
     private static int line(byte[] bytes, int end) {

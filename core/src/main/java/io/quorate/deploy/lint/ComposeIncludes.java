@@ -1,6 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.deploy.lint;
 
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -12,18 +17,33 @@ final class ComposeIncludes {
 
     /** Moves what is included to the file that includes it, and names what is not among the files. */
     static void join(Map<String, List<Yaml>> parts, Manifests found) {
+        Map<String, Set<String>> joined = new HashMap<>();
         for (String file : List.copyOf(parts.keySet())) {
-            for (Yaml name : included(parts.getOrDefault(file, List.of()))) {
-                Optional<String> given = parts.keySet().stream()
-                        .filter(other -> !other.equals(file) && PathNames.same(other, name.textOr("")))
-                        .findFirst();
-                if (given.isPresent()) {
-                    parts.getOrDefault(file, new ArrayList<>()).addAll(parts.remove(given.get()));
-                } else {
-                    found.notRead(
-                            name.place(),
-                            "it includes " + name.textOr("") + ", which is not among the files. Add that file, too");
-                }
+            if (parts.containsKey(file)) {
+                join(file, parts, found, joined);
+            }
+        }
+    }
+
+    /** Follows includes of includes. Each file is taken once, so a circle ends. */
+    private static void join(String file, Map<String, List<Yaml>> parts, Manifests found, Map<String, Set<String>> joined) {
+        List<Yaml> own = parts.getOrDefault(file, new ArrayList<>());
+        Set<String> taken = joined.computeIfAbsent(file, any -> new HashSet<>());
+        Deque<Yaml> names = new ArrayDeque<>(included(own));
+        for (Yaml name = names.poll(); name != null; name = names.poll()) {
+            String wanted = name.textOr("");
+            Optional<String> given = parts.keySet().stream()
+                    .filter(other -> !other.equals(file) && PathNames.same(other, wanted))
+                    .findFirst();
+            if (given.isPresent()) {
+                List<Yaml> documents = parts.remove(given.get());
+                own.addAll(documents);
+                names.addAll(included(documents));
+                taken.addAll(joined.getOrDefault(given.get(), Set.of()));
+                taken.addAll(List.of(file, given.get()));
+            } else if (taken.stream().noneMatch(other -> PathNames.same(other, wanted))) {
+                found.notRead(
+                        name.place(), "it includes " + wanted + ", which is not among the files. Add that file, too");
             }
         }
     }

@@ -11,6 +11,8 @@ import java.util.Set;
 
 /** Recovers nodes from what Compose starts, with the files of properties and variables that it refers to. */
 final class ComposeReader {
+    private static final int MOST_EXTENDS = 100;
+
     private final Manifests found;
     private final ComposeProject project;
     private final ComposeVariables variables;
@@ -18,7 +20,7 @@ final class ComposeReader {
     ComposeReader(Manifests found, ComposeProject project, Map<String, List<Setting>> files) {
         this.found = found;
         this.project = project;
-        this.variables = new ComposeVariables(PathNames.directory(project.file()), found, files);
+        this.variables = new ComposeVariables(project.file(), found, files);
     }
 
     void read() {
@@ -35,7 +37,11 @@ final class ComposeReader {
                 .strip();
         switch (Containers.kind(name, image, own.keySet(), words)) {
             case NODE -> {
+                if (found.room(service, 1) == 0) {
+                    return;
+                }
                 KafkaNode node = node(name, service, image, own, words);
+                found.expansion.node(node, service.place());
                 found.nodes.add(node);
                 if (!image.isKnown()) {
                     found.notRead(service.place(), Containers.unknownImage(name, image));
@@ -52,6 +58,10 @@ final class ComposeReader {
         if (base.isMissing() || !seen.add(service)) {
             return service;
         }
+        if (seen.size() > MOST_EXTENDS) {
+            found.notRead(base.place(), "more than " + MOST_EXTENDS + " services extend each other in a chain");
+            return service;
+        }
         String wanted = base.textOr(base.at("service").textOr(""));
         String file = base.at("file").textOr("");
         Optional<Yaml> other = file.isEmpty()
@@ -66,6 +76,7 @@ final class ComposeReader {
                             + ", which is not among the files. Add that file, too");
             return service;
         }
+        found.expansion.value(other.get(), base.place());
         return ComposeMerge.over(extended(wanted, other.get(), seen), service);
     }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.deploy.lint;
 
+import io.quorate.deploy.lint.LintFinding.Place;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -15,17 +16,20 @@ final class ComposeVariables {
             Pattern.compile("\\$(?:\\$|\\{([A-Za-z_][A-Za-z0-9_]*)(?::?([-?+])([^}]*))?\\}|([A-Za-z_][A-Za-z0-9_]*))");
 
     private final Manifests found;
+    private final Place place;
     private final Map<String, List<Setting>> files;
     private final Map<String, String> environment = new HashMap<>();
 
     /**
      * Takes values from the file {@code .env} beside the Compose file.
      *
-     * @param directory where the Compose file is
+     * @param file the Compose file
      */
-    ComposeVariables(String directory, Manifests found, Map<String, List<Setting>> files) {
+    ComposeVariables(String file, Manifests found, Map<String, List<Setting>> files) {
         this.found = found;
         this.files = files;
+        this.place = new Place(file, 1);
+        String directory = PathNames.directory(file);
         files.forEach((name, settings) -> {
             if (PathNames.last(name).equals(".env") && PathNames.directory(name).equals(directory)) {
                 found.used.add(name);
@@ -50,6 +54,7 @@ final class ComposeVariables {
 
     private void ofFile(String name, Map<String, Setting> all) {
         Optional<List<Setting>> known = file(name);
+        known.ifPresent(settings -> found.expansion.settings(settings, place));
         known.ifPresent(settings -> settings.forEach(setting -> all.put(setting.key(), setting)));
         if (known.isEmpty()) {
             found.unknown.add("variables of " + name + ", which is not among the files");
@@ -82,7 +87,7 @@ final class ComposeVariables {
                 found.unknown.add("variable " + name + " of Compose");
                 return Optional.empty();
             }
-            matcher.appendReplacement(out, Matcher.quoteReplacement(value));
+            matcher.appendReplacement(out, Matcher.quoteReplacement(found.expansion.text(value, place)));
         }
         matcher.appendTail(out);
         return Optional.of(out.toString());

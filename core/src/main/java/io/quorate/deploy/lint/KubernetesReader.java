@@ -125,10 +125,11 @@ final class KubernetesReader {
         if (workload.kind().equals("StatefulSet")) {
             workload.spec().at("serviceName").text().ifPresent(service -> hosts(node, name, service, workload));
         }
-        String words = words(container);
+        String words = found.expansion.text(words(container), container.place());
         PodVariables variables = new PodVariables(found, workload, name, ordinal);
         variables.read().forEach(node.variables::put);
         NodeSettings.fill(node, words, properties(workload, name));
+        found.expansion.node(node, container.place());
         node.isComplete &= variables.hasAll;
         Commands.ordinalOffset(words)
                 .ifPresent(id -> node.settings.put(
@@ -163,11 +164,7 @@ final class KubernetesReader {
             String name = volume.at("configMap", "name").textOr("");
             found.resource("ConfigMap", name)
                     .ifPresent(map -> map.document().at("data").entries().forEach((key, text) -> {
-                        // A block begins on the line after its key.
-                        List<Setting> settings = PropertiesText.read(
-                                text.textOr(""),
-                                line -> new Place(
-                                        text.place().file(), text.place().line() + line));
+                        List<Setting> settings = PropertiesText.ofConfigMap(text, found);
                         if (PropertiesText.isOfKafka(settings)) {
                             files.put(key, settings);
                         }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.deploy.lint;
 
+import io.quorate.internal.TextFile;
 import io.quorate.deploy.lint.LintFinding.Place;
 import io.quorate.internal.OptionalJar;
 import java.util.ArrayList;
@@ -73,7 +74,12 @@ public final class ManifestLint {
                 found.notRead(new Place(file.name(), e.line()), e.reason());
             }
         }
-        new ManifestReader(found, texts, documents).read();
+        try {
+            new ManifestReader(found, texts, documents).read();
+        } catch (Expansion.TooLarge e) {
+            found.notRead(e.place(), String.valueOf(e.getMessage()));
+            return new LintReport(List.of(), List.copyOf(found.notRead), List.of(), List.of());
+        }
         List<LintFinding> findings = new ArrayList<>(found.whileReading);
         for (Cluster cluster : Clusters.of(found)) {
             Findings sink = new Findings(cluster.nodes());
@@ -127,9 +133,9 @@ public final class ManifestLint {
     private static void read(ManifestFile file, Map<String, List<Setting>> texts, Map<String, List<Yaml>> documents) {
         String name = file.name();
         String text = file.content().startsWith(MARK) ? file.content().substring(1) : file.content();
-        if (text.length() > YamlReader.MOST_CHARACTERS) {
-            throw new UnreadableFile(1, "it has more than " + YamlReader.MOST_CHARACTERS + " characters");
-        }
+        TextFile.tooLarge(text).ifPresent(why -> {
+            throw new UnreadableFile(1, why);
+        });
         if (isYaml(name)) {
             OptionalJar.SNAKEYAML_ENGINE.require("Did not check " + name);
             documents.put(name, YamlReader.read(name, text));

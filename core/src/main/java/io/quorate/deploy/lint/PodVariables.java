@@ -51,6 +51,7 @@ final class PodVariables {
                     : expand(variable.at("value").textOr(""), place);
             all.put(name, new Setting(name, value, place));
         }
+        found.expansion.settings(all.values(), workload.document().place());
         return all;
     }
 
@@ -72,7 +73,7 @@ final class PodVariables {
     }
 
     private Optional<String> expand(String text, Place place) {
-        Matcher shell = SHELL.matcher(text);
+        Matcher shell = SHELL.matcher(text).region(0, text.lastIndexOf('}') + 1);
         if (shell.find() && !text.contains("${secrets:") && !text.contains("${env:") && !text.contains("${file:")) {
             KubernetesReader.undefined(found, place, shell.group(), text);
         }
@@ -86,6 +87,7 @@ final class PodVariables {
             }
             Setting variable = all.get(matcher.group(2));
             if (variable == null) {
+                found.expansion.text(text, place);
                 KubernetesReader.undefined(found, place, "$(" + matcher.group(2) + ")", text);
                 matcher.appendReplacement(out, Matcher.quoteReplacement(matcher.group()));
             } else if (variable.value().isEmpty()) {
@@ -93,7 +95,7 @@ final class PodVariables {
                 matcher.appendReplacement(out, "");
             } else {
                 matcher.appendReplacement(
-                        out, Matcher.quoteReplacement(variable.value().get()));
+                        out, Matcher.quoteReplacement(found.expansion.text(variable.value().get(), place)));
             }
         }
         matcher.appendTail(out);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.deploy.lint;
 
+import io.quorate.internal.TextFile;
 import io.quorate.deploy.lint.LintFinding.Place;
 import io.quorate.internal.DataFile;
 import java.util.ArrayList;
@@ -43,6 +44,25 @@ final class PropertiesText {
         return settings;
     }
 
+    /** A value of a ConfigMap, which may as well be a script or a file of another program. */
+    static List<Setting> ofConfigMap(Yaml value, Manifests found) {
+        String text = value.textOr("");
+        if (OF_BROKERS.stream().noneMatch(text::contains)) {
+            return List.of();
+        }
+        // A block begins on the line after its key.
+        Function<Integer, Place> places = line -> new Place(value.place().file(), value.place().line() + line);
+        try {
+            TextFile.tooLarge(text).ifPresent(why -> {
+                throw new UnreadableFile(0, why);
+            });
+            return read(text, places);
+        } catch (UnreadableFile e) {
+            found.notRead(places.apply(e.line()), e.reason());
+            return List.of();
+        }
+    }
+
     /** An odd number of backslashes at its end. */
     private static boolean isContinued(CharSequence line) {
         int count = 0;
@@ -74,7 +94,7 @@ final class PropertiesText {
             boolean quoted = value.matches("(?s)\"[^\"]*\"(\\s+#.*)?|'[^']*'(\\s+#.*)?");
             settings.add(Setting.of(
                     line.substring(0, equals).strip(),
-                    quoted ? value.substring(1, value.indexOf(value.charAt(0), 1)) : value.replaceFirst("\\s+#.*", ""),
+                    quoted ? value.substring(1, value.indexOf(value.charAt(0), 1)) : value.replaceFirst("(?<!\\s)\\s++#.*", ""),
                     places.apply(i + 1)));
         }
         return settings;

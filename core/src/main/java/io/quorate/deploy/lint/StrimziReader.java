@@ -92,6 +92,7 @@ final class StrimziReader {
             node.settings.put(
                     roles.isPresent() ? "process.roles" : "zookeeper.connect",
                     roles.orElseGet(() -> Setting.of("zookeeper.connect", kafka.name() + "-zookeeper-client", place)));
+            found.expansion.node(node, place);
             nodes.add(node);
         }
         found.nodes.addAll(nodes);

@@ -12,8 +12,7 @@ import java.util.Map;
 
 /** Gives the rules the documents that {@link YamlLoader} reads, unless the file is a template. */
 final class YamlReader {
-    static final int MOST_CHARACTERS = YamlLimits.CONFIGURATION.characters();
-    private static final int MOST_DOCUMENTS = 1_000;
+    private static final int MOST_DOCUMENTS = 10_000;
 
     private YamlReader() {}
 

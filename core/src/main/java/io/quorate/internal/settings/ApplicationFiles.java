@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.internal.settings;
 
+import java.util.function.Supplier;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,14 +23,27 @@ final class ApplicationFiles {
         String name = String.valueOf(file.getFileName());
         int dot = name.lastIndexOf('.');
         if (!Files.isRegularFile(file) || !EXTENSIONS.contains(name.substring(dot + 1))) {
-            return ApplicationSettings.of(SettingsFormat.documents(file), profiles);
+            return alone(file, profiles);
         }
         String base = name.substring(0, dot);
         List<Document> documents = documents(file, base);
-        for (String profile : Profiles.of(documents, profiles).inOrder()) {
+        for (String profile : naming(file, () -> Profiles.of(documents, profiles)).inOrder()) {
             documents.addAll(documents(file, base + "-" + profile));
         }
-        return ApplicationSettings.of(documents, profiles);
+        return naming(file, () -> ApplicationSettings.of(documents, profiles));
+    }
+
+    static ApplicationSettings alone(Path file, List<String> profiles) throws IOException {
+        List<Document> documents = SettingsFormat.documents(file);
+        return naming(file, () -> ApplicationSettings.of(documents, profiles));
+    }
+
+    private static <T> T naming(Path file, Supplier<T> step) {
+        try {
+            return step.get();
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException("Did not read " + file + ": " + e.getMessage(), e);
+        }
     }
 
     private static List<Document> documents(Path beside, String base) throws IOException {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.internal.settings;
 
+import java.util.Objects;
 import io.quorate.internal.TextFile;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -27,6 +28,9 @@ public final class ApplicationSettings {
         this.variables = Map.copyOf(variables);
         this.profiles = Set.copyOf(profiles);
         this.leftOut = List.copyOf(leftOut);
+        // Values are filled in when they are asked for; a file that would exceed the limits then is refused now.
+        Placeholders all = new Placeholders(this::value);
+        documents.forEach(document -> document.asWritten().values().forEach(all::fill));
     }
 
     static ApplicationSettings of(List<Document> weakestFirst, List<String> givenProfiles) {
@@ -65,7 +69,7 @@ public final class ApplicationSettings {
      * @throws IllegalArgumentException if it is not in its format
      */
     public static ApplicationSettings read(Path file) throws IOException {
-        return of(SettingsFormat.documents(file), List.of());
+        return ApplicationFiles.alone(file, List.of());
     }
 
     /**
@@ -78,7 +82,9 @@ public final class ApplicationSettings {
      */
     public static Map<String, String> readVariables(Path file) throws IOException {
         try {
-            return VariableLines.read(TextFile.readAllOfIt(file));
+            String text = TextFile.readAllOfIt(file);
+            SettingsFormat.requireWithinLimits(text);
+            return VariableLines.read(text);
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException("Did not read " + file + ": " + e.getMessage(), e);
         }
@@ -152,8 +158,10 @@ public final class ApplicationSettings {
      * @return the setting, if there is one
      */
     public Optional<Setting> get(String name) {
+        String plain = SettingName.of(name).plain();
         return documents.stream()
-                .flatMap(document -> document.get(name).stream())
+                .map(document -> document.settings().get(plain))
+                .filter(Objects::nonNull)
                 .findFirst();
     }
 
@@ -197,7 +205,7 @@ public final class ApplicationSettings {
      * @return the text; placeholders that nobody fills in stay in it
      */
     public Filled fill(String text) {
-        return Placeholders.fill(text, this::value);
+        return new Placeholders(this::value).fill(text);
     }
 
     private Optional<String> value(String name) {

@@ -7,35 +7,51 @@ import java.util.function.Function;
 
 /** Fills in {@code ${name:default}}, where names, defaults and values may have placeholders themselves. */
 final class Placeholders {
-    private static final int DEEPEST = 20;
+    /** Below this, names are not looked up, so that a placeholder that refers to itself stays open. */
+    private static final int DEEPEST_LOOKUP = 20;
+
+    private static final int DEEPEST = 100;
+    private static final int MOST_CHARACTERS = 16_000_000;
+    private static final int MOST_LOOKUPS = 200_000;
 
     private final Function<String, Optional<String>> values;
     private boolean open;
+    private long characters;
+    private int lookups;
 
-    private Placeholders(Function<String, Optional<String>> values) {
+    /** The limits hold for all texts that one instance fills in. */
+    Placeholders(Function<String, Optional<String>> values) {
         this.values = values;
     }
 
-    static Filled fill(String text, Function<String, Optional<String>> values) {
-        Placeholders reader = new Placeholders(values);
-        String filled = reader.fill(text, 0);
-        return new Filled(filled, reader.open);
+    Filled fill(String text) {
+        open = false;
+        String filled = fill(text, 0);
+        return new Filled(filled, open);
     }
 
     private String fill(String text, int depth) {
-        int begin = text.indexOf("${");
-        if (begin < 0) {
-            return text;
+        characters += text.length();
+        if (characters > MOST_CHARACTERS || lookups > MOST_LOOKUPS || depth > DEEPEST) {
+            throw new IllegalArgumentException("its placeholders refer to each other in a circle, or exceed "
+                    + MOST_LOOKUPS + " references, " + MOST_CHARACTERS + " characters or " + DEEPEST + " levels");
         }
-        if (begin > 0 && text.charAt(begin - 1) == '\\') {
-            return text.substring(0, begin - 1) + "${" + fill(text.substring(begin + 2), depth);
+        StringBuilder filled = new StringBuilder();
+        int from = 0;
+        for (int begin = text.indexOf("${"); begin >= 0; begin = text.indexOf("${", from)) {
+            if (begin > from && text.charAt(begin - 1) == '\\') {
+                filled.append(text, from, begin - 1).append("${");
+                from = begin + 2;
+                continue;
+            }
+            int end = end(text, begin + 2);
+            if (end < 0) {
+                break;
+            }
+            filled.append(text, from, begin).append(value(text.substring(begin + 2, end), depth));
+            from = end + 1;
         }
-        int end = end(text, begin + 2);
-        if (end < 0) {
-            return text;
-        }
-        String rest = fill(text.substring(end + 1), depth);
-        return text.substring(0, begin) + value(text.substring(begin + 2, end), depth) + rest;
+        return filled.append(text, from, text.length()).toString();
     }
 
     /** Where the placeholder ends that begins before {@code from}; -1 if nowhere. */
@@ -57,7 +73,8 @@ final class Placeholders {
     private String value(String inside, int depth) {
         int colon = inside.indexOf(':');
         String name = fill(colon < 0 ? inside : inside.substring(0, colon), depth + 1);
-        Optional<String> value = depth > DEEPEST ? Optional.empty() : values.apply(name);
+        lookups++;
+        Optional<String> value = depth > DEEPEST_LOOKUP ? Optional.empty() : values.apply(name);
         if (value.isPresent()) {
             return fill(value.get(), depth + 1);
         }

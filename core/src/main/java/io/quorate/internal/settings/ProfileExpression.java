@@ -5,9 +5,12 @@ import java.util.Set;
 
 /** An expression such as {@code prod & !(eu | us)}, as Spring's {@code Profiles} reads it: not, then and or or, parentheses. */
 final class ProfileExpression {
+    private static final int DEEPEST = 100;
+
     private final String text;
     private final Set<String> active;
     private int at;
+    private int depth;
 
     private ProfileExpression(String text, Set<String> active) {
         this.text = text;
@@ -40,6 +43,17 @@ final class ProfileExpression {
     }
 
     private boolean term() {
+        depth++;
+        if (depth > DEEPEST) {
+            throw new IllegalArgumentException(
+                    "spring.config.activate.on-profile is nested more than " + DEEPEST + " levels deep");
+        }
+        boolean matches = operand();
+        depth--;
+        return matches;
+    }
+
+    private boolean operand() {
         if (next() == '!') {
             at++;
             return !term();

@@ -14,6 +14,8 @@ import java.util.Set;
  * @param inOrder the later wins
  */
 record Profiles(List<String> inOrder) {
+    private static final int MOST = 200;
+
     /** Documents for some profiles have no say in which profiles there are. */
     static Profiles of(List<Document> documents, List<String> given) {
         List<Document> deciding =
@@ -31,6 +33,9 @@ record Profiles(List<String> inOrder) {
 
     private static void addWithGroup(String profile, List<Document> documents, Set<String> all) {
         if (all.add(profile)) {
+            if (all.size() > MOST) {
+                throw new IllegalArgumentException("more than " + MOST + " profiles are active");
+            }
             last(documents, "spring.profiles.group." + profile)
                     .orElse(List.of())
                     .forEach(member -> addWithGroup(member, documents, all));

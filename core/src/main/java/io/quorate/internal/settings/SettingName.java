@@ -44,9 +44,10 @@ public record SettingName(List<Element> elements) {
     public static SettingName of(String text) {
         List<Element> elements = new ArrayList<>();
         StringBuilder level = new StringBuilder();
+        int lastBracket = text.lastIndexOf(']');
         for (int i = 0; i < text.length(); i++) {
             char next = text.charAt(i);
-            int end = next == '[' ? text.indexOf(']', i) : -1;
+            int end = next == '[' && i < lastBracket ? text.indexOf(']', i) : -1;
             if (next == '.' || end > 0) {
                 add(elements, level);
             }

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.internal.settings;
 
-import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import io.quorate.internal.JsonTree;
@@ -75,6 +74,7 @@ public enum SettingsFormat {
     }
 
     List<Document> documents(String text) {
+        requireWithinLimits(text);
         List<Map<String, String>> found =
                 switch (this) {
                     case PROPERTIES -> PropertiesDocuments.read(text);
@@ -82,7 +82,18 @@ public enum SettingsFormat {
                     case JSON -> List.of(json(text));
                     case VARIABLES -> List.of(VariableLines.read(text));
                 };
+        if (found.size() > SettingsLimits.DOCUMENTS) {
+            throw new IllegalArgumentException("it has more than " + SettingsLimits.DOCUMENTS + " documents");
+        }
+        SettingsLimits limits = new SettingsLimits();
+        found.forEach(document -> document.keySet().forEach(limits::count));
         return found.stream().map(Document::new).toList();
+    }
+
+    static void requireWithinLimits(String text) {
+        TextFile.tooLarge(text).ifPresent(why -> {
+            throw new IllegalArgumentException(why);
+        });
     }
 
     private static List<Map<String, String>> yaml(String text) {
@@ -91,23 +102,25 @@ public enum SettingsFormat {
     }
 
     private static Map<String, String> json(String text) {
-        try (JsonParser json = new JsonFactory().createParser(text)) {
+        try (JsonParser json = JsonTree.parsers().build().createParser(text)) {
             Map<String, String> settings = new LinkedHashMap<>();
-            flatten("", JsonTree.parse(json).value(), settings);
+            flatten("", JsonTree.parse(json).value(), settings, new SettingsLimits());
             return settings;
         } catch (JsonProcessingException e) {
+            String where = e.getLocation() == null ? "it" : "line " + e.getLocation().getLineNr();
             throw new IllegalArgumentException(
-                    "line " + e.getLocation().getLineNr() + " is not valid JSON: " + e.getOriginalMessage(), e);
+                    where + " is not valid JSON: " + e.getOriginalMessage(), e);
         } catch (IOException e) {
             throw new IllegalArgumentException("it is not valid JSON", e);
         }
     }
 
-    private static void flatten(String name, @Nullable Object value, Map<String, String> settings) {
+    private static void flatten(String name, @Nullable Object value, Map<String, String> settings, SettingsLimits limits) {
         if (value instanceof Map<?, ?> fields) {
             String prefix = name.isEmpty() ? "" : name + ".";
-            fields.forEach((key, part) -> flatten(prefix + key, part, settings));
+            fields.forEach((key, part) -> flatten(SettingsLimits.name(prefix + key), part, settings, limits));
         } else if (value != null && !name.isEmpty()) {
+            limits.count(name);
             settings.put(name, value.toString());
         }
     }

@@ -32,6 +32,6 @@ final class VariableLines {
     private static String value(String text) {
         char first = text.isEmpty() ? 0 : text.charAt(0);
         int end = first == '"' || first == '\'' ? text.indexOf(first, 1) : -1;
-        return end > 0 ? text.substring(1, end) : text.replaceFirst("\\s+#.*", "");
+        return end > 0 ? text.substring(1, end) : text.replaceFirst("(?<!\\s)\\s++#.*", "");
     }
 }

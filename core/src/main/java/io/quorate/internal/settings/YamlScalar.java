@@ -19,13 +19,17 @@ final class YamlScalar {
     private static final Pattern OCTAL = Pattern.compile("[-+]?0_*[0-7][0-7_]*");
     private static final Pattern HEXADECIMAL = Pattern.compile("[-+]?0x_*[0-9a-fA-F][0-9a-fA-F_]*");
     private static final Pattern BINARY = Pattern.compile("[-+]?0b_*[01][01_]*");
-    private static final Pattern SIXTIES = Pattern.compile("[-+]?[1-9][0-9_]*(:[0-5]?[0-9])+");
+    private static final Pattern SIXTIES = Pattern.compile("[-+]?[1-9][0-9_]*(?::[0-5]?[0-9])++");
     private static final Pattern FLOAT = Pattern.compile(
             "[-+]?[0-9][0-9_]*\\.[0-9_]*([eE][-+]?[0-9]+)?|[-+]?[0-9][0-9_]*[eE][-+]?[0-9]+|\\.[0-9][0-9_]*([eE][-+]?[0-9]+)?");
 
     private YamlScalar() {}
 
     static String text(String plain) {
+        // SnakeYAML takes no longer text for a number.
+        if (plain.length() > 1_024) {
+            return plain;
+        }
         String word = hasOneCase(plain) ? plain.toLowerCase(Locale.ROOT) : plain;
         if (NULL.contains(word)) {
             return "";

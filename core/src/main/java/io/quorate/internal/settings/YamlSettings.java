@@ -14,6 +14,8 @@ import java.util.Map;
 final class YamlSettings {
     private final List<Map<String, String>> documents = new ArrayList<>();
 
+    private final SettingsLimits limits = new SettingsLimits();
+
     private YamlSettings() {}
 
     static List<Map<String, String>> read(String text) {
@@ -50,11 +52,12 @@ final class YamlSettings {
         if (!(key instanceof YamlNode.Scalar own)) {
             throw new IllegalArgumentException("a key under '" + name + "' is no text");
         }
-        return name + (name.isEmpty() || own.text().startsWith("[") ? "" : ".") + own.text();
+        return SettingsLimits.name(name + (name.isEmpty() || own.text().startsWith("[") ? "" : ".") + own.text());
     }
 
     /** What is merged yields to what stands beside it, also where one is written {@code a.b} and the other nested. */
     private void put(String name, String value, boolean merged) {
+        limits.count(name);
         documents.get(documents.size() - 1).merge(name, value, (first, second) -> merged ? first : second);
     }
 }

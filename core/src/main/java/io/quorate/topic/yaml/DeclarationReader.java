@@ -16,6 +16,8 @@ import java.util.function.Consumer;
 
 /** Takes typed values out of what is declared, and collects what is wrong with the place where it stands. */
 final class DeclarationReader {
+    private static final int MOST_PROBLEMS = 1_000;
+
     private final List<String> problems = new ArrayList<>();
 
     List<String> problems() {
@@ -23,7 +25,11 @@ final class DeclarationReader {
     }
 
     void problem(Declared at, String text) {
-        problems.add(at.place() + ": " + text);
+        if (problems.size() < MOST_PROBLEMS) {
+            problems.add(at.place() + ": " + text);
+        } else if (problems.size() == MOST_PROBLEMS) {
+            problems.add(at.place() + ": there are more problems; the first " + MOST_PROBLEMS + " are listed");
+        }
     }
 
     /**

@@ -18,7 +18,7 @@ import org.apache.kafka.common.config.ConfigResource;
 
 /** The JSON form of records: one object without line ends for each. What it once was it stays. */
 final class JournalJson {
-    private static final JsonFactory JSON = new JsonFactory();
+    private static final JsonFactory JSON = JsonTree.parsers().build();
 
     private static final String PLAN_BEGUN = "plan-begun";
     private static final String PLANNED_MOVES = "planned-moves";

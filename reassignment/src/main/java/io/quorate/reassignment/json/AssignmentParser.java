@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.json;
 
+import io.quorate.internal.JsonTree;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class AssignmentParser implements AutoCloseable {
     private static final JsonFactory JSON =
-            JsonFactory.builder().disable(StreamReadFeature.AUTO_CLOSE_SOURCE).build();
+            JsonTree.parsers().disable(StreamReadFeature.AUTO_CLOSE_SOURCE).build();
     private static final String SHAPE = "{\"version\":1,\"partitions\":[{\"topic\":\"orders\",\"partition\":0,"
             + "\"replicas\":[1,2,3],\"log_dirs\":[\"any\",\"any\",\"any\"]}]}";
 
@@ -97,6 +98,16 @@ final class AssignmentParser implements AutoCloseable {
         expect(JsonToken.START_ARRAY, "a list of partitions");
         while (json.nextToken() != JsonToken.END_ARRAY) {
             partition();
+            requireWithinLimits();
+        }
+    }
+
+    private void requireWithinLimits() {
+        String exceeded = replicas.size() > Short.MAX_VALUE || logDirs.size() > Short.MAX_VALUE
+                ? "a partition has more than " + Short.MAX_VALUE + " replicas"
+                : entries.exceeded();
+        if (!exceeded.isEmpty()) {
+            throw wrong(exceeded);
         }
     }
 
@@ -171,8 +182,8 @@ final class AssignmentParser implements AutoCloseable {
 
     private String topic() throws IOException {
         String topic = text("topic");
-        if (topic.isEmpty()) {
-            throw wrong("topic is empty");
+        if (topic.isEmpty() || topic.length() > Short.MAX_VALUE) {
+            throw wrong(topic.isEmpty() ? "topic is empty" : "topic has " + topic.length() + " characters");
         }
         return topic;
     }
@@ -182,6 +193,7 @@ final class AssignmentParser implements AutoCloseable {
         replicas.clear();
         while (json.nextToken() != JsonToken.END_ARRAY) {
             replicas.add(integer("a replica"));
+            requireWithinLimits();
         }
     }
 
@@ -190,6 +202,7 @@ final class AssignmentParser implements AutoCloseable {
         while (json.nextToken() != JsonToken.END_ARRAY) {
             String path = text("a log dir");
             logDirs.add(path.equals(TargetReplicas.ANY_LOG_DIR) ? 0 : entries.logDir(path));
+            requireWithinLimits();
         }
     }
 

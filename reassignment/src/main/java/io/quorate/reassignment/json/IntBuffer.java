@@ -46,6 +46,9 @@ final class IntBuffer {
     }
 
     boolean repeats() {
+        if (size > 16) {
+            return Arrays.stream(values, 0, size).distinct().count() < size;
+        }
         for (int i = 0; i < size; i++) {
             for (int j = 0; j < i; j++) {
                 if (values[i] == values[j]) {

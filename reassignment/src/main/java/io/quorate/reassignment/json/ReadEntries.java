@@ -10,6 +10,11 @@ import org.jspecify.annotations.Nullable;
 
 /** The partitions of a file as they come, in growing arrays, and then in order. */
 final class ReadEntries {
+    private static final int MOST_PARTITIONS = 2_000_000;
+    private static final int MOST_REPLICAS = 8_000_000;
+    private static final int MOST_NAMES = 1_000_000;
+    private static final int MOST_CHARACTERS = 32_000_000;
+
     private final Map<String, Integer> topicIds = new HashMap<>();
     private final List<String> names = new ArrayList<>();
     private final Map<String, Integer> logDirIds = new HashMap<>();
@@ -20,6 +25,19 @@ final class ReadEntries {
     private int[] replicas = new int[3072];
     private int @Nullable [] logDirOf;
     private int count;
+    private long characters;
+
+    /** The limit that the entries exceed; empty if there is none. */
+    String exceeded() {
+        if (count > MOST_PARTITIONS || starts[count] > MOST_REPLICAS) {
+            return "there are more than " + MOST_PARTITIONS + " partitions or " + MOST_REPLICAS + " replicas";
+        }
+        if (names.size() + logDirs.size() > MOST_NAMES || characters > MOST_CHARACTERS) {
+            return "there are more than " + MOST_NAMES + " topics and log dirs, or their names have more than "
+                    + MOST_CHARACTERS + " characters";
+        }
+        return "";
+    }
 
     int count() {
         return count;
@@ -43,6 +61,7 @@ final class ReadEntries {
             dirs.copyTo(logDirOf, from);
         }
         topicOf[count] = topicIds.computeIfAbsent(topic, name -> {
+            characters += name.length();
             names.add(name);
             return names.size() - 1;
         });
@@ -53,6 +72,7 @@ final class ReadEntries {
     /** The id of a log dir, from 1; 0 is any. */
     int logDir(String path) {
         return logDirIds.computeIfAbsent(path, name -> {
+            characters += name.length();
             logDirs.add(name);
             return logDirs.size();
         });

@@ -31,7 +31,7 @@ import org.apache.kafka.common.TopicPartition;
  */
 public final class ReassignmentJson {
     private static final JsonFactory JSON =
-            JsonFactory.builder().disable(StreamWriteFeature.AUTO_CLOSE_TARGET).build();
+            JsonTree.parsers().disable(StreamWriteFeature.AUTO_CLOSE_TARGET).build();
 
     private ReassignmentJson() {}
 

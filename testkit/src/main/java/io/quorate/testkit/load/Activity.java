@@ -23,7 +23,11 @@ final class Activity {
     private long length = FIRST_LENGTH.toNanos();
 
     Activity(int partitions) {
-        this.counts = new long[partitions * KINDS][16];
+        this(new long[partitions * KINDS][16]);
+    }
+
+    private Activity(long[][] counts) {
+        this.counts = counts;
     }
 
     synchronized void note(Kind kind, int partition, long sinceStart) {
@@ -76,7 +80,8 @@ final class Activity {
         if (length <= 0 || partitions > 1 << 20) {
             throw new IOException("slices of %d ns of %d partitions".formatted(length, partitions));
         }
-        Activity activity = new Activity(partitions);
+        // The rows are made as they are read: the count may be damaged.
+        Activity activity = new Activity(new long[partitions * KINDS][]);
         activity.length = length;
         for (int row = 0; row < activity.counts.length; row++) {
             activity.counts[row] = Wire.readLongs(in);

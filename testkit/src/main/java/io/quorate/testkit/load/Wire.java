@@ -44,6 +44,10 @@ final class Wire {
 
     static long[] readLongs(DataInput in) throws IOException {
         int count = count(in);
+        // The array is copied as it grows, and most series come in pairs.
+        if (count > Runtime.getRuntime().maxMemory() / (2 * Long.BYTES)) {
+            throw new IOException("a series of %d numbers, which needs a larger heap".formatted(count));
+        }
         // A damaged count must not take all memory: the array grows with what is really there.
         long[] values = new long[Math.min(count, STEP)];
         long before = 0;

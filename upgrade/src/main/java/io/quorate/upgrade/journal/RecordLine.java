@@ -17,7 +17,7 @@ import java.time.Instant;
  * @param record what it says
  */
 record RecordLine(long sequence, long token, UpgradeRecord record) {
-    private static final JsonFactory JSON = new JsonFactory();
+    private static final JsonFactory JSON = JsonTree.parsers().build();
 
     String write() {
         return JsonText.line(JsonObject.of("seq", String.valueOf(sequence))

@@ -29,7 +29,7 @@ public final class UpgradePlanJson {
     /** Format 1 with secrets left out. An earlier release must refuse it, because it would configure the placeholder. */
     static final int WITHOUT_SECRETS = 2;
 
-    private static final JsonFactory JSON = JsonFactory.builder()
+    private static final JsonFactory JSON = JsonTree.parsers()
             .disable(StreamWriteFeature.AUTO_CLOSE_TARGET)
             .disable(StreamReadFeature.AUTO_CLOSE_SOURCE)
             .build();

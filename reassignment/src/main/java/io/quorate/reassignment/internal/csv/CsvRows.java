@@ -1,6 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.internal.csv;
 
+import java.nio.file.Files;
+import java.nio.charset.StandardCharsets;
+import java.nio.CharBuffer;
+import java.io.InputStreamReader;
+import java.io.BufferedReader;
+import java.io.StringReader;
+import java.io.Reader;
 import io.quorate.internal.TextFile;
 import io.quorate.reassignment.internal.csv.CsvScanner.Line;
 import java.io.CharConversionException;
@@ -21,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  * IllegalArgumentException} that names the file and the line. Not thread-safe.
  */
 public final class CsvRows {
+    private static final int MOST_BYTES = 256 << 20;
     private static final int START = 50;
     private static final int MAX_QUOTED = 80;
     private static final Pattern DECIMAL = Pattern.compile("\\+?(\\d+([.,]\\d*)?|[.,]\\d+)([eE][+-]?\\d+)?");
@@ -50,20 +58,43 @@ public final class CsvRows {
 
     /** Passes on the fields of each row, in the order of the columns. */
     public void forEach(Consumer<String[]> row) throws IOException {
-        String text;
-        try {
-            text = TextFile.read(file);
+        if (Files.size(file) > MOST_BYTES) {
+            throw new IllegalArgumentException(file + " has more than " + MOST_BYTES + " bytes");
+        }
+        // The decoder replaces what is not UTF-8, so that the row can be named.
+        try (Reader text = new BufferedReader(new InputStreamReader(TextFile.open(file), StandardCharsets.UTF_8))) {
+            read(text, row);
         } catch (CharConversionException e) {
             throw new IllegalArgumentException(file + ", " + e.getMessage(), e);
         }
+    }
+
+    private static String beginning(Reader text) throws IOException {
+        CharBuffer beginning = CharBuffer.allocate(CsvScanner.LONGEST);
+        text.mark(beginning.capacity() + 1);
+        int read = 0;
+        while (beginning.hasRemaining() && read >= 0) {
+            read = text.read(beginning);
+        }
+        text.reset();
+        return beginning.flip().toString();
+    }
+
+    private void read(Reader whole, Consumer<String[]> row) throws IOException {
+        String text = beginning(whole);
         for (char other : new char[] {';', '\t'}) {
             separator = fitting(text, other) > fitting(text, separator) ? other : separator;
         }
         Layout layout = layout(start(text, separator));
-        for (CsvScanner scanner = new CsvScanner(text, separator, comments != null); scanner.hasNext(); ) {
+        for (CsvScanner scanner = new CsvScanner(whole, separator, comments != null); scanner.hasNext(); ) {
             Line found = scanner.next();
             line = found.number();
-            if (found.unclosed()) {
+            if (scanner.isTooLong()) {
+                throw wrong("the row has more than " + CsvScanner.LONGEST + " characters, or a quote is not closed");
+            } else if (found.fields().stream().anyMatch(field -> field.indexOf('\uFFFD') >= 0)) {
+                throw new IllegalArgumentException(file + ", line " + line
+                        + " is not in UTF-8, but perhaps in Windows-1252 or ISO-8859-1. Save the file as UTF-8");
+            } else if (found.unclosed()) {
                 throw wrong("a quote is not closed");
             } else if (comments != null && isComment(found)) {
                 comments.accept(comment(found));
@@ -73,9 +104,9 @@ public final class CsvRows {
         }
     }
 
-    private List<Line> start(String text, char candidate) {
+    private List<Line> start(String text, char candidate) throws IOException {
         List<Line> start = new ArrayList<>();
-        CsvScanner scanner = new CsvScanner(text, candidate, comments != null);
+        CsvScanner scanner = new CsvScanner(new StringReader(text), candidate, comments != null);
         while (scanner.hasNext() && start.size() < START) {
             Line found = scanner.next();
             if (!isComment(found)) {
@@ -86,7 +117,7 @@ public final class CsvRows {
     }
 
     /** How many of the first lines a separator splits into enough fields. */
-    private long fitting(String text, char candidate) {
+    private long fitting(String text, char candidate) throws IOException {
         return start(text, candidate).stream()
                 .filter(found -> found.fields().size() >= columns.size())
                 .count();

@@ -1,0 +1,61 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.deploy.lint;
+
+import io.quorate.deploy.lint.LintFinding.Place;
+import java.util.Collection;
+
+/** Limits what variables, replicas and {@code extends} make of the files: each of them multiplies, so a small file can fill any heap. */
+final class Expansion {
+    private static final long MOST_BYTES = 64L << 20;
+    private static final int BYTES_OF_AN_ENTRY = 100;
+
+    private long bytes;
+
+    /** Ends the whole check; caught by {@link ManifestLint}. */
+    static final class TooLarge extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+
+        private final String file;
+        private final int line;
+
+        private TooLarge(Place place) {
+            super("variables, replicas and extends expand the files to more than " + (MOST_BYTES >> 20)
+                    + " MiB, so nothing was checked");
+            this.file = place.file();
+            this.line = place.line();
+        }
+
+        Place place() {
+            return new Place(file, line);
+        }
+    }
+
+    /** Counts a text before it is copied. */
+    String text(String text, Place place) {
+        add(text.length(), place);
+        return text;
+    }
+
+    void settings(Collection<Setting> settings, Place place) {
+        settings.forEach(setting -> add(
+                BYTES_OF_AN_ENTRY + setting.key().length() + setting.value().orElse("").length(), place));
+    }
+
+    void node(KafkaNode node, Place place) {
+        settings(node.settings.values(), place);
+    }
+
+    /** Counts a value with everything in it. */
+    void value(Yaml value, Place place) {
+        add(BYTES_OF_AN_ENTRY + value.textOr("").length(), place);
+        value.entries().values().forEach(part -> value(part, place));
+        value.items().forEach(part -> value(part, place));
+    }
+
+    private void add(long more, Place place) {
+        bytes += more;
+        if (bytes > MOST_BYTES) {
+            throw new TooLarge(place);
+        }
+    }
+}

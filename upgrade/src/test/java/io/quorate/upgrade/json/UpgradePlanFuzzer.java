@@ -1,0 +1,19 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.upgrade.json;
+
+import java.io.IOException;
+import java.io.ByteArrayInputStream;
+import java.io.CharConversionException;
+
+/** A target of {@code .ci/fuzz}: upgrade plans. Any exception but the documented one is a finding. */
+public final class UpgradePlanFuzzer {
+    private UpgradePlanFuzzer() {}
+
+    public static void fuzzerTestOneInput(byte[] data) throws IOException {
+        try {
+            UpgradePlanJson.read(new ByteArrayInputStream(data));
+        } catch (UpgradePlanJsonException | CharConversionException refused) {
+            return;
+        }
+    }
+}
