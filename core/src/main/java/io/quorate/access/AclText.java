@@ -63,7 +63,9 @@ public final class AclText {
      */
     public static Optional<String> name(ResourcePattern pattern) {
         String name = pattern.patternType() == PatternType.PREFIXED ? pattern.name() + ALL : pattern.name();
-        return !name.isBlank() && pattern(pattern.resourceType(), name).equals(pattern) ? Optional.of(name) : Optional.empty();
+        return !name.isBlank() && pattern(pattern.resourceType(), name).equals(pattern)
+                ? Optional.of(name)
+                : Optional.empty();
     }
 
     /** A type as people call it. */

@@ -3,7 +3,6 @@ package io.quorate.topic;
 
 import io.quorate.backup.ClusterBackup;
 import io.quorate.cluster.ClusterState;
-import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Topic;
@@ -109,7 +108,8 @@ public record ExistingTopics(TopicPolicies policies, List<String> leftOut) {
                             if (twin == null) {
                                 all.add(policy);
                             } else {
-                                leftOut.add(topic.name() + ": the whole topic, because its name differs from " + twin + " only in '.' and '_'");
+                                leftOut.add(topic.name() + ": the whole topic, because its name differs from " + twin
+                                        + " only in '.' and '_'");
                             }
                         } catch (IllegalArgumentException e) {
                             // Services that only speak Kafka's protocol can have topics that Kafka would refuse.

@@ -61,7 +61,9 @@ class ExistingTopicsTest {
         ExistingTopics configs = ExistingTopics.of(state(ORDERS, Map.of("min.insync.replicas", "0")));
 
         assertThat(names.policies().topics()).containsExactly("orders.placed");
-        assertThat(names.leftOut()).map(line -> line.split(":", -1)[0]).containsExactly("orders_placed", "tenant/orders");
+        assertThat(names.leftOut())
+                .map(line -> line.split(":", -1)[0])
+                .containsExactly("orders_placed", "tenant/orders");
         assertThat(configs.policies().topics()).containsExactly("orders.placed");
         assertThat(configs.leftOut()).singleElement().asString().contains("min.insync.replicas=0");
     }

@@ -20,7 +20,8 @@ final class PublishedPorts implements Rules {
     private record Port(String published, String target) {
         static Port of(Yaml entry) {
             if (entry.text().isEmpty()) {
-                return new Port(entry.at("published").textOr(""), entry.at("target").textOr(""));
+                return new Port(
+                        entry.at("published").textOr(""), entry.at("target").textOr(""));
             }
             String text = entry.textOr("");
             if (text.contains("$")) {
@@ -37,7 +38,8 @@ final class PublishedPorts implements Rules {
 
     @Override
     public void check(Cluster cluster, Findings findings) {
-        List<KafkaNode> brokers = cluster.ofCompose().stream().filter(KafkaNode::isBroker).toList();
+        List<KafkaNode> brokers =
+                cluster.ofCompose().stream().filter(KafkaNode::isBroker).toList();
         // If no listener is published, the cluster is for other containers only.
         if (brokers.stream().anyMatch(PublishedPorts::publishesListener)) {
             brokers.forEach(node -> check(node, cluster, findings));
@@ -49,7 +51,8 @@ final class PublishedPorts implements Rules {
                 .filter(project -> project.file().equals(node.project))
                 .flatMap(project -> project.services().values().stream())
                 .toList();
-        boolean sharesNetwork = !Set.of("", "bridge").contains(node.service.at("network_mode").textOr(""))
+        boolean sharesNetwork = !Set.of("", "bridge")
+                        .contains(node.service.at("network_mode").textOr(""))
                 || services.stream()
                         .map(service -> service.at("network_mode").textOr("").split(":", 2))
                         .anyMatch(mode -> mode.length > 1 && node.hosts.contains(mode[1]));
@@ -57,33 +60,45 @@ final class PublishedPorts implements Rules {
             return;
         }
         // Another service may be a proxy that publishes the port.
-        List<Port> all = Stream.concat(Stream.of(node.service), services.stream()).flatMap(PublishedPorts::ports).toList();
+        List<Port> all = Stream.concat(Stream.of(node.service), services.stream())
+                .flatMap(PublishedPorts::ports)
+                .toList();
         Map<String, Address> advertised = new LinkedHashMap<>(node.listeners(ADVERTISED));
         advertised.keySet().removeAll(node.list("controller.listener.names"));
         // With one listener that works from outside, another at localhost is for tools inside the container.
         boolean isReachable = advertised.values().stream()
-                .filter(address -> !node.hosts.contains(address.host()) || THE_HOST.contains(address.host()) || address.host().contains("."))
+                .filter(address -> !node.hosts.contains(address.host())
+                        || THE_HOST.contains(address.host())
+                        || address.host().contains("."))
                 .anyMatch(address -> all.stream().anyMatch(port -> mayPublish(port, address.port())));
         advertised.forEach((name, address) -> {
             // Between brokers, localhost is either right (there is one) or a finding of its own.
-            boolean isForBrokers = name.equals(node.interBrokerListener()) && (advertised.size() > 1 || cluster.brokers().size() > 1);
-            if (!isReachable && !isForBrokers && THE_HOST.contains(address.host()) && address.port().matches("\\d{1,5}")) {
-                String bound = node.listeners("listeners").getOrDefault(name, address).port();
+            boolean isForBrokers = name.equals(node.interBrokerListener())
+                    && (advertised.size() > 1 || cluster.brokers().size() > 1);
+            if (!isReachable
+                    && !isForBrokers
+                    && THE_HOST.contains(address.host())
+                    && address.port().matches("\\d{1,5}")) {
+                String bound =
+                        node.listeners("listeners").getOrDefault(name, address).port();
                 findings.error(
                         LintRule.K09,
                         node,
                         ADVERTISED,
                         name + " is advertised as " + address.host() + ":" + address.port()
                                 + ", but that port is not published: clients on the host cannot reach this broker",
-                        "Add \"" + address.port() + ":" + bound + "\" to ports, or advertise the port that is published for this listener");
+                        "Add \"" + address.port() + ":" + bound
+                                + "\" to ports, or advertise the port that is published for this listener");
             }
         });
     }
 
     private static boolean publishesListener(KafkaNode node) {
-        Map<String, Address> listeners = new LinkedHashMap<>(node.listeners(node.isSet("listeners") ? "listeners" : ADVERTISED));
+        Map<String, Address> listeners =
+                new LinkedHashMap<>(node.listeners(node.isSet("listeners") ? "listeners" : ADVERTISED));
         listeners.keySet().removeAll(node.list("controller.listener.names"));
-        return ports(node.service).anyMatch(port -> listeners.values().stream().anyMatch(address -> covers(port.target(), address.port())));
+        return ports(node.service).anyMatch(port -> listeners.values().stream()
+                .anyMatch(address -> covers(port.target(), address.port())));
     }
 
     private static boolean mayPublish(Port port, String number) {
@@ -100,6 +115,7 @@ final class PublishedPorts implements Rules {
             return false;
         }
         int number = Integer.parseInt(port);
-        return Integer.parseInt(ends.group(1)) <= number && number <= Integer.parseInt(ends.group(ends.group(2) == null ? 1 : 2));
+        return Integer.parseInt(ends.group(1)) <= number
+                && number <= Integer.parseInt(ends.group(ends.group(2) == null ? 1 : 2));
     }
 }

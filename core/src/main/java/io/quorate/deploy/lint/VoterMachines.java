@@ -21,7 +21,9 @@ final class VoterMachines implements Rules {
         for (KafkaNode node : cluster.nodes()) {
             if (node.origin == KafkaNode.Origin.FILE) {
                 Map<String, Set<String>> idsByMachine = new TreeMap<>();
-                Voter.of(node).forEach(voter -> idsByMachine.computeIfAbsent(machine(voter), any -> new TreeSet<>()).add(voter.id()));
+                Voter.of(node).forEach(voter -> idsByMachine
+                        .computeIfAbsent(machine(voter), any -> new TreeSet<>())
+                        .add(voter.id()));
                 idsByMachine.forEach((machine, ids) -> {
                     if (ids.size() > 1) {
                         shared(node, machine, ids, findings);
@@ -51,7 +53,8 @@ final class VoterMachines implements Rules {
                     LintRule.K13,
                     node,
                     OFFSETS,
-                    OFFSETS + " is 1, but there are " + voters + " nodes: the loss of one broker breaks consumer groups",
+                    OFFSETS + " is 1, but there are " + voters
+                            + " nodes: the loss of one broker breaks consumer groups",
                     "Set " + OFFSETS + "=" + Math.min(voters, 3) + " if the other voters are brokers too");
         }
     }

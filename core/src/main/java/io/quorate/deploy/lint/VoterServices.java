@@ -46,13 +46,17 @@ final class VoterServices implements Rules {
         return cluster.resources("Service").stream()
                 .filter(service -> service.name().equals(labels[0]))
                 .filter(service -> {
-                    String namespace = service.document().at("metadata", "namespace").textOr("");
+                    String namespace =
+                            service.document().at("metadata", "namespace").textOr("");
                     // Without a namespace in the files, a qualified name may be that of another Service.
                     return labels.length == 1
                             ? namespace.equals(wanted) || namespace.isEmpty() || wanted.isEmpty()
                             : (labels.length == 2 || isQualified)
                                     && (namespace.equals(wanted)
-                                            || (isQualified && namespace.isEmpty() && from.isSelectedBy(service.document().at("spec", "selector"))));
+                                            || (isQualified
+                                                    && namespace.isEmpty()
+                                                    && from.isSelectedBy(
+                                                            service.document().at("spec", "selector"))));
                 })
                 .toList();
     }
@@ -65,6 +69,8 @@ final class VoterServices implements Rules {
                 && !spec.at("clusterIPs").words().contains("None")
                 && !spec.at("type").is("ExternalName")
                 && !ports.isEmpty()
-                && ports.stream().map(each -> each.at("port")).allMatch(each -> each.number().isPresent() && !each.is(port));
+                && ports.stream()
+                        .map(each -> each.at("port"))
+                        .allMatch(each -> each.number().isPresent() && !each.is(port));
     }
 }

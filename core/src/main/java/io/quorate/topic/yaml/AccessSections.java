@@ -6,7 +6,6 @@ import io.quorate.access.AccessPolicy;
 import io.quorate.access.AccessRole;
 import io.quorate.backup.QuotaBackup;
 import io.quorate.topic.Ownership;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -144,8 +143,7 @@ final class AccessSections {
         return new HashSet<>(new AclWords(values).read(item, principal, hosts.isEmpty() ? Set.of("*") : hosts));
     }
 
-    private void role(
-            AccessGrant.Builder grant, AccessRole role, @Nullable Declared value, String who) {
+    private void role(AccessGrant.Builder grant, AccessRole role, @Nullable Declared value, String who) {
         if (value == null) {
             return;
         }
@@ -172,8 +170,9 @@ final class AccessSections {
         known(entries, QUOTA_KEYS, "an entry of quotas");
         Map<String, Optional<String>> entity = new TreeMap<>();
         Map<String, Double> limits = new TreeMap<>();
-        new TreeMap<>(ENTITIES).forEach((word, type) -> text(entries, word, word.equals("user") ? Slips::quotaUser : Slips::clientId)
-                .ifPresent(name -> entity.put(type, Optional.of(name).filter(n -> !n.equals(DEFAULT)))));
+        new TreeMap<>(ENTITIES)
+                .forEach((word, type) -> text(entries, word, word.equals("user") ? Slips::quotaUser : Slips::clientId)
+                        .ifPresent(name -> entity.put(type, Optional.of(name).filter(n -> !n.equals(DEFAULT)))));
         new TreeMap<>(LIMITS).forEach((word, key) -> {
             Declared value = entries.get(word);
             if (value != null) {
@@ -245,9 +244,12 @@ final class AccessSections {
         Set<String> hosts = new TreeSet<>();
         if (value != null) {
             if (value.items().filter(List::isEmpty).isPresent()) {
-                values.problem(value, "'hosts: []' would mean every host; list the addresses, or remove 'hosts' if every host is meant");
+                values.problem(
+                        value,
+                        "'hosts: []' would mean every host; list the addresses, or remove 'hosts' if every host is meant");
             }
-            list(value, "hosts").forEach(item -> values.text(item, "host", AclHosts::slip).ifPresent(hosts::add));
+            list(value, "hosts")
+                    .forEach(item -> values.text(item, "host", AclHosts::slip).ifPresent(hosts::add));
         }
         return hosts;
     }

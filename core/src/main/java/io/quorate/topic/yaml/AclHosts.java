@@ -13,7 +13,8 @@ import java.util.stream.Stream;
 final class AclHosts {
     private static final String OCTET = "(25[0-5]|2[0-4]\\d|1\\d\\d|[1-9]?\\d)";
     private static final Pattern V4 = Pattern.compile(OCTET + "(\\." + OCTET + "){3}(/(3[0-2]|[12]?\\d))?");
-    private static final Pattern V6 = Pattern.compile("([0-9a-fA-F]{0,4}(?::[0-9a-fA-F]{0,4}){2,8})(%[\\w.-]+|/\\d{1,3})?");
+    private static final Pattern V6 =
+            Pattern.compile("([0-9a-fA-F]{0,4}(?::[0-9a-fA-F]{0,4}){2,8})(%[\\w.-]+|/\\d{1,3})?");
     private static final int GROUPS = 8;
 
     private AclHosts() {}

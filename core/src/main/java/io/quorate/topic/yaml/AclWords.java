@@ -69,11 +69,7 @@ final class AclWords {
         String kind = text(entries, "pattern").orElse("");
         List<ResourcePattern> patterns = new ArrayList<>();
         values.text(named, type, name -> slip(type, name, kind))
-                .ifPresent(name -> values.checked(
-                        named,
-                        name,
-                        n -> patterns.add(
-                                pattern(type, n, kind))));
+                .ifPresent(name -> values.checked(named, name, n -> patterns.add(pattern(type, n, kind))));
         Declared operations = allowed != null ? allowed : denied;
         AclPermissionType permission = allowed != null ? AclPermissionType.ALLOW : AclPermissionType.DENY;
         if (operations != null && operations.items().filter(List::isEmpty).isPresent()) {
@@ -85,8 +81,10 @@ final class AclWords {
             AclOperation operation =
                     AclOperation.fromString(values.text(word, "an operation").orElse(""));
             if (operation.isUnknown() || operation == AclOperation.ANY) {
-                values.problem(word, "an operation is one of Kafka's, for example READ or ALTER_CONFIGS, not '"
-                        + word.text().orElse("") + "'; write several as [READ, WRITE]");
+                values.problem(
+                        word,
+                        "an operation is one of Kafka's, for example READ or ALTER_CONFIGS, not '"
+                                + word.text().orElse("") + "'; write several as [READ, WRITE]");
             } else {
                 patterns.forEach(pattern -> from.forEach(host -> acls.add(
                         new AclBinding(pattern, new AccessControlEntry(principal, host, operation, permission)))));
@@ -114,7 +112,8 @@ final class AclWords {
                 throw new IllegalArgumentException("'cluster: " + name
                         + "' names no resource; write 'cluster: true', name a topic or group, or remove the ACL");
             }
-            return new ResourcePattern(type, Resource.CLUSTER_NAME, kind.equals("prefixed") ? PatternType.PREFIXED : PatternType.LITERAL);
+            return new ResourcePattern(
+                    type, Resource.CLUSTER_NAME, kind.equals("prefixed") ? PatternType.PREFIXED : PatternType.LITERAL);
         }
         return switch (kind) {
             case "" -> AclText.pattern(type, name);

@@ -16,8 +16,8 @@ final class Imports {
     private static final Pattern YAML_NAME = Pattern.compile("(?i)\\.(ya?ml|json)]?$");
 
     private static final Pattern SCRIPT_NAME = Pattern.compile("\\.(ba)?sh]?$");
-    private static final Pattern SECTION = Pattern.compile(
-            "(?m)^(apiVersion|kind|services|" + String.join("|", PolicyReader.SECTIONS) + "):");
+    private static final Pattern SECTION =
+            Pattern.compile("(?m)^(apiVersion|kind|services|" + String.join("|", PolicyReader.SECTIONS) + "):");
     private static final Pattern EMBEDDED = Pattern.compile("kind: *[\"']?KafkaTopic\\b");
     private static final Pattern TEMPLATE = Pattern.compile("(?m)^[^#\\n]*?\\{\\{");
     private static final Set<String> ALSO_IN_KUBERNETES = Set.of("rules", "users");
@@ -44,8 +44,13 @@ final class Imports {
         Imports file = new Imports(name, text, values);
         if (text.length() <= largest && file.isScript()) {
             String script = text.replace("\uFEFF", "").replace("\r\n", "\n");
-            EMBEDDED.matcher(script).results().findFirst().ifPresent(topic -> file.embedded(
-                    Translated.text(name + ":" + script.substring(0, topic.end()).lines().count(), script)));
+            EMBEDDED.matcher(script)
+                    .results()
+                    .findFirst()
+                    .ifPresent(topic -> file.embedded(Translated.text(
+                            name + ":"
+                                    + script.substring(0, topic.end()).lines().count(),
+                            script)));
             file.scripts.script(script, 1);
             return List.of(file.translated(name + ":1"));
         }
@@ -62,7 +67,9 @@ final class Imports {
         return SCRIPT_NAME.matcher(name).find()
                 || (!YAML_NAME.matcher(name).find()
                         && (text.startsWith("#!/")
-                                || (text.contains("kafka-topics") && !text.stripLeading().startsWith("{") && !SECTION.matcher(text).find())));
+                                || (text.contains("kafka-topics")
+                                        && !text.stripLeading().startsWith("{")
+                                        && !SECTION.matcher(text).find())));
     }
 
     /** A better explanation for a text that is no YAML mapping. */
@@ -96,7 +103,9 @@ final class Imports {
             }
             if (isManifest(document)) {
                 manifests.add(document);
-            } else if (all.size() == 1 && sections(document).isEmpty() && otherFormat().isPresent()) {
+            } else if (all.size() == 1
+                    && sections(document).isEmpty()
+                    && otherFormat().isPresent()) {
                 throw otherFormat().get();
             } else {
                 documents.add(document);
@@ -111,13 +120,19 @@ final class Imports {
 
     /** A policy section beside these keys would be ignored, so such a document is left to the policy reader, which refuses it. */
     private static boolean isManifest(Declared document) {
-        List<Declared> resources = document.items().filter(items -> !items.isEmpty()).orElse(List.of(document));
-        return resources.stream().allMatch(one -> one.at("kind").isPresent() || one.at("services").isPresent())
-                && (document.at("apiVersion").isPresent() ? ALSO_IN_KUBERNETES : Set.of()).containsAll(sections(document));
+        List<Declared> resources =
+                document.items().filter(items -> !items.isEmpty()).orElse(List.of(document));
+        return resources.stream()
+                        .allMatch(one ->
+                                one.at("kind").isPresent() || one.at("services").isPresent())
+                && (document.at("apiVersion").isPresent() ? ALSO_IN_KUBERNETES : Set.of())
+                        .containsAll(sections(document));
     }
 
     private static List<String> sections(Declared document) {
-        return PolicyReader.SECTIONS.stream().filter(key -> document.at(key).isPresent()).toList();
+        return PolicyReader.SECTIONS.stream()
+                .filter(key -> document.at(key).isPresent())
+                .toList();
     }
 
     private Declared translated(String place) {
@@ -125,7 +140,9 @@ final class Imports {
         topics.addAll(scripts.topics());
         Declared document = Translated.document(place, topics);
         if (topics.isEmpty() && values.problems().isEmpty()) {
-            values.problem(document, "found no KafkaTopic of Strimzi and no kafka-topics --create command; " + OtherTools.EXPORT);
+            values.problem(
+                    document,
+                    "found no KafkaTopic of Strimzi and no kafka-topics --create command; " + OtherTools.EXPORT);
         }
         return document;
     }
@@ -142,8 +159,10 @@ final class Imports {
             if (api.startsWith("kafka.strimzi.io/") && Set.of("KafkaTopic", "").contains(value.textAt("kind"))) {
                 strimzi.read(value);
             } else {
-                values.problem(value, "found a " + value.textAt("kind") + " of apiVersion '" + api
-                        + "', but only a KafkaTopic of kafka.strimzi.io is read; " + OtherTools.EXPORT);
+                values.problem(
+                        value,
+                        "found a " + value.textAt("kind") + " of apiVersion '" + api
+                                + "', but only a KafkaTopic of kafka.strimzi.io is read; " + OtherTools.EXPORT);
             }
         } else {
             members(value);
@@ -152,24 +171,36 @@ final class Imports {
 
     private static boolean isTopic(Declared value, String topicList) {
         // A reference to a resource has a kind too.
-        return (!topicList.isEmpty() || value.textAt("kind").toLowerCase(Locale.ROOT).matches(".*topics?"))
+        return (!topicList.isEmpty()
+                        || value.textAt("kind").toLowerCase(Locale.ROOT).matches(".*topics?"))
                 && (value.at("metadata").isPresent() || value.at("spec").isPresent());
     }
 
     private void members(Declared mapping) {
-        List<Declared> command = COMMAND.stream().flatMap(key -> mapping.at(key).stream()).filter(part -> part.items().isPresent()).toList();
-        List<Declared> words = command.stream().flatMap(part -> part.items().orElseThrow().stream()).toList();
-        boolean isCommand = !words.isEmpty() && words.stream().allMatch(word -> word.text().isPresent());
+        List<Declared> command = COMMAND.stream()
+                .flatMap(key -> mapping.at(key).stream())
+                .filter(part -> part.items().isPresent())
+                .toList();
+        List<Declared> words = command.stream()
+                .flatMap(part -> part.items().orElseThrow().stream())
+                .toList();
+        boolean isCommand =
+                !words.isEmpty() && words.stream().allMatch(word -> word.text().isPresent());
         if (isCommand) {
             words.forEach(this::embedded);
-            scripts.arguments(words.stream().map(word -> new ShellText.Word(word.text().orElseThrow(), mentions.before(line(word)))).toList());
+            scripts.arguments(words.stream()
+                    .map(word -> new ShellText.Word(word.text().orElseThrow(), mentions.before(line(word))))
+                    .toList());
         }
         boolean isList = mapping.textAt("kind").equals("KafkaTopicList");
         for (Declared.Member member : mapping.members().orElse(List.of())) {
             String key = member.key().text().orElse("");
             embedded(member.key());
             // kubectl keeps a copy of the resource in an annotation.
-            boolean isRead = key.equals("annotations") || (isCommand && COMMAND.contains(key) && member.value().items().isPresent());
+            boolean isRead = key.equals("annotations")
+                    || (isCommand
+                            && COMMAND.contains(key)
+                            && member.value().items().isPresent());
             if (!isRead) {
                 search(member.value(), isList && key.equals("items") ? mapping.textAt("apiVersion") : "");
             }

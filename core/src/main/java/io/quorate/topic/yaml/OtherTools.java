@@ -40,7 +40,8 @@ final class OtherTools {
         if (document.at("meta").isPresent() && document.at("spec").isPresent()) {
             return Optional.of("topicctl");
         }
-        if (Stream.of("customServiceAcls", "customUserAcls").anyMatch(key -> document.at(key).isPresent())
+        if (Stream.of("customServiceAcls", "customUserAcls")
+                        .anyMatch(key -> document.at(key).isPresent())
                 || document.at("settings", "topics").isPresent()
                 || document.at("settings", "ccloud").isPresent()
                 || document.at("settings", "files").isPresent()
@@ -50,12 +51,14 @@ final class OtherTools {
         }
         // Nothing else tells its files from a policy file, in which the key may be a typo.
         return values(document, "topics").findAny().isPresent()
-                        && values(document, "topics").allMatch(topic -> topic.at("replication").isPresent())
+                        && values(document, "topics")
+                                .allMatch(topic -> topic.at("replication").isPresent())
                 ? Optional.of("kafka-gitops (in a policy file, 'replication' is 'replicationFactor')")
                 : Optional.empty();
     }
 
     private static Stream<Declared> values(Declared document, String key) {
-        return document.at(key).flatMap(Declared::members).orElse(List.of()).stream().map(Declared.Member::value);
+        return document.at(key).flatMap(Declared::members).orElse(List.of()).stream()
+                .map(Declared.Member::value);
     }
 }

@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
@@ -90,7 +89,10 @@ final class PolicyReader {
     /** The values of a document that would be refused unless it lists them under {@code verbatim}. */
     static List<String> doubtful(Map<String, Object> document) {
         List<Declared> documents = List.of(new SettingValue(document, List.of(), path -> ""));
-        return new PolicyReader(new DeclarationReader(), documents, SECTIONS).values.verbatim().values();
+        return new PolicyReader(new DeclarationReader(), documents, SECTIONS)
+                .values
+                .verbatim()
+                .values();
     }
 
     private SeveralFiles.Part build(String source, List<String> slips) {
@@ -100,7 +102,8 @@ final class PolicyReader {
             placed.check(values, access.owned());
         }
         if (!problems.isEmpty()) {
-            throw new TopicPolicyFileException(source, problems.stream().distinct().toList(), null);
+            throw new TopicPolicyFileException(
+                    source, problems.stream().distinct().toList(), null);
         }
         try {
             placed.addTo(policies);
@@ -132,7 +135,8 @@ final class PolicyReader {
                 }
                 case "topics" -> topics(value);
                 case Verbatim.KEY ->
-                    value.items().orElse(List.of(value)).forEach(item -> values.text(item, key).ifPresent(values.verbatim()::insistOn));
+                    value.items().orElse(List.of(value)).forEach(item -> values.text(item, key)
+                            .ifPresent(values.verbatim()::insistOn));
                 case "defaults" -> {
                     // they are read
                 }
@@ -186,7 +190,8 @@ final class PolicyReader {
                 }
                 case "racksSpanned" -> ifTrue(rule, key, rules::racksSpanned);
                 case "namePattern" ->
-                    values.text(rule, key, Slips::regex).ifPresent(text -> values.checked(rule, text, rules::namePattern));
+                    values.text(rule, key, Slips::regex)
+                            .ifPresent(text -> values.checked(rule, text, rules::namePattern));
                 default -> range(rule, key, rules::partitionsBetween);
             }
         });

@@ -46,7 +46,8 @@ final class PolicyWriter {
 
     /** The keys of a quota were written in any order. */
     private static List<String> comparable(String text) {
-        List<String> lines = new ArrayList<>(text.replace("\uFEFF", "").strip().lines().toList());
+        List<String> lines =
+                new ArrayList<>(text.replace("\uFEFF", "").strip().lines().toList());
         int quotas = lines.indexOf("quotas:");
         if (quotas >= 0) {
             List<String> rest = lines.subList(quotas, lines.size());

@@ -68,7 +68,8 @@ final class ScriptTopics {
             problem(script, "the script has more than " + LARGEST + " characters");
         } else if (depth > DEEPEST) {
             needsShell(script, "scripts are nested more than " + DEEPEST + " deep");
-        } else if (!ShellText.split(script, this::command) && CHANGES.matcher(script.text()).find()) {
+        } else if (!ShellText.split(script, this::command)
+                && CHANGES.matcher(script.text()).find()) {
             problem(script, "the script with this line has a quote or a substitution that is not closed");
         }
         depth--;
@@ -91,20 +92,27 @@ final class ScriptTopics {
         }
         // A container may have the tool's name too, but options follow only the tool.
         int tool = IntStream.range(0, texts.size() - 1)
-                .filter(index -> TOOL.matcher(texts.get(index)).matches() && ARGUMENT.matcher(texts.get(index + 1)).lookingAt())
+                .filter(index -> TOOL.matcher(texts.get(index)).matches()
+                        && ARGUMENT.matcher(texts.get(index + 1)).lookingAt())
                 .findFirst()
                 .orElse(-1);
         if (tool >= 0) {
-            kafkaTopics(words.get(tool), texts.subList(0, tool), TopicsCommand.of(texts.subList(tool + 1, texts.size())));
+            kafkaTopics(
+                    words.get(tool), texts.subList(0, tool), TopicsCommand.of(texts.subList(tool + 1, texts.size())));
         } else {
             other(words, texts, command.documents());
         }
     }
 
     private void other(List<Word> words, List<String> texts, List<Word> documents) {
-        if (texts.get(0).startsWith("--") && texts.stream().anyMatch(OPTION.asMatchPredicate()) && !texts.contains("--create") && !topics.isEmpty()) {
+        if (texts.get(0).startsWith("--")
+                && texts.stream().anyMatch(OPTION.asMatchPredicate())
+                && !texts.contains("--create")
+                && !topics.isEmpty()) {
             // Its own line has no mention.
-            values.problem(topics.get(topics.size() - 1), "a later line begins with " + texts.get(0) + "; end the line before it with a backslash");
+            values.problem(
+                    topics.get(topics.size() - 1),
+                    "a later line begins with " + texts.get(0) + "; end the line before it with a backslash");
             return;
         }
         boolean hasShell = texts.stream().anyMatch(text -> SHELL.matcher(text).matches());
@@ -114,7 +122,9 @@ final class ScriptTopics {
         for (int index = 0; index < words.size(); index++) {
             String text = texts.get(index);
             // Compose users put a whole script in quotes, as the one argument of the entry point.
-            boolean isRun = words.size() == 1 ? !NO_PROGRAM.matcher(text).lookingAt() : runsNext || (runsLast && index == words.size() - 1);
+            boolean isRun = words.size() == 1
+                    ? !NO_PROGRAM.matcher(text).lookingAt()
+                    : runsNext || (runsLast && index == words.size() - 1);
             if (isRun && text.chars().anyMatch(Character::isWhitespace)) {
                 script(words.get(index));
             } else {
@@ -123,8 +133,11 @@ final class ScriptTopics {
             runsNext = RUNS_NEXT.matcher(text).matches() || (runsNext && text.startsWith("-"));
         }
         documents.forEach(hasShell ? this::script : this::hidden);
-        rest.stream().filter(word -> Mentions.areIn(word.text()) || word.text().equals("topic")).findFirst().ifPresent(first -> hidden(
-                new Word(rest.stream().map(Word::text).collect(Collectors.joining(" ")), first.mentions())));
+        rest.stream()
+                .filter(word -> Mentions.areIn(word.text()) || word.text().equals("topic"))
+                .findFirst()
+                .ifPresent(first -> hidden(
+                        new Word(rest.stream().map(Word::text).collect(Collectors.joining(" ")), first.mentions())));
     }
 
     /** Text that is not run as a literal command, and may create or change topics all the same. */
@@ -135,11 +148,16 @@ final class ScriptTopics {
         }
         if (text.contains("kafka-configs") && !text.contains("--create")) {
             if (text.contains("topic")) {
-                problem(word, "kafka-configs changes a topic after its creation; move the configs to --create, or " + OtherTools.EXPORT);
+                problem(
+                        word,
+                        "kafka-configs changes a topic after its creation; move the configs to --create, or "
+                                + OtherTools.EXPORT);
             }
         } else if (text.contains("topic create")) {
             problem(word, "only kafka-topics --create is read, not the commands of other tools; " + OtherTools.EXPORT);
-        } else if (text.contains("kafka-topics") || text.contains("--topic") || (text.contains("--create") && TopicsCommand.needsShell(text))) {
+        } else if (text.contains("kafka-topics")
+                || text.contains("--topic")
+                || (text.contains("--create") && TopicsCommand.needsShell(text))) {
             needsShell(word, "the command is in a variable, a substitution or the input of another command");
         }
     }
@@ -150,11 +168,18 @@ final class ScriptTopics {
             return;
         }
         if (command.has("alter")) {
-            problem(at, "kafka-topics --alter changes a topic after its creation; move the change to --create, or " + OtherTools.EXPORT);
+            problem(
+                    at,
+                    "kafka-topics --alter changes a topic after its creation; move the change to --create, or "
+                            + OtherTools.EXPORT);
         } else if (command.has("delete")) {
             // Deleting a topic before it is created only resets it.
-            if (!names.isEmpty() && command.values("topic").stream().anyMatch(name -> names.contains(name) || !name.matches("[\\w.-]+"))) {
-                problem(at, "kafka-topics --delete may remove a topic that was created above; remove one of the commands");
+            if (!names.isEmpty()
+                    && command.values("topic").stream()
+                            .anyMatch(name -> names.contains(name) || !name.matches("[\\w.-]+"))) {
+                problem(
+                        at,
+                        "kafka-topics --delete may remove a topic that was created above; remove one of the commands");
             }
         } else if (!expansions.isEmpty()) {
             needsShell(at, "it has " + String.join(", ", expansions));
@@ -166,7 +191,8 @@ final class ScriptTopics {
     }
 
     private void create(Word at, List<String> before, TopicsCommand command) {
-        if (before.stream().anyMatch(word -> word.equals("xargs") || word.equals("parallel") || PRINTS.contains(word))) {
+        if (before.stream()
+                .anyMatch(word -> word.equals("xargs") || word.equals("parallel") || PRINTS.contains(word))) {
             needsShell(at, "its arguments or its text pass through another command");
         } else if (conditions.isConditional()) {
             needsShell(at, "it runs only under a condition");

@@ -31,7 +31,8 @@ final class ShellConditions {
         }
         String program = start < words.size() ? words.get(start).text() : "";
         // Whether a topic exists already makes no difference to its declaration.
-        boolean isTest = TESTS.contains(program) && words.stream().noneMatch(word -> word.text().contains("kafka-topics"));
+        boolean isTest = TESTS.contains(program)
+                && words.stream().noneMatch(word -> word.text().contains("kafka-topics"));
         isChainedToTest = command.isChained() && (followsTest || isChainedToTest);
         followsTest = isTest;
         if (program.equals("case")) {

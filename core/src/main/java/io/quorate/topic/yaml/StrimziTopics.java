@@ -38,10 +38,13 @@ final class StrimziTopics {
         }
         spec.values().removeIf(value -> present(Optional.of(value)).isEmpty());
         List<Declared.Member> words = new ArrayList<>(List.of(Translated.member("name", name.get())));
-        Optional.ofNullable(spec.get("partitions")).ifPresent(count -> words.add(Translated.member("partitions", count)));
+        Optional.ofNullable(spec.get("partitions"))
+                .ifPresent(count -> words.add(Translated.member("partitions", count)));
         // The operator leaves an omitted factor to the brokers.
-        words.add(Translated.member("replicationFactor", spec.getOrDefault("replicas", Translated.text(resource.place(), "default"))));
-        Optional.ofNullable(spec.get("config")).ifPresent(config -> words.add(Translated.member("configs", configs(config))));
+        words.add(Translated.member(
+                "replicationFactor", spec.getOrDefault("replicas", Translated.text(resource.place(), "default"))));
+        Optional.ofNullable(spec.get("config"))
+                .ifPresent(config -> words.add(Translated.member("configs", configs(config))));
         topics.add(Translated.mapping(resource.place(), words));
     }
 
@@ -50,20 +53,25 @@ final class StrimziTopics {
         if (cluster.isEmpty()) {
             cluster = own;
         } else if (!own.isEmpty() && !own.equals(cluster)) {
-            values.problem(resource, "this KafkaTopic is for cluster " + own + ", an earlier one for " + cluster
-                    + "; keep one file for each cluster");
+            values.problem(
+                    resource,
+                    "this KafkaTopic is for cluster " + own + ", an earlier one for " + cluster
+                            + "; keep one file for each cluster");
         }
     }
 
     /** The operator joins a list with commas. */
     private Declared configs(Declared config) {
         List<Declared.Member> configs = new ArrayList<>();
-        values.mapping(config, "config", Set.of()).forEach((key, value) -> configs.add(Translated.member(
-                key,
-                value.items()
-                        .map(items -> items.stream().flatMap(item -> values.text(item, key).stream()).collect(Collectors.joining(",")))
-                        .map(text -> Translated.text(value.place(), text))
-                        .orElse(value))));
+        values.mapping(config, "config", Set.of())
+                .forEach((key, value) -> configs.add(Translated.member(
+                        key,
+                        value.items()
+                                .map(items -> items.stream()
+                                        .flatMap(item -> values.text(item, key).stream())
+                                        .collect(Collectors.joining(",")))
+                                .map(text -> Translated.text(value.place(), text))
+                                .orElse(value))));
         return Translated.mapping(config.place(), configs);
     }
 

@@ -21,10 +21,22 @@ import java.util.stream.Stream;
  */
 record TopicsCommand(Map<String, List<String>> options, List<String> others) {
     private static final Set<String> CONNECTION = Set.of("bootstrap-server", "zookeeper", "command-config");
-    private static final Set<String> DECLARING = Set.of("topic", "partitions", "replication-factor", "config", "replica-assignment");
+    private static final Set<String> DECLARING =
+            Set.of("topic", "partitions", "replication-factor", "config", "replica-assignment");
     private static final Set<String> FLAGS = Set.of(
-            "create", "alter", "delete", "list", "describe", "help", "version", "if-not-exists", "if-exists", "force", "disable-rack-aware");
-    private static final List<String> ALL = Stream.of(CONNECTION, DECLARING, FLAGS).flatMap(Set::stream).toList();
+            "create",
+            "alter",
+            "delete",
+            "list",
+            "describe",
+            "help",
+            "version",
+            "if-not-exists",
+            "if-exists",
+            "force",
+            "disable-rack-aware");
+    private static final List<String> ALL =
+            Stream.of(CONNECTION, DECLARING, FLAGS).flatMap(Set::stream).toList();
     private static final Pattern OPTION = Pattern.compile("(?s)--?([a-z-]+)(?:=(.*))?");
     private static final Pattern EXPANDED = Pattern.compile("[$`{]");
 
@@ -41,7 +53,10 @@ record TopicsCommand(Map<String, List<String>> options, List<String> others) {
                 continue;
             }
             String value = option.group(2);
-            if (value == null && !FLAGS.contains(name.get()) && !rest.isEmpty() && !rest.element().startsWith("--")) {
+            if (value == null
+                    && !FLAGS.contains(name.get())
+                    && !rest.isEmpty()
+                    && !rest.element().startsWith("--")) {
                 value = rest.remove();
             }
             options.computeIfAbsent(name.get(), any -> new ArrayList<>()).add(value == null ? "" : value);
@@ -53,8 +68,11 @@ record TopicsCommand(Map<String, List<String>> options, List<String> others) {
 
     /** Kafka's parser accepts every unambiguous abbreviation, and {@code --partition} is common. */
     private static Optional<String> fullName(String written) {
-        List<String> names = ALL.stream().filter(name -> name.startsWith(written)).toList();
-        return names.contains(written) ? Optional.of(written) : names.stream().filter(name -> names.size() == 1).findAny();
+        List<String> names =
+                ALL.stream().filter(name -> name.startsWith(written)).toList();
+        return names.contains(written)
+                ? Optional.of(written)
+                : names.stream().filter(name -> names.size() == 1).findAny();
     }
 
     static boolean needsShell(String word) {
@@ -82,10 +100,14 @@ record TopicsCommand(Map<String, List<String>> options, List<String> others) {
             return Optional.of("cannot read the argument '" + others.get(0) + "' of kafka-topics --create");
         }
         if (has("replica-assignment")) {
-            return Optional.of("a policy cannot place replicas; use --partitions and --replication-factor in place of --replica-assignment");
+            return Optional.of(
+                    "a policy cannot place replicas; use --partitions and --replication-factor in place of --replica-assignment");
         }
-        if (values("topic").size() != 1 || values("partitions").size() > 1 || values("replication-factor").size() > 1) {
-            return Optional.of("kafka-topics --create needs one --topic, and takes --partitions and --replication-factor once");
+        if (values("topic").size() != 1
+                || values("partitions").size() > 1
+                || values("replication-factor").size() > 1) {
+            return Optional.of(
+                    "kafka-topics --create needs one --topic, and takes --partitions and --replication-factor once");
         }
         return values("config").stream()
                 .filter(config -> config.indexOf('=') < 1)
@@ -99,17 +121,27 @@ record TopicsCommand(Map<String, List<String>> options, List<String> others) {
         words.add(member(place, "name", values("topic").get(0)));
         values("partitions").forEach(count -> words.add(member(place, "partitions", count)));
         // Kafka leaves an omitted factor to the brokers.
-        words.add(member(place, "replicationFactor", values("replication-factor").stream().findFirst().orElse("default")));
-        words.add(Translated.member("configs", Translated.mapping(place, values("config").stream()
-                .map(config -> config.split("=", 2))
-                .map(pair -> member(place, pair[0].strip(), pair[1].strip()))
-                .toList())));
+        words.add(member(
+                place,
+                "replicationFactor",
+                values("replication-factor").stream().findFirst().orElse("default")));
+        words.add(Translated.member(
+                "configs",
+                Translated.mapping(
+                        place,
+                        values("config").stream()
+                                .map(config -> config.split("=", 2))
+                                .map(pair -> member(place, pair[0].strip(), pair[1].strip()))
+                                .toList())));
         return Translated.mapping(place, words);
     }
 
     /** What is the same for two commands that create the same topic. */
     List<List<String>> declaration() {
-        return DECLARING.stream().sorted().map(option -> values(option).stream().sorted().toList()).toList();
+        return DECLARING.stream()
+                .sorted()
+                .map(option -> values(option).stream().sorted().toList())
+                .toList();
     }
 
     private static Declared.Member member(String place, String key, String text) {

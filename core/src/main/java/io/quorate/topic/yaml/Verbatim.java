@@ -10,13 +10,19 @@ import java.util.Set;
 final class Verbatim {
     static final String KEY = "verbatim";
 
-    private record Doubt(String value, String message) {}
+    private static final int MOST_PROBLEMS = 1_000;
+
+    private record Doubt(Declared at, String what, String value, String why) {
+        String message() {
+            return at.place() + ": " + what + " '" + value + "' " + why;
+        }
+    }
 
     private final List<Doubt> doubts = new ArrayList<>();
     private final Set<String> meant = new HashSet<>();
 
     void doubt(Declared at, String what, String value, String why) {
-        doubts.add(new Doubt(value, at.place() + ": " + what + " '" + value + "' " + why));
+        doubts.add(new Doubt(at, what, value, why));
     }
 
     void insistOn(String value) {
@@ -34,6 +40,7 @@ final class Verbatim {
                 .filter(doubt -> !meant.contains(doubt.value()))
                 .map(Doubt::message)
                 .distinct()
+                .limit(MOST_PROBLEMS)
                 .toList();
     }
 }

@@ -286,7 +286,11 @@ final class LintCases {
                         "  KAFKA_HEAP_OPTS: -Xmx512m",
                         "  KAFKA_SSL_KEY_PASSWORD: secret",
                         "  KAFKA_SSL_KEY_PASSWORD: ${PASSWORD}"),
-                compose(LintRule.K28, "29093:19092\"", "29093:19092\", \"127.0.0.1:29092:9092\"", "29093:19092\", \"127.0.0.1:29095:9092\""),
+                compose(
+                        LintRule.K28,
+                        "29093:19092\"",
+                        "29093:19092\", \"127.0.0.1:29092:9092\"",
+                        "29093:19092\", \"127.0.0.1:29095:9092\""),
                 compose(
                         LintRule.K28,
                         "    hostname: kafka-2",

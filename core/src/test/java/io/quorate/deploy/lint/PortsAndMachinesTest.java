@@ -18,7 +18,8 @@ class PortsAndMachinesTest {
     @ParameterizedTest
     @ValueSource(strings = {"queue", "queue.shop", "queue.shop.svc.cluster.local"})
     void aVoterPortThatItsServiceLacksIsAnError(String host) {
-        EditedFile file = SERVICE.with("{name: queue}", "{name: queue, namespace: shop}").with("1@queue", "1@" + host);
+        EditedFile file =
+                SERVICE.with("{name: queue}", "{name: queue, namespace: shop}").with("1@queue", "1@" + host);
 
         assertThat(file.saidBy(LintRule.K05)).singleElement().asString().contains("Service queue has no port 9093");
         assertThat(file.verdicts()).contains("ERROR K05");
@@ -30,7 +31,10 @@ class PortsAndMachinesTest {
 
         assertThat(SERVICE.rules()).contains(LintRule.K05);
         assertThat(qualified.rules()).contains(LintRule.K05);
-        assertThat(qualified.with("selector: {app: queue}", "selector: {app: other}").rules()).doesNotContain(LintRule.K05);
+        assertThat(qualified
+                        .with("selector: {app: queue}", "selector: {app: other}")
+                        .rules())
+                .doesNotContain(LintRule.K05);
     }
 
     @ParameterizedTest
@@ -57,7 +61,10 @@ class PortsAndMachinesTest {
     void anAdvertisedPortThatIsNotPublishedIsAnError(String port) {
         EditedFile file = COMPOSE.with("9092:9092", port);
 
-        assertThat(file.saidBy(LintRule.K09)).singleElement().asString().startsWith("HOST is advertised as localhost:19092, but");
+        assertThat(file.saidBy(LintRule.K09))
+                .singleElement()
+                .asString()
+                .startsWith("HOST is advertised as localhost:19092, but");
         assertThat(file.verdicts()).contains("ERROR K09");
     }
 
@@ -69,15 +76,16 @@ class PortsAndMachinesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {
-        "ports: []",
-        "ports: ['9101:9101', '9093:9093']",
-        "ports: ['[::1]:19092:19092']",
-        "ports: ['19092-19094:19092-19094']",
-        "ports: [{published: 19092, target: 19092}]",
-        "ports: ['9092:9092', '${PORT}:19092']",
-        "ports: ['9092:9092']\n    network_mode: host"
-    })
+    @ValueSource(
+            strings = {
+                "ports: []",
+                "ports: ['9101:9101', '9093:9093']",
+                "ports: ['[::1]:19092:19092']",
+                "ports: ['19092-19094:19092-19094']",
+                "ports: [{published: 19092, target: 19092}]",
+                "ports: ['9092:9092', '${PORT}:19092']",
+                "ports: ['9092:9092']\n    network_mode: host"
+            })
     void aPortThatIsPublishedOrNotNeededIsNoFinding(String ports) {
         assertThat(COMPOSE.with(PORTS, ports).rules()).doesNotContain(LintRule.K09);
     }
@@ -111,7 +119,8 @@ class PortsAndMachinesTest {
             1@a:9193,2@a:9293,3@b:1,4@c:1,5@d:1 | a: they fail together
             """)
     void theFindingSaysWhatIsLostWithTheMachine(String voters, String end) {
-        assertThat(VOTERS.with(TWO, voters).saidBy(LintRule.K08)).containsExactly("voters 1, 2 are on one machine, " + end);
+        assertThat(VOTERS.with(TWO, voters).saidBy(LintRule.K08))
+                .containsExactly("voters 1, 2 are on one machine, " + end);
     }
 
     @Test

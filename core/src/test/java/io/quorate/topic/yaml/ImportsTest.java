@@ -17,7 +17,8 @@ class ImportsTest {
             metadata: {name: orders}
             spec: {partitions: 6, replicas: 3, config: {retention.ms: 86400000}}
             """;
-    private static final String ORDERS = "{topics: [{name: orders, partitions: 6, replicationFactor: 3, retention: 1d}]}";
+    private static final String ORDERS =
+            "{topics: [{name: orders, partitions: 6, replicationFactor: 3, retention: 1d}]}";
     private static final String CREATE =
             "kafka-topics --create --topic orders --partitions 6 --replication-factor 3 --config retention.ms=86400000";
 
@@ -68,7 +69,10 @@ class ImportsTest {
             kind: KafkaTopic | {{- if .Values.on }}   | f.yaml:2: this is a template
             """)
     void aResourceThatCannotBeReadIsRefused(String place, String replacement, String problem) {
-        assertThat(problems(TOPIC.replace(place, replacement), "f.yaml")).singleElement().asString().startsWith(problem);
+        assertThat(problems(TOPIC.replace(place, replacement), "f.yaml"))
+                .singleElement()
+                .asString()
+                .startsWith(problem);
     }
 
     @Test
@@ -76,24 +80,26 @@ class ImportsTest {
         String labelled = TOPIC.replace("{name: orders}", "{name: X, labels: {strimzi.io/cluster: X}}");
 
         assertThat(problems(labelled.replace("X", "a") + "---\n" + labelled.replace("X", "b"), "f.yaml"))
-                .containsExactly("f.yaml:6: this KafkaTopic is for cluster b, an earlier one for a; keep one file for each cluster");
+                .containsExactly(
+                        "f.yaml:6: this KafkaTopic is for cluster b, an earlier one for a; keep one file for each cluster");
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {
-        "CREATE",
-        "\uFEFF#!/bin/sh\r\n# it's kafka-topics --create --topic old\r\nCREATE \\\r\n  --if-not-exists\r\n",
-        "docker exec \"$NAME\" $HOME/bin/CREATE --bootstrap-server \"${B:-a:1}\" >/dev/null 2>&1 || true",
-        "docker exec kafka-topics bash -ec -a 'cub ready $(host \"a)\") && CREATE'",
-        "ssh host \"CREATE\"",
-        "docker exec -i k sh <<-'EOF'\n\tCREATE\n\tEOF\necho done",
-        "echo 'kafka-topics --create --topic hint'; cat <<EOF\nkafka-topics --create --topic usage\nEOF\nCREATE",
-        "until CREATE; do sleep 1; done; CREATE; kafka-topics --describe --topic $T",
-        "if [ -z \"$(kafka-topics --list | grep orders)\" ]; then CREATE; fi",
-        "if [ -z \"$B\" ]; then exit 1; fi; case $1 in a) ;; esac; useradd --create-home $U; CREATE",
-        "kafka-topics --delete --topic orders; CREATE; kafka-configs --alter --entity-type users",
-        "kafka-topics.sh --topic=\"orders\" -create --partition 6 --replication-factor='3' --config \"retention.ms\"=86400000"
-    })
+    @ValueSource(
+            strings = {
+                "CREATE",
+                "\uFEFF#!/bin/sh\r\n# it's kafka-topics --create --topic old\r\nCREATE \\\r\n  --if-not-exists\r\n",
+                "docker exec \"$NAME\" $HOME/bin/CREATE --bootstrap-server \"${B:-a:1}\" >/dev/null 2>&1 || true",
+                "docker exec kafka-topics bash -ec -a 'cub ready $(host \"a)\") && CREATE'",
+                "ssh host \"CREATE\"",
+                "docker exec -i k sh <<-'EOF'\n\tCREATE\n\tEOF\necho done",
+                "echo 'kafka-topics --create --topic hint'; cat <<EOF\nkafka-topics --create --topic usage\nEOF\nCREATE",
+                "until CREATE; do sleep 1; done; CREATE; kafka-topics --describe --topic $T",
+                "if [ -z \"$(kafka-topics --list | grep orders)\" ]; then CREATE; fi",
+                "if [ -z \"$B\" ]; then exit 1; fi; case $1 in a) ;; esac; useradd --create-home $U; CREATE",
+                "kafka-topics --delete --topic orders; CREATE; kafka-configs --alter --entity-type users",
+                "kafka-topics.sh --topic=\"orders\" -create --partition 6 --replication-factor='3' --config \"retention.ms\"=86400000"
+            })
     void aLiteralCommandIsADeclaredTopic(String script) {
         assertSame(script.replace("CREATE", CREATE), "topics", ORDERS);
     }
@@ -141,20 +147,30 @@ class ImportsTest {
 
     @Test
     void aBrokenOrHugeScriptIsRefused() {
-        assertThat(problems("echo it's\n" + CREATE, "f.sh")).singleElement().asString().contains("not closed");
-        assertThat(problems(CREATE + " ".repeat(3 << 20), "f.sh")).singleElement().asString().contains("more than");
-        assertThat(problems("sh <<A\n".repeat(5_000) + CREATE, "f.sh")).singleElement().asString().contains("nested");
+        assertThat(problems("echo it's\n" + CREATE, "f.sh"))
+                .singleElement()
+                .asString()
+                .contains("not closed");
+        assertThat(problems(CREATE + " ".repeat(3 << 20), "f.sh"))
+                .singleElement()
+                .asString()
+                .contains("more than");
+        assertThat(problems("sh <<A\n".repeat(5_000) + CREATE, "f.sh"))
+                .singleElement()
+                .asString()
+                .contains("nested");
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {
-        "kind: Job\nspec:\n  containers:\n    - command: [sh, -c]\n      args:\n        - |\n          set -e\n          CREATE\n",
-        "kind: Job\nspec:\n  command: [kafka-topics.sh, --create, --topic, orders]\n"
-                + "  args: [--partitions, 6, --replication-factor=3, --config, retention.ms=86400000]\n",
-        "kind: ConfigMap\ndata:\n  init.sh: |\n    CREATE\n",
-        "services:\n  init:\n    entrypoint: [/bin/sh, -c]\n    command: |\n      \"\n      # wait\n      CREATE\n      \"\n",
-        "services:\n  kafka-topics:\n    command: >\n      bash -c 'sleep 5 &&\n      CREATE'\n"
-    })
+    @ValueSource(
+            strings = {
+                "kind: Job\nspec:\n  containers:\n    - command: [sh, -c]\n      args:\n        - |\n          set -e\n          CREATE\n",
+                "kind: Job\nspec:\n  command: [kafka-topics.sh, --create, --topic, orders]\n"
+                        + "  args: [--partitions, 6, --replication-factor=3, --config, retention.ms=86400000]\n",
+                "kind: ConfigMap\ndata:\n  init.sh: |\n    CREATE\n",
+                "services:\n  init:\n    entrypoint: [/bin/sh, -c]\n    command: |\n      \"\n      # wait\n      CREATE\n      \"\n",
+                "services:\n  kafka-topics:\n    command: >\n      bash -c 'sleep 5 &&\n      CREATE'\n"
+            })
     void commandsAreFoundInJobsAndServices(String yaml) {
         assertSame(yaml.replace("CREATE", CREATE), "class path resource [job.yaml]", ORDERS);
     }
@@ -171,7 +187,9 @@ class ImportsTest {
                       kafka-topics --create --topic a &&
                       sleep 1 &&
                       kafka-topics --create --topic $(NAME)
-                """, "f.yaml")).map(problem -> problem.substring(0, 9)).containsExactlyInAnyOrder("f.yaml:4:", "f.yaml:9:");
+                """, "f.yaml"))
+                .map(problem -> problem.substring(0, 9))
+                .containsExactlyInAnyOrder("f.yaml:4:", "f.yaml:9:");
     }
 
     @ParameterizedTest
@@ -183,13 +201,19 @@ class ImportsTest {
             resource "kafka_topic" "a" {~  config = {a: 1, b: 2}~}  | Terraform
             """)
     void filesOfOtherToolsPointToTheExport(String text, String tool) {
-        assertThat(problems(text.replace('~', '\n'), "f")).singleElement().asString().contains("a file of " + tool, "export-topics");
+        assertThat(problems(text.replace('~', '\n'), "f"))
+                .singleElement()
+                .asString()
+                .contains("a file of " + tool, "export-topics");
     }
 
     @Test
     void aPolicyFileThatMentionsTheToolStaysOne() {
         assertSame("# was: " + CREATE + "\n" + "x-old: " + CREATE + "\ntopics: {a: }", "f", "topics: [{name: a}]");
-        assertThat(problems("kind: Policy\ntopics: {a: }", "f")).singleElement().asString().contains("has no 'kind'");
+        assertThat(problems("kind: Policy\ntopics: {a: }", "f"))
+                .singleElement()
+                .asString()
+                .contains("has no 'kind'");
     }
 
     private static void assertSame(String text, String name, String policy) {
@@ -198,6 +222,7 @@ class ImportsTest {
     }
 
     private static List<String> problems(String text, String name) {
-        return assertThrows(TopicPolicyFileException.class, () -> TopicPolicyFile.parse(text, name)).problems();
+        return assertThrows(TopicPolicyFileException.class, () -> TopicPolicyFile.parse(text, name))
+                .problems();
     }
 }

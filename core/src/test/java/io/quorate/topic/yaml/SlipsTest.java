@@ -56,8 +56,33 @@ class SlipsTest {
             """;
 
     private static final List<String> ODD = List.of(
-            "a", "*", "a*", "*.a", ".*", "a, b", "User:a", "CN=a,OU=b", "CN=a, OU=b", " a", " ", "true", "null", "~",
-            "007", "1e3", "Zürich", "a\tb", "a\u0001", "#a", "a: b", "x-a", "<<", "'", "::1", "localhost", "10.0.0.1");
+            "a",
+            "*",
+            "a*",
+            "*.a",
+            ".*",
+            "a, b",
+            "User:a",
+            "CN=a,OU=b",
+            "CN=a, OU=b",
+            " a",
+            " ",
+            "true",
+            "null",
+            "~",
+            "007",
+            "1e3",
+            "Zürich",
+            "a\tb",
+            "a\u0001",
+            "#a",
+            "a: b",
+            "x-a",
+            "<<",
+            "'",
+            "::1",
+            "localhost",
+            "10.0.0.1");
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
@@ -116,21 +141,23 @@ class SlipsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {
-        "access: [{user: '*', read: '*', groups: 'my group', hosts: ['*', 10.0.0.0/8, '0:0:0:0:0:0:0:1', 'fd00::/8']}]",
-        "access: [{user: 'CN=*.shop.example,OU=b', read: a.*}, {principal: 'Group:devs', read: []}]",
-        "access: [{user: 'arn:aws:iam::1:role/a', acls: {allow: READ, group: a*, pattern: literal}}]",
-        "quotas: [{user: 'CN=a,OU=b', requestPercentage: 1}, {ip: <default>, connectionCreationRate: 1}]",
-        "topics: [{matching: 'a.*', retention: 6m}, {matching: '[a-z]{1,3}', retention: PT6M}, {name: b, retention: 6MS}]",
-        "access: [{user: a, write: '*.b', hosts: c}]\n---\nverbatim: ['*.b', c]"
-    })
+    @ValueSource(
+            strings = {
+                "access: [{user: '*', read: '*', groups: 'my group', hosts: ['*', 10.0.0.0/8, '0:0:0:0:0:0:0:1', 'fd00::/8']}]",
+                "access: [{user: 'CN=*.shop.example,OU=b', read: a.*}, {principal: 'Group:devs', read: []}]",
+                "access: [{user: 'arn:aws:iam::1:role/a', acls: {allow: READ, group: a*, pattern: literal}}]",
+                "quotas: [{user: 'CN=a,OU=b', requestPercentage: 1}, {ip: <default>, connectionCreationRate: 1}]",
+                "topics: [{matching: 'a.*', retention: 6m}, {matching: '[a-z]{1,3}', retention: PT6M}, {name: b, retention: 6MS}]",
+                "access: [{user: a, write: '*.b', hosts: c}]\n---\nverbatim: ['*.b', c]"
+            })
     void whatCanBeMeantIsRead(String yaml) {
         assertThat(ClusterPolicyFile.parse(yaml, "f")).isNotNull();
     }
 
     @Test
     void theSettingsOfAnApplicationAreCheckedToo() {
-        Map<String, ?> settings = Map.of("topics", Map.of("a", Map.of("retention", "6M"), "b", Map.of("matching", "b*")));
+        Map<String, ?> settings =
+                Map.of("topics", Map.of("a", Map.of("retention", "6M"), "b", Map.of("matching", "b*")));
 
         assertThatThrownBy(() -> TopicPolicySettings.read(settings, keys -> String.join(".", keys)))
                 .hasMessageContainingAll("topics.a.retention: retention '6M'", "topics.b.matching: matching 'b*'")
@@ -143,7 +170,9 @@ class SlipsTest {
             AccessPolicy access = ClusterPolicyFile.parse(text, "f").access();
 
             assertThat(acls(access))
-                    .extracting(acl -> acl.entry().principal(), acl -> acl.entry().host(), acl -> acl.pattern().name())
+                    .extracting(
+                            acl -> acl.entry().principal(), acl -> acl.entry().host(), acl -> acl.pattern()
+                                    .name())
                     .containsExactlyInAnyOrder(
                             tuple("User:User:shop", "localhost", "*.orders"),
                             tuple("User:User:shop", "localhost", "orders, payments"),
@@ -182,7 +211,8 @@ class SlipsTest {
             assertThat(read.access().users()).containsOnlyKeys(user);
             assertThat(ClusterPolicyFile.format(read)).isEqualTo(text);
             String earlier = text.substring(text.indexOf('\n') + 1).replaceAll("(?ms)^verbatim:.*", "");
-            assertThat(ClusterPolicyFile.parse(earlier, earlier).access().grants()).isEqualTo(read.access().grants());
+            assertThat(ClusterPolicyFile.parse(earlier, earlier).access().grants())
+                    .isEqualTo(read.access().grants());
         }
     }
 
@@ -203,12 +233,15 @@ class SlipsTest {
         assertThat(read.users()).containsOnlyKeys("a");
     }
 
-    private static ExistingAccess existing(List<AclBinding> acls, List<QuotaBackup> quotas, Map<String, Map<String, Integer>> users) {
-        return ExistingAccess.of(new AccessBackup(Observed.present(acls), Observed.present(quotas), Observed.present(users)));
+    private static ExistingAccess existing(
+            List<AclBinding> acls, List<QuotaBackup> quotas, Map<String, Map<String, Integer>> users) {
+        return ExistingAccess.of(
+                new AccessBackup(Observed.present(acls), Observed.present(quotas), Observed.present(users)));
     }
 
     private static String format(ExistingAccess existing) {
-        return ClusterPolicyFile.format(new ClusterPolicy(TopicPolicies.builder().build(), existing.policy()));
+        return ClusterPolicyFile.format(
+                new ClusterPolicy(TopicPolicies.builder().build(), existing.policy()));
     }
 
     private static Set<AclBinding> acls(AccessPolicy access) {
@@ -216,7 +249,8 @@ class SlipsTest {
     }
 
     private static AclBinding acl(Random random) {
-        ResourceType type = List.of(ResourceType.TOPIC, ResourceType.GROUP, ResourceType.CLUSTER).get(random.nextInt(3));
+        ResourceType type = List.of(ResourceType.TOPIC, ResourceType.GROUP, ResourceType.CLUSTER)
+                .get(random.nextInt(3));
         return new AclBinding(
                 new ResourcePattern(
                         type,
