@@ -9,6 +9,7 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Turns the text of a file into policy documents, whether it is a policy file, Kubernetes or Compose YAML, or a shell script. */
 final class Imports {
@@ -123,8 +124,9 @@ final class Imports {
         List<Declared> resources =
                 document.items().filter(items -> !items.isEmpty()).orElse(List.of(document));
         return resources.stream()
-                        .allMatch(one ->
-                                one.at("kind").isPresent() || one.at("services").isPresent())
+                        .allMatch(one -> one.at("apiVersion").isPresent()
+                                || one.at("kind").isPresent()
+                                || one.at("services").isPresent())
                 && (document.at("apiVersion").isPresent() ? ALSO_IN_KUBERNETES : Set.of())
                         .containsAll(sections(document));
     }
@@ -170,6 +172,12 @@ final class Imports {
     }
 
     private static boolean isTopic(Declared value, String topicList) {
+        // With a misspelled kind, it must not be skipped like the other kinds.
+        if (value.textAt("apiVersion").startsWith("kafka.strimzi.io/")
+                && Stream.of("partitions", "topicName")
+                        .anyMatch(key -> value.at("spec", key).isPresent())) {
+            return true;
+        }
         // A reference to a resource has a kind too.
         return (!topicList.isEmpty()
                         || value.textAt("kind").toLowerCase(Locale.ROOT).matches(".*topics?"))

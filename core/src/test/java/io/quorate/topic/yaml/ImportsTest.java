@@ -65,7 +65,7 @@ class ImportsTest {
             {name: orders}   | {}                     | f.yaml:1: a KafkaTopic needs metadata.name
             kafka.strimzi.io | platform.confluent.com | f.yaml:1: found a KafkaTopic of apiVersion 'platform.confluent.com/v1'
             kafka.strimzi.io | kafka.jikkou.io        | f.yaml:1: this looks like a file of Jikkou
-            kind: KafkaTopic | kind: Kafka            | f.yaml:1: found no KafkaTopic
+            kind: KafkaTopic | kind: KafkaTopc        | f.yaml:1: found a KafkaTopc
             kind: KafkaTopic | {{- if .Values.on }}   | f.yaml:2: this is a template
             """)
     void aResourceThatCannotBeReadIsRefused(String place, String replacement, String problem) {
@@ -73,6 +73,11 @@ class ImportsTest {
                 .singleElement()
                 .asString()
                 .startsWith(problem);
+    }
+
+    @Test
+    void manifestsWithoutATopicAreRefused() {
+        assertThat(problems("kind: Kafka", "f.yaml")).singleElement().asString().contains("found no KafkaTopic");
     }
 
     @Test
