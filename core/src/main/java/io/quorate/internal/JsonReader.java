@@ -86,7 +86,7 @@ final class JsonReader {
         } catch (IllegalArgumentException e) {
             // Thrown when the part is asked for, so that the caller can check a version or a header first.
             firstFailure = firstFailure == null ? e : firstFailure;
-            return firstFailure;
+            return depth == 1 ? e : firstFailure;
         }
     }
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.nio.file.StandardOpenOption;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -44,6 +45,20 @@ class JournalFileTest {
                         .withMessageContaining("line 2 of " + path())
                         .withMessageContaining("its checksum is wrong");
             }
+        }
+    }
+
+    @Test
+    void anUnfinishedLineIsIgnoredWhateverIsInItAndAnEndlessOneIsRefused() throws IOException {
+        try (JournalFile file = open()) {
+            file.append(List.of("{}"));
+            byte[] torn = new byte[17 << 20];
+            torn[torn.length - 1] = (byte) 0xC3;
+            Files.write(path(), torn, StandardOpenOption.APPEND);
+            assertThat(read(file)).containsExactly("{}");
+
+            Files.writeString(path(), "\n", StandardOpenOption.APPEND);
+            assertThatIllegalStateException().isThrownBy(() -> read(file)).withMessageContaining("more than 16777216 bytes");
         }
     }
 
