@@ -56,7 +56,8 @@ class ReaderLimitsTest {
 
     @Test
     void anyNumberOfTopicsMayMergeOneAnchor() {
-        String text = "x-usual: &usual {partitions: 6}\ntopics:\n" + each(1_001, i -> "- {<<: *usual, name: t" + i + "}\n");
+        String text =
+                "x-usual: &usual {partitions: 6}\ntopics:\n" + each(1_001, i -> "- {<<: *usual, name: t" + i + "}\n");
 
         assertThat(TopicPolicyFile.parse(text, "topics.yaml").policies()).hasSize(1_001);
     }
@@ -65,7 +66,11 @@ class ReaderLimitsTest {
     void aPolicyThatIsWrongEverywhereListsItsFirstThousandProblems() {
         assertThatExceptionOfType(TopicPolicyFileException.class)
                 .isThrownBy(() -> TopicPolicyFile.parse("topics:\n" + "- {a: b}\n".repeat(2_000), "f"))
-                .satisfies(e -> assertThat(e.problems()).hasSize(1_001).last().asString().contains("more problems"));
+                .satisfies(e -> assertThat(e.problems())
+                        .hasSize(1_001)
+                        .last()
+                        .asString()
+                        .contains("more problems"));
     }
 
     @Test
@@ -82,7 +87,10 @@ class ReaderLimitsTest {
 
     @Test
     void settingsThatMultiplyAreRefused() throws IOException {
-        refused("a.properties", each(15, i -> "v" + i + "=" + ("${v" + (i + 1) + "}").repeat(9) + "\n"), "placeholders");
+        refused(
+                "a.properties",
+                each(15, i -> "v" + i + "=" + ("${v" + (i + 1) + "}").repeat(9) + "\n"),
+                "placeholders");
         refused("a.properties", "\n".repeat(400_001), "400000 lines");
         refused("a.properties", "a=b\n#---\n".repeat(1_001), "1000 documents");
         refused("a.yml", "a: [" + "x,".repeat(100_001) + "]", "100000 settings");
@@ -112,15 +120,18 @@ class ReaderLimitsTest {
         String chain = each(150, i -> "  s%d: {extends: s%d}\n".formatted(i, i + 1));
 
         assertThat(unreadable(new ManifestFile("a.yaml", PODS + doubling))).contains("a.yaml:", "more than 64 MiB");
-        assertThat(unreadable(new ManifestFile("a.yaml", "services:\n" + chain))).contains("100 services extend");
+        assertThat(unreadable(new ManifestFile("a.yaml", "services:\n" + chain)))
+                .contains("100 services extend");
     }
 
     @Test
     void aBadEscapeInAConfigMapIsReportedOnlyInPropertiesOfABroker() {
         String map = "---\nkind: ConfigMap\nmetadata: {name: files}\ndata:\n  file: |\n    ";
 
-        assertThat(unreadable(new ManifestFile("a.yaml", PODS + map + "cd C:\\users"))).isEmpty();
-        assertThat(unreadable(new ManifestFile("a.yaml", PODS + map + "log.dirs=C:\\users"))).contains("a.yaml:17", "four digits");
+        assertThat(unreadable(new ManifestFile("a.yaml", PODS + map + "cd C:\\users")))
+                .isEmpty();
+        assertThat(unreadable(new ManifestFile("a.yaml", PODS + map + "log.dirs=C:\\users")))
+                .contains("a.yaml:17", "four digits");
     }
 
     @Test

@@ -1,9 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.backup;
 
-import org.apache.kafka.common.acl.AclBinding;
-import java.util.ArrayList;
-import java.util.HashMap;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import io.quorate.cluster.ClusterFeatures;
@@ -15,9 +12,12 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import org.apache.kafka.common.acl.AclBinding;
 
 /** Reads what {@link BackupWriter} writes, and says where a document differs from that. */
 final class BackupReader {
@@ -82,7 +82,10 @@ final class BackupReader {
                 .access(new AccessBackup(
                         elements(document.get("acls"), AclBinding.class),
                         elements(document.get("quotas"), QuotaBackup.class),
-                        section(document.get("scramUsers"), users -> users.fields(user -> user.translated(ContentReader.Iterations.class).byMechanism()))))
+                        section(
+                                document.get("scramUsers"),
+                                users -> users.fields(user -> user.translated(ContentReader.Iterations.class)
+                                        .byMechanism()))))
                 .build();
     }
 
@@ -104,8 +107,7 @@ final class BackupReader {
     static <T> Observed<T> section(JsonTree section, Function<JsonTree, T> translate) {
         SectionStatus status =
                 section.get("status").parse(SectionStatus::valueOf, "OK, PARTIAL, NOT_AVAILABLE or DENIED");
-        List<Gap> gaps = section.get("gaps")
-                .list(gap -> gap.translated(Gap.class));
+        List<Gap> gaps = section.get("gaps").list(gap -> gap.translated(Gap.class));
         if (status.hasContent() != section.get("content").isThere()) {
             throw new IllegalArgumentException(section.path() + " says " + status + " and has "
                     + (status.hasContent() ? "no content" : "content"));

@@ -49,8 +49,8 @@ final class ContentReader {
     }
 
     static TopicBackup topic(JsonTree topic) {
-        Map<String, List<Integer>> byIndex =
-                topic.get("partitions").fields(replicas -> replicas.translated(Replicas.class).nodes());
+        Map<String, List<Integer>> byIndex = topic.get("partitions")
+                .fields(replicas -> replicas.translated(Replicas.class).nodes());
         List<List<Integer>> inOrder = new ArrayList<>();
         for (int index = 0; index < byIndex.size(); index++) {
             List<Integer> replicas = byIndex.get(String.valueOf(index));
@@ -95,7 +95,8 @@ final class ContentReader {
     }
 
     static Offset offset(JsonTree one) {
-        TopicPartition partition = new TopicPartition(one.get("topic").text(), one.get("partition").integer());
+        TopicPartition partition =
+                new TopicPartition(one.get("topic").text(), one.get("partition").integer());
         CommittedOffset commit = new CommittedOffset(
                 one.get("offset").number(),
                 one.optional("leaderEpoch", JsonTree::integer),

@@ -66,27 +66,30 @@ final class JournalLines {
                             + " bytes. Restore the file from a copy.",
                     null);
         }
-        String line = StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(pending.toByteArray())).toString();
+        String line = StandardCharsets.UTF_8
+                .newDecoder()
+                .decode(ByteBuffer.wrap(pending.toByteArray()))
+                .toString();
         pending.reset();
         length = 0;
         next(line, where);
     }
 
-        /** The first release wrote reassignments without checksums; what it began, a later one continues with. */
-        private void next(String line, String where) {
-            if (!checked && line.startsWith("{")) {
-                reader.read(line, where);
-                return;
-            }
-            checked = true;
-            String text = line.substring(Math.min(line.length(), CHECKSUM + 1));
-            if (!line.equals(line(text))) {
-                throw failure.because(
-                        "Did not read the journal: " + where
-                                + " is damaged, its checksum is wrong. Restore the file from a"
-                                + " copy, or move it away and start again from what the cluster shows.",
-                        null);
-            }
-            reader.read(text, where);
+    /** The first release wrote reassignments without checksums; what it began, a later one continues with. */
+    private void next(String line, String where) {
+        if (!checked && line.startsWith("{")) {
+            reader.read(line, where);
+            return;
         }
+        checked = true;
+        String text = line.substring(Math.min(line.length(), CHECKSUM + 1));
+        if (!line.equals(line(text))) {
+            throw failure.because(
+                    "Did not read the journal: " + where
+                            + " is damaged, its checksum is wrong. Restore the file from a"
+                            + " copy, or move it away and start again from what the cluster shows.",
+                    null);
+        }
+        reader.read(text, where);
+    }
 }

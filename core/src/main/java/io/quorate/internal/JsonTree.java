@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.internal;
 
-import com.fasterxml.jackson.core.StreamReadConstraints;
-import com.fasterxml.jackson.core.JsonFactoryBuilder;
 import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonFactoryBuilder;
 import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.StreamReadConstraints;
 import java.io.IOException;
 import java.time.DateTimeException;
 import java.util.ArrayList;
@@ -183,7 +183,8 @@ public record JsonTree(String path, @Nullable Object value) {
     private Wrong wrong(String what, @Nullable Exception cause) {
         String found = String.valueOf(value);
         return new Wrong(
-                place() + " is not " + what + " but " + (found.length() > 200 ? found.substring(0, 200) + "..." : found),
+                place() + " is not " + what + " but "
+                        + (found.length() > 200 ? found.substring(0, 200) + "..." : found),
                 cause);
     }
 

@@ -2,23 +2,23 @@
 package io.quorate.internal;
 
 import io.quorate.internal.yaml.YamlLimits;
-import java.nio.charset.CoderResult;
-import java.nio.charset.CharsetDecoder;
-import java.io.InputStreamReader;
-import java.util.regex.Pattern;
-import java.util.Optional;
 import java.io.BufferedInputStream;
 import java.io.CharConversionException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.InputStreamReader;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.Charset;
+import java.nio.charset.CharsetDecoder;
+import java.nio.charset.CoderResult;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.Optional;
+import java.util.regex.Pattern;
 
 /** The text of a file in the encodings in which people save one: UTF-8, and UTF-16 as Windows writes it, with or without a mark. */
 public final class TextFile {
@@ -38,7 +38,11 @@ public final class TextFile {
         if (text.length() > MOST_CHARACTERS) {
             return Optional.of("it has more than " + MOST_CHARACTERS + " characters");
         }
-        return LINE_END.matcher(text).results().skip(MOST_LINES).findAny().map(any -> "it has more than " + MOST_LINES + " lines");
+        return LINE_END.matcher(text)
+                .results()
+                .skip(MOST_LINES)
+                .findAny()
+                .map(any -> "it has more than " + MOST_LINES + " lines");
     }
 
     /** The size is not asked for, because a pipe or a device has none. */

@@ -18,11 +18,13 @@ class LargeBackupTest {
 
     @Test
     void aBackupWithMoreValuesThanATreeMayHaveIsReadWhole() throws IOException {
-        ClusterBackup backup = ClusterBackup.readFrom(LargeInputs.offsets(directory, 60_000).writeTo(directory));
+        ClusterBackup backup =
+                ClusterBackup.readFrom(LargeInputs.offsets(directory, 60_000).writeTo(directory));
 
         assertThat(backup.groups().value().orElseThrow().values())
                 .singleElement()
-                .satisfies(group -> assertThat(group.offsets().value().orElseThrow()).hasSize(60_000));
+                .satisfies(group ->
+                        assertThat(group.offsets().value().orElseThrow()).hasSize(60_000));
     }
 
     @Test
@@ -31,7 +33,8 @@ class LargeBackupTest {
         String text = Files.readString(file).replace("\"metadata\": \"\"", "\"metadata\": \"" + "😀".repeat(99) + "\"");
         ClusterBackup expected = ClusterBackup.readFrom(Files.writeString(file, text));
 
-        assertThat(ClusterBackup.readFrom(Files.writeString(file, text, StandardCharsets.UTF_16))).isEqualTo(expected);
+        assertThat(ClusterBackup.readFrom(Files.writeString(file, text, StandardCharsets.UTF_16)))
+                .isEqualTo(expected);
     }
 
     @Test

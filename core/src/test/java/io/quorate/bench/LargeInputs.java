@@ -51,7 +51,7 @@ public final class LargeInputs {
         for (Input input : inputs(directory)) {
             if (args.length == 0 || List.of(args).stream().anyMatch(input.name()::contains)) {
                 Path file = input.writeTo(directory);
-                long start = System.nanoTime();
+                long start = processorTime();
                 String result;
                 try {
                     result = read(file);
@@ -59,12 +59,16 @@ public final class LargeInputs {
                     result = e.toString().replace(directory + "/", "").replace('\n', ' ');
                 }
                 System.out.printf(
-                        "%s, %.1f MB, %.1f s: %.200s%n",
-                        input.name(), Files.size(file) / 1e6, (System.nanoTime() - start) / 1e9, result);
+                        "%s, %.1f MB, %.1f s of processor time: %.200s%n",
+                        input.name(), Files.size(file) / 1e6, (processorTime() - start) / 1e9, result);
                 Files.delete(file);
             }
         }
         Files.delete(directory);
+    }
+
+    private static long processorTime() {
+        return ProcessHandle.current().info().totalCpuDuration().orElseThrow().toNanos();
     }
 
     private static List<Input> inputs(Path directory) throws IOException {
@@ -72,16 +76,32 @@ public final class LargeInputs {
                 new Input("policy-8mb.yaml", "topics:\n", 52_000, TOPIC::formatted, ""),
                 new Input("policy-32mb.yaml", "topics:\n", 210_000, TOPIC::formatted, ""),
                 new Input("policy-too-long.yaml", "topics:\n", 300_000, TOPIC::formatted, ""),
-                new Input("policy-too-many-values.yaml", "topics: [", 4_100_000, i -> Integer.toString(i, 36) + ", ", "]"),
+                new Input(
+                        "policy-too-many-values.yaml",
+                        "topics: [",
+                        4_100_000,
+                        i -> Integer.toString(i, 36) + ", ",
+                        "]"),
                 new Input("policy-all-wrong.yaml", "topics:\n", 500_000, i -> "- {a: b}\n", ""),
                 offsets(directory, 260_000),
                 backup(directory, "topics", 6_000, i -> "\"t" + i + "\": " + topic()),
                 new Input("backup-that-is-none.json", "[", 5_000_000, i -> "{\"a\":{}},", "1]"),
                 new Input("backup-one-text.json", "\"", 100_000, i -> "é".repeat(500), "\""),
-                new Input("settings.yml", "spring.kafka.producer.properties:\n", 99_000, i -> "  a.b.c" + i + ": some value\n", ""),
+                new Input(
+                        "settings.yml",
+                        "spring.kafka.producer.properties:\n",
+                        99_000,
+                        i -> "  a.b.c" + i + ": some value\n",
+                        ""),
                 new Input("settings-too-many.properties", "", 399_000, i -> "k" + i + "=v\n", ""),
                 new Input("lint-values.yaml", "", 199_000, i -> "k" + i + ": {}\n", ""),
-                new Input("lint-topics.yaml", "", 9_999, i -> "---\n{apiVersion: kafka.strimzi.io/v1, kind: KafkaTopic, metadata: {name: t" + i + "}, spec: {replicas: 3}}\n", ""),
+                new Input(
+                        "lint-topics.yaml",
+                        "",
+                        9_999,
+                        i -> "---\n{apiVersion: kafka.strimzi.io/v1, kind: KafkaTopic, metadata: {name: t" + i
+                                + "}, spec: {replicas: 3}}\n",
+                        ""),
                 new Input("lint-lines.properties", "node.id=1\n", 399_000, i -> "k" + i + "=v\n", ""));
     }
 
@@ -90,7 +110,8 @@ public final class LargeInputs {
         Input groups = backup(directory, "groups", count, OFFSET::formatted);
         return new Input(
                 groups.name(),
-                groups.head() + "\"g\": {\"type\": \"Classic\", \"state\": \"Empty\", \"offsets\": {\"status\": \"OK\", \"gaps\": [], \"content\": [",
+                groups.head()
+                        + "\"g\": {\"type\": \"Classic\", \"state\": \"Empty\", \"offsets\": {\"status\": \"OK\", \"gaps\": [], \"content\": [",
                 count,
                 groups.part(),
                 "]}}" + groups.tail());
@@ -105,14 +126,16 @@ public final class LargeInputs {
     }
 
     /** An empty backup in which one section is replaced. */
-    private static Input backup(Path directory, String section, int count, IntFunction<String> part) throws IOException {
+    private static Input backup(Path directory, String section, int count, IntFunction<String> part)
+            throws IOException {
         Path file = directory.resolve("empty.json");
         ClusterBackup.builder("cluster", Instant.EPOCH).build().writeTo(file);
         String empty = Files.readString(file).replace("\"" + section + "\" :", "\"ignored\" :");
         Files.delete(file);
         return new Input(
                 "backup-of-" + section + ".json",
-                empty.substring(0, empty.lastIndexOf('}')) + ", \"" + section + "\": {\"status\": \"OK\", \"gaps\": [], \"content\": {",
+                empty.substring(0, empty.lastIndexOf('}')) + ", \"" + section
+                        + "\": {\"status\": \"OK\", \"gaps\": [], \"content\": {",
                 count,
                 i -> (i == 0 ? "" : ",") + part.apply(i),
                 "}}}");

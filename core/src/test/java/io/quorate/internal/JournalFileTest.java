@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.nio.file.StandardOpenOption;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -58,7 +58,9 @@ class JournalFileTest {
             assertThat(read(file)).containsExactly("{}");
 
             Files.writeString(path(), "\n", StandardOpenOption.APPEND);
-            assertThatIllegalStateException().isThrownBy(() -> read(file)).withMessageContaining("more than 16777216 bytes");
+            assertThatIllegalStateException()
+                    .isThrownBy(() -> read(file))
+                    .withMessageContaining("more than 16777216 bytes");
         }
     }
 

@@ -2,14 +2,14 @@
 package io.quorate.deploy.lint;
 
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.Set;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** Files that another Compose file names under {@code include}: what they start is started with it. */
 final class ComposeIncludes {
@@ -26,7 +26,8 @@ final class ComposeIncludes {
     }
 
     /** Follows includes of includes. Each file is taken once, so a circle ends. */
-    private static void join(String file, Map<String, List<Yaml>> parts, Manifests found, Map<String, Set<String>> joined) {
+    private static void join(
+            String file, Map<String, List<Yaml>> parts, Manifests found, Map<String, Set<String>> joined) {
         List<Yaml> own = parts.getOrDefault(file, new ArrayList<>());
         Set<String> taken = joined.computeIfAbsent(file, any -> new HashSet<>());
         Deque<Yaml> names = new ArrayDeque<>(included(own));

@@ -38,7 +38,10 @@ final class Expansion {
 
     void settings(Collection<Setting> settings, Place place) {
         settings.forEach(setting -> add(
-                BYTES_OF_AN_ENTRY + setting.key().length() + setting.value().orElse("").length(), place));
+                BYTES_OF_AN_ENTRY
+                        + setting.key().length()
+                        + setting.value().orElse("").length(),
+                place));
     }
 
     void node(KafkaNode node, Place place) {

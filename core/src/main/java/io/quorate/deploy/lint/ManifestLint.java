@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.deploy.lint;
 
-import io.quorate.internal.TextFile;
 import io.quorate.deploy.lint.LintFinding.Place;
 import io.quorate.internal.OptionalJar;
+import io.quorate.internal.TextFile;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;

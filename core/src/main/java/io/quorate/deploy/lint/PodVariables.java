@@ -95,7 +95,9 @@ final class PodVariables {
                 matcher.appendReplacement(out, "");
             } else {
                 matcher.appendReplacement(
-                        out, Matcher.quoteReplacement(found.expansion.text(variable.value().get(), place)));
+                        out,
+                        Matcher.quoteReplacement(
+                                found.expansion.text(variable.value().get(), place)));
             }
         }
         matcher.appendTail(out);

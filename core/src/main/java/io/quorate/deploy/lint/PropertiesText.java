@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.deploy.lint;
 
-import io.quorate.internal.TextFile;
 import io.quorate.deploy.lint.LintFinding.Place;
 import io.quorate.internal.DataFile;
+import io.quorate.internal.TextFile;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -51,7 +51,8 @@ final class PropertiesText {
             return List.of();
         }
         // A block begins on the line after its key.
-        Function<Integer, Place> places = line -> new Place(value.place().file(), value.place().line() + line);
+        Function<Integer, Place> places =
+                line -> new Place(value.place().file(), value.place().line() + line);
         try {
             TextFile.tooLarge(text).ifPresent(why -> {
                 throw new UnreadableFile(0, why);
@@ -94,7 +95,9 @@ final class PropertiesText {
             boolean quoted = value.matches("(?s)\"[^\"]*\"(\\s+#.*)?|'[^']*'(\\s+#.*)?");
             settings.add(Setting.of(
                     line.substring(0, equals).strip(),
-                    quoted ? value.substring(1, value.indexOf(value.charAt(0), 1)) : value.replaceFirst("(?<!\\s)\\s++#.*", ""),
+                    quoted
+                            ? value.substring(1, value.indexOf(value.charAt(0), 1))
+                            : value.replaceFirst("(?<!\\s)\\s++#.*", ""),
                     places.apply(i + 1)));
         }
         return settings;

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.internal.settings;
 
-import java.util.function.Supplier;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 
 /**
  * The files of an application that count under some profiles, as Spring Boot chooses them: {@code application.yml} and {@code
@@ -27,7 +27,8 @@ final class ApplicationFiles {
         }
         String base = name.substring(0, dot);
         List<Document> documents = documents(file, base);
-        for (String profile : naming(file, () -> Profiles.of(documents, profiles)).inOrder()) {
+        for (String profile :
+                naming(file, () -> Profiles.of(documents, profiles)).inOrder()) {
             documents.addAll(documents(file, base + "-" + profile));
         }
         return naming(file, () -> ApplicationSettings.of(documents, profiles));

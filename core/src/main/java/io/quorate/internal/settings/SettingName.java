@@ -4,6 +4,7 @@ package io.quorate.internal.settings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
@@ -13,6 +14,9 @@ import java.util.stream.Collectors;
  * @param elements its levels as they are written
  */
 public record SettingName(List<Element> elements) {
+    private static final Pattern NOT_PLAIN = Pattern.compile("[^a-z0-9]");
+    private static final Pattern NOT_IN_KEY = Pattern.compile("^-|[^A-Za-z0-9_-]");
+
     /**
      * A level.
      *
@@ -22,7 +26,9 @@ public record SettingName(List<Element> elements) {
     public record Element(String text, boolean bracketed) {
         /** Only letters and digits count, and no capitals. */
         String plain() {
-            return bracketed ? "[" + text + "]" : text.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9]", "");
+            return bracketed
+                    ? "[" + text + "]"
+                    : NOT_PLAIN.matcher(text.toLowerCase(Locale.ROOT)).replaceAll("");
         }
     }
 
@@ -87,7 +93,9 @@ public record SettingName(List<Element> elements) {
     public String keyAfter(int levels) {
         return elements.stream()
                 .skip(levels)
-                .map(one -> one.bracketed() ? one.text() : one.text().replaceAll("^-|[^A-Za-z0-9_-]", ""))
+                .map(one -> one.bracketed()
+                        ? one.text()
+                        : NOT_IN_KEY.matcher(one.text()).replaceAll(""))
                 .collect(Collectors.joining("."));
     }
 }

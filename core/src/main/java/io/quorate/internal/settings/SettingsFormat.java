@@ -107,15 +107,16 @@ public enum SettingsFormat {
             flatten("", JsonTree.parse(json).value(), settings, new SettingsLimits());
             return settings;
         } catch (JsonProcessingException e) {
-            String where = e.getLocation() == null ? "it" : "line " + e.getLocation().getLineNr();
-            throw new IllegalArgumentException(
-                    where + " is not valid JSON: " + e.getOriginalMessage(), e);
+            String where =
+                    e.getLocation() == null ? "it" : "line " + e.getLocation().getLineNr();
+            throw new IllegalArgumentException(where + " is not valid JSON: " + e.getOriginalMessage(), e);
         } catch (IOException e) {
             throw new IllegalArgumentException("it is not valid JSON", e);
         }
     }
 
-    private static void flatten(String name, @Nullable Object value, Map<String, String> settings, SettingsLimits limits) {
+    private static void flatten(
+            String name, @Nullable Object value, Map<String, String> settings, SettingsLimits limits) {
         if (value instanceof Map<?, ?> fields) {
             String prefix = name.isEmpty() ? "" : name + ".";
             fields.forEach((key, part) -> flatten(SettingsLimits.name(prefix + key), part, settings, limits));

@@ -16,8 +16,7 @@ final class SettingsLimits {
     /** Checks a name, or the beginning of one: nesting repeats it in every name below. */
     static String name(String name) {
         if (name.length() > NAME_LENGTH) {
-            throw new IllegalArgumentException(
-                    "the name of a setting has more than " + NAME_LENGTH + " characters");
+            throw new IllegalArgumentException("the name of a setting has more than " + NAME_LENGTH + " characters");
         }
         return name;
     }

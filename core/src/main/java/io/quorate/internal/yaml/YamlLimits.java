@@ -3,7 +3,7 @@ package io.quorate.internal.yaml;
 
 /** How large a YAML text may be. {@code docs/limits.md} states these numbers. */
 public enum YamlLimits {
-    /** Policy files. An export has about one value for every 10 characters. */
+    /** Policy files. */
     POLICY(32 << 20, 4_000_000),
     /** Manifests, Compose files and application settings. */
     CONFIGURATION(4_000_000, 400_000);

@@ -1,21 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.internal.yaml;
 
-import org.snakeyaml.engine.v2.events.MappingStartEvent;
-import org.jspecify.annotations.Nullable;
-import java.util.HashSet;
-import java.util.Set;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import org.snakeyaml.engine.v2.common.Anchor;
 import org.snakeyaml.engine.v2.events.AliasEvent;
 import org.snakeyaml.engine.v2.events.CollectionEndEvent;
 import org.snakeyaml.engine.v2.events.CollectionStartEvent;
 import org.snakeyaml.engine.v2.events.DocumentStartEvent;
 import org.snakeyaml.engine.v2.events.Event;
+import org.snakeyaml.engine.v2.events.MappingStartEvent;
 import org.snakeyaml.engine.v2.events.ScalarEvent;
 
 /** Checks the size and depth that a text has with its aliases expanded, without expanding them or keeping a value. */

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.internal.yaml;
 
-import java.util.IdentityHashMap;
-import java.util.Collections;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Set;
 
@@ -65,7 +65,9 @@ public sealed interface YamlNode {
         }
 
         private static boolean isMergeKey(YamlNode key) {
-            return key instanceof Scalar scalar && scalar.plain() && scalar.text().equals("<<");
+            return key instanceof Scalar scalar
+                    && scalar.plain()
+                    && scalar.text().equals("<<");
         }
     }
 }

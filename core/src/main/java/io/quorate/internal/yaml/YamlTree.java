@@ -17,7 +17,7 @@ import org.snakeyaml.engine.v2.events.MappingStartEvent;
 import org.snakeyaml.engine.v2.events.NodeEvent;
 import org.snakeyaml.engine.v2.events.ScalarEvent;
 
-/** Builds the documents from events that {@link YamlMeasure} has accepted. The parser's own tree takes ten times the memory. */
+/** Builds the documents from events that {@link YamlMeasure} has accepted. The parser's own tree would keep the text around each value. */
 final class YamlTree {
     private static final int SHARED_TEXTS = 4_096;
 
@@ -32,7 +32,8 @@ final class YamlTree {
 
     void accept(Event event, int line) {
         if (event instanceof AliasEvent alias) {
-            open.element().add(Objects.requireNonNull(anchors.get(alias.getAlias().getValue())));
+            open.element()
+                    .add(Objects.requireNonNull(anchors.get(alias.getAlias().getValue())));
         } else if (event instanceof ScalarEvent scalar) {
             add(scalar, new YamlNode.Scalar(line, shared(scalar.getValue()), scalar.isPlain()));
         } else if (event instanceof CollectionStartEvent start) {

@@ -2,6 +2,7 @@
 package io.quorate.deploy.lint;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.util.List;
 
 /** A target of {@code .ci/fuzz}: manifests, Compose files and properties. Any exception but the documented one is a finding. */
@@ -10,7 +11,8 @@ public final class ManifestFuzzer {
 
     public static void fuzzerTestOneInput(byte[] data) {
         String text = new String(data, UTF_8);
-        String name = text.contains(": ") ? "compose.yaml" : text.contains("KAFKA_") ? "kafka.env" : "server.properties";
+        String name =
+                text.contains(": ") ? "compose.yaml" : text.contains("KAFKA_") ? "kafka.env" : "server.properties";
         ManifestLint.lint(List.of(new ManifestFile(name, text))).describe();
     }
 }

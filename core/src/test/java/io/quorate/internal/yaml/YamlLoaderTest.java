@@ -27,7 +27,8 @@ class YamlLoaderTest {
                 "a: &a p\nb: [*a, &a q, *a]"
             })
     void aliasesAndMergeKeysMeanWhatTheLibrarysOwnLoaderMakesOfThem(String text) {
-        Object expected = new Load(LoadSettings.builder().setSchema(new CoreSchema()).build()).loadFromString(text);
+        Object expected =
+                new Load(LoadSettings.builder().setSchema(new CoreSchema()).build()).loadFromString(text);
 
         assertThat(plain(load(text).get(0))).isEqualTo(expected);
     }
@@ -82,7 +83,9 @@ class YamlLoaderTest {
     }
 
     private static void refused(String text, String reason) {
-        assertThatExceptionOfType(YamlException.class).isThrownBy(() -> load(text)).withMessageContaining(reason);
+        assertThatExceptionOfType(YamlException.class)
+                .isThrownBy(() -> load(text))
+                .withMessageContaining(reason);
     }
 
     private static List<YamlNode> load(String text) {

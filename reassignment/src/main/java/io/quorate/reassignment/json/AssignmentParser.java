@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.json;
 
-import io.quorate.internal.JsonTree;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadFeature;
+import io.quorate.internal.JsonTree;
 import io.quorate.reassignment.plan.TargetReplicas;
 import java.io.IOException;
 import java.io.InputStream;

@@ -2,14 +2,15 @@
 package io.quorate.reassignment.journal;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.quorate.reassignment.json.GeneratedAssignments;
+import io.quorate.reassignment.json.ReassignmentJsonException;
+import io.quorate.reassignment.json.TrafficCsv;
+import java.io.ByteArrayInputStream;
 import java.io.CharConversionException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.io.ByteArrayInputStream;
-import io.quorate.reassignment.json.GeneratedAssignments;
-import io.quorate.reassignment.json.ReassignmentJsonException;
-import io.quorate.reassignment.json.TrafficCsv;
 
 /** A target of {@code .ci/fuzz}: assignments, traffic rates and the lines of a journal. Any exception but the documented one is a finding. */
 public final class ReassignmentFuzzer {

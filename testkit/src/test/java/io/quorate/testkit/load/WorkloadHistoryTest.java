@@ -3,9 +3,11 @@ package io.quorate.testkit.load;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorate.testkit.load.OutcomeLog.Outcome;
 import java.io.ByteArrayInputStream;
+import java.io.DataInputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -56,6 +58,15 @@ class WorkloadHistoryTest {
         WorkloadReport again = WorkloadHistory.load(file).judge();
         assertThat(again.partitionsAddedLater()).containsExactly(added);
         assertThat(again.describe()).contains("added after the start, neither written nor judged: orders-1");
+    }
+
+    @Test
+    void aSeriesThatCannotFitTheHeapIsRefusedBeforeItIsRead() {
+        assumeTrue(Runtime.getRuntime().maxMemory() < 16L * Integer.MAX_VALUE);
+        byte[] count = {0x7f, -1, -1, -1};
+
+        assertThatThrownBy(() -> Wire.readLongs(new DataInputStream(new ByteArrayInputStream(count))))
+                .hasMessageContaining("needs a larger heap");
     }
 
     @Test

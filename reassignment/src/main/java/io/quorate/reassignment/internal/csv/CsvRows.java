@@ -1,17 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.internal.csv;
 
-import java.nio.file.Files;
-import java.nio.charset.StandardCharsets;
-import java.nio.CharBuffer;
-import java.io.InputStreamReader;
-import java.io.BufferedReader;
-import java.io.StringReader;
-import java.io.Reader;
 import io.quorate.internal.TextFile;
 import io.quorate.reassignment.internal.csv.CsvScanner.Line;
+import java.io.BufferedReader;
 import java.io.CharConversionException;
 import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.Reader;
+import java.io.StringReader;
+import java.nio.CharBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
