@@ -170,8 +170,7 @@ class ImportsTest {
     @ValueSource(
             strings = {
                 "kind: Job\nspec:\n  containers:\n    - command: [sh, -c]\n      args:\n        - |\n          set -e\n          CREATE\n",
-                "kind: Job\nspec:\n  command: [kafka-topics.sh, --create, --topic, orders]\n"
-                        + "  args: [--partitions, 6, --replication-factor=3, --config, retention.ms=86400000]\n",
+                "kind: Job\nspec:\n  command: [kafka-topics.sh, --create, --topic, orders]\n  args: [--partitions, 6, --replication-factor=3, --config, retention.ms=86400000]\n",
                 "kind: ConfigMap\ndata:\n  init.sh: |\n    CREATE\n",
                 "services:\n  init:\n    entrypoint: [/bin/sh, -c]\n    command: |\n      \"\n      # wait\n      CREATE\n      \"\n",
                 "services:\n  kafka-topics:\n    command: >\n      bash -c 'sleep 5 &&\n      CREATE'\n"
