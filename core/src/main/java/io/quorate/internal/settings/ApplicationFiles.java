@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 
 /**
  * The files of an application that count under some profiles, as Spring Boot chooses them: {@code application.yml} and {@code
@@ -22,14 +23,28 @@ final class ApplicationFiles {
         String name = String.valueOf(file.getFileName());
         int dot = name.lastIndexOf('.');
         if (!Files.isRegularFile(file) || !EXTENSIONS.contains(name.substring(dot + 1))) {
-            return ApplicationSettings.of(SettingsFormat.documents(file), profiles);
+            return alone(file, profiles);
         }
         String base = name.substring(0, dot);
         List<Document> documents = documents(file, base);
-        for (String profile : Profiles.of(documents, profiles).inOrder()) {
+        for (String profile :
+                naming(file, () -> Profiles.of(documents, profiles)).inOrder()) {
             documents.addAll(documents(file, base + "-" + profile));
         }
-        return ApplicationSettings.of(documents, profiles);
+        return naming(file, () -> ApplicationSettings.of(documents, profiles));
+    }
+
+    static ApplicationSettings alone(Path file, List<String> profiles) throws IOException {
+        List<Document> documents = SettingsFormat.documents(file);
+        return naming(file, () -> ApplicationSettings.of(documents, profiles));
+    }
+
+    private static <T> T naming(Path file, Supplier<T> step) {
+        try {
+            return step.get();
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException("Did not read " + file + ": " + e.getMessage(), e);
+        }
     }
 
     private static List<Document> documents(Path beside, String base) throws IOException {

@@ -14,6 +14,7 @@ import com.networknt.schema.SpecVersion;
 import io.quorate.architecture.ReleasedFile;
 import io.quorate.internal.JsonText;
 import io.quorate.internal.JsonTree;
+import io.quorate.internal.yaml.YamlNode;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -34,8 +35,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.snakeyaml.engine.v2.common.ScalarStyle;
-import org.snakeyaml.engine.v2.nodes.ScalarNode;
 
 /** What editors take for right is what is read, and the page for users has the same words. */
 class PolicySchemaTest {
@@ -50,6 +49,7 @@ class PolicySchemaTest {
 
         Set<String> sections = new TreeSet<>(PolicyReader.KEYS);
         sections.addAll(AccessSections.KEYS);
+        sections.add(Verbatim.KEY);
         assertThat(words(SCHEMA)).isEqualTo(sections);
         assertThat(words(parts.get("access"))).isEqualTo(AccessSections.GRANT_KEYS);
         assertThat(words(parts.get("quota"))).isEqualTo(AccessSections.QUOTA_KEYS);
@@ -123,6 +123,7 @@ class PolicySchemaTest {
                 "x-own: &own {partitions: 3}\ntopics:\n- {<<: *own, name: a}\n- <<: [*own]\n  name: b",
                 "defaults: {replicationFactor: 3, configs: {preallocate: false}}\ntopics: [{name: a}]",
                 "topics: [{name: a}]\n---\ndefaults: {keyed: true}\ntopics: [{name: b}]",
+                "verbatim: [localhost]\naccess: {shop: {read: a, hosts: localhost}}",
                 "owns: shop.*\naccess: {shop: {read: a, hosts: [10.0.0.1], operate: true}}",
                 "access: [{principal: 'User:CN=a', acls: {deny: [READ, ALL], cluster: true, host: '*'}, streams: s}]",
                 "quotas: [{user: <default>, clientId: a, producerByteRate: 10 MB, requestPercentage: 12.5}]",
@@ -165,6 +166,10 @@ class PolicySchemaTest {
                 "quotas: [{user: a, producerByteRate: fast}]",
                 "users: {a: PLAIN}",
                 "rules: {minReplicationFactor: 0}",
+                "topics: [{name: a, retention: 6M}]",
+                "topics: [{name: a, configs: {segment.ms: 6M}}]",
+                "access: [{user: a, read: b, hosts: []}]",
+                "access: [{user: a, acls: [{deny: [], topic: b}]}]",
                 "- a"
             })
     void whatIsWrongIsWrongForBoth(String text) {
@@ -196,7 +201,7 @@ class PolicySchemaTest {
             return value.items().get().stream().map(PolicySchemaTest::json).toList();
         }
         String text = value.text().orElseThrow();
-        boolean isPlain = ((ScalarNode) ((YamlValue) value).node()).getScalarStyle() == ScalarStyle.PLAIN;
+        boolean isPlain = ((YamlNode.Scalar) ((YamlValue) value).node()).plain();
         if (isPlain && text.isEmpty()) {
             return Optional.empty();
         }
