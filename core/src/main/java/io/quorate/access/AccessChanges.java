@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.access;
 
+import io.quorate.topic.Risk;
+import java.util.Collection;
+import java.util.HashMap;
+import org.apache.kafka.common.acl.AclBinding;
 import io.quorate.topic.PlanReport;
 import java.util.List;
 import java.util.Map;
@@ -9,6 +13,9 @@ import java.util.stream.Stream;
 
 /**
  * The planned changes of access, and the differences that stay, with the reasons.
+ *
+ * <p>The list of steps that planning returns remembers the ACLs and consents that it relies on, see {@link #waiting}. A list that you
+ * filter or copy does not: its steps are only checked against each other.
  *
  * @param clusterId the cluster that it was planned for
  * @param steps the changes; what gives rights comes before what takes them
@@ -23,7 +30,7 @@ public record AccessChanges(String clusterId, List<AccessStep> steps, List<LeftO
      * @param leftOut the violations that stay
      */
     public AccessChanges {
-        steps = List.copyOf(steps);
+        steps = steps instanceof PlanBasis.Steps ? steps : List.copyOf(steps);
         leftOut = List.copyOf(leftOut);
     }
 
@@ -44,6 +51,30 @@ public record AccessChanges(String clusterId, List<AccessStep> steps, List<LeftO
      */
     public LockOut lockOut(AccessState now, Caller caller) {
         return LockOut.of(now, steps, caller);
+    }
+
+    /**
+     * Says which steps are not safe to apply yet, because of a step that is not done or a change since planning: an ACL step that would
+     * allow what neither the cluster nor the declaration allows, or a quota step that would tighten a limit without consent.
+     *
+     * @param before the access as it was seen before the first step
+     * @param done the steps that have succeeded since
+     * @return the reason by step; all other steps may be applied, in any order
+     */
+    public Map<AccessStep, String> waiting(AccessState before, Collection<AccessStep> done) {
+        List<AclBinding> acls = before.access().acls().orElse(List.of());
+        PlanBasis basis = PlanBasis.of(steps, acls);
+        AclGuard guard = new AclGuard(AclGuard.after(acls, done), steps, basis, before.withoutAcls());
+        QuotaEffect effect = new QuotaEffect(before.access().quotas().orElse(List.of()), steps);
+        Map<AccessStep, String> reasons = new HashMap<>();
+        for (AccessStep step : steps) {
+            if (!(step instanceof AccessStep.ChangeLimit limit)) {
+                guard.objection(step).ifPresent(reason -> reasons.put(step, reason));
+            } else if (!basis.isGiven().test(new AccessConsent(QuotaComparison.subject(limit), Risk.AVAILABILITY))) {
+                effect.tightening(limit).ifPresent(how -> reasons.put(step, "other quotas have changed: " + how));
+            }
+        }
+        return Map.copyOf(reasons);
     }
 
     /**

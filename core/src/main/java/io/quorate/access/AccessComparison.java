@@ -14,7 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/** Compares what is declared with what was seen: ACLs in {@link AclComparison}, the rest here. */
+/** Compares what is declared with what was seen: ACLs in {@link AclComparison}, quotas in {@link QuotaComparison}, users here. */
 final class AccessComparison {
     private final AccessPolicy policy;
     private final List<AccessDrift> drifts = new ArrayList<>();
@@ -30,7 +30,7 @@ final class AccessComparison {
                 state.access().acls(),
                 owns || !policy.grants().isEmpty(),
                 acls -> comparison.drifts.addAll(new AclComparison(policy, acls, state.withoutAcls()).drifts()));
-        comparison.with(state.access().quotas(), owns || !policy.quotas().isEmpty(), comparison::quotas);
+        comparison.with(state.access().quotas(), owns || !policy.quotas().isEmpty(), quotas -> comparison.drifts.addAll(QuotaComparison.drifts(policy, quotas)));
         comparison.with(state.access().scramUsers(), owns || !policy.users().isEmpty(), comparison::users);
         return new AccessReport(state, comparison.drifts);
     }
@@ -64,68 +64,6 @@ final class AccessComparison {
                 "switch it on at the brokers (ACLs need an authorizer.class.name), or declare nothing about it";
             default -> "compare again when the brokers answer";
         };
-    }
-
-    private void quotas(List<QuotaBackup> seen) {
-        Map<String, QuotaBackup> bySubject = new HashMap<>();
-        seen.forEach(quota -> bySubject.put(quota.subject(), quota));
-        Set<String> declared = new HashSet<>();
-        for (QuotaBackup quota : policy.quotas()) {
-            declared.add(quota.subject());
-            QuotaBackup there = bySubject.get(quota.subject());
-            Map<String, Double> limits = there == null ? Map.of() : there.limits();
-            LimitChange.of(quota.limits(), limits)
-                    .forEach((key, change) -> limit(quota, key, change, Optional.ofNullable(limits.get(key))));
-            if (there != null && isOwned(there)) {
-                undeclared(there, quota.limits().keySet());
-            }
-        }
-        seen.stream()
-                .filter(quota -> !declared.contains(quota.subject()) && isOwned(quota))
-                .forEach(quota -> undeclared(quota, Set.of()));
-    }
-
-    private void limit(QuotaBackup quota, String key, LimitChange change, Optional<Double> seen) {
-        Optional<Double> wanted = Optional.ofNullable(quota.limits().get(key));
-        AccessStep step = new AccessStep.ChangeLimit(quota.entity(), key, seen, wanted);
-        String difference = key + " is " + seen.map(String::valueOf).orElse("not set") + ", declared is "
-                + wanted.map(String::valueOf).orElse("none");
-        switch (change) {
-            case SAME -> {}
-            case MISSING -> add(Kind.MISSING_LIMIT, quota, difference, "set it", step);
-            case RAISED -> add(Kind.LOW_LIMIT, quota, difference, "raise it", step);
-            case LOWERED ->
-                add(
-                        Kind.HIGH_LIMIT,
-                        quota,
-                        difference,
-                        "lower it with consent: clients that are within their limit now would be throttled",
-                        step);
-        }
-    }
-
-    private void undeclared(QuotaBackup quota, Set<String> declared) {
-        quota.limits().forEach((key, limit) -> {
-            if (!declared.contains(key)) {
-                add(
-                        Kind.UNDECLARED_LIMIT,
-                        quota,
-                        key + " is " + limit + ", and nobody declared it",
-                        "declare it, or remove it with consent",
-                        new AccessStep.ChangeLimit(quota.entity(), key, Optional.of(limit), Optional.empty()));
-            }
-        });
-    }
-
-    private void add(Kind kind, QuotaBackup quota, String seen, String remedy, AccessStep step) {
-        drifts.add(new AccessDrift(kind, quota.subject(), seen, remedy, List.of(step)));
-    }
-
-    /** A default is everybody's, so it takes the whole cluster to own it. */
-    private boolean isOwned(QuotaBackup quota) {
-        return policy.owned().ownsAll()
-                || quota.entity().values().stream()
-                        .allMatch(name -> name.filter(policy.owned()::owns).isPresent());
     }
 
     private void users(Map<String, Map<String, Integer>> seen) {

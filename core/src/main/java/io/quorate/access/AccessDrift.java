@@ -34,7 +34,7 @@ public record AccessDrift(Kind kind, String subject, String seen, String remedy,
         UNDECLARED_DENIAL(Risk.UNKNOWN_OWNER),
         /** A declared principal has more rights than declared, to what is not owned. A remark. */
         OTHER_RIGHT(Risk.NONE),
-        /** A declared limit is not set. */
+        /** A declared limit is not set, and setting it tightens no client's effective limit. */
         MISSING_LIMIT(Risk.SAFE),
         /** The limit is lower than declared. */
         LOW_LIMIT(Risk.SAFE),
@@ -47,7 +47,13 @@ public record AccessDrift(Kind kind, String subject, String seen, String remedy,
         /** Somebody can log in with a name that is owned, and nobody declared that. A remark. */
         UNDECLARED_USER(Risk.NONE),
         /** It is not known: denied, unreachable or switched off. */
-        NOT_READABLE(Risk.IMPOSSIBLE);
+        NOT_READABLE(Risk.IMPOSSIBLE),
+        /** A declared limit is not set, and some clients have a higher one now, or none. */
+        MISSING_LOWER_LIMIT(Risk.AVAILABILITY),
+        /** As {@link #UNDECLARED_LIMIT}, and without it a tighter limit applies. Needs consent to {@link Risk#AVAILABILITY}, too. */
+        UNDECLARED_HIGHER_LIMIT(Risk.UNKNOWN_OWNER),
+        /** Brokers would reject a declared limit. */
+        INVALID_LIMIT(Risk.IMPOSSIBLE);
 
         private final Risk risk;
 
@@ -72,6 +78,11 @@ public record AccessDrift(Kind kind, String subject, String seen, String remedy,
     /** {@return what may be lost if the difference is removed} */
     public Risk risk() {
         return kind.risk;
+    }
+
+    /** {@return every risk of removing the difference, {@link #risk()} first; each needs its own consent} */
+    public List<Risk> risks() {
+        return kind == Kind.UNDECLARED_HIGHER_LIMIT ? List.of(kind.risk, Risk.AVAILABILITY) : List.of(kind.risk);
     }
 
     /** {@return whether somebody has to do something about it; else it is a remark} */

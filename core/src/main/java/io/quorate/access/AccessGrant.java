@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.access;
 
+import org.apache.kafka.common.resource.Resource;
+import org.apache.kafka.common.resource.ResourceType;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
@@ -191,6 +193,14 @@ public final class AccessGrant {
             if (acl.isUnknown() || !entry.principal().equals(principal)) {
                 throw new IllegalArgumentException(
                         "'" + AclText.of(acl) + "' is no ACL for " + principal + ": use values that Kafka knows");
+            }
+            if (pattern.name().isEmpty()) {
+                throw new IllegalArgumentException(
+                        "'" + AclText.of(acl) + "' has an empty resource name, which brokers reject; write * for all");
+            }
+            if (pattern.resourceType() == ResourceType.CLUSTER && !pattern.name().equals(Resource.CLUSTER_NAME)) {
+                throw new IllegalArgumentException("'" + AclText.of(acl) + "': brokers accept only the name "
+                        + Resource.CLUSTER_NAME + " for the cluster");
             }
             acls.add(acl);
             return this;

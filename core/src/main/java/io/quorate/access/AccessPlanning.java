@@ -24,17 +24,19 @@ final class AccessPlanning {
                     .ifPresentOrElse(
                             reason -> leftOut.add(new AccessChanges.LeftOut(drift, reason)), () -> planned.add(drift));
         }
+        List<AclBinding> seen = report.state().access().acls().orElse(List.of());
+        Set<AccessConsent> given = mode.compareTo(Mode.RECONCILE) < 0 ? Set.of() : Set.copyOf(consents);
+        PlanBasis basis = new PlanBasis(AclGuard.after(seen, steps(report.violations())), given::contains);
         Set<AccessStep> steps;
         LockOut lockOut;
-        // A DENY may be left out because it would lock the caller out, and the ALLOWs that then wait may change who is
-        // locked out.
+        AclGuard guard;
+        // A step that is left out can make others wait, and change who is locked out.
         do {
-            steps = planned.stream()
-                    .flatMap(drift -> drift.steps().stream())
-                    .collect(Collectors.toCollection(LinkedHashSet::new));
+            steps = steps(planned);
             lockOut = LockOut.of(report.state(), steps, caller);
             steps.removeAll(lockOut.steps());
-        } while (holdBackAllows(new MissingDenies(report, steps), planned, leftOut));
+            guard = new AclGuard(AclGuard.after(seen, steps), steps, basis, report.state().withoutAcls());
+        } while (holdBack(guard, lockOut, planned, leftOut));
         for (AccessDrift drift : planned) {
             if (!Collections.disjoint(drift.steps(), lockOut.steps())) {
                 leftOut.add(new AccessChanges.LeftOut(drift, lockOut.reason()));
@@ -43,17 +45,25 @@ final class AccessPlanning {
         List<AccessStep> ordered = new ArrayList<>(steps);
         // Nobody is without a right for a moment because it is given by another ACL from now on.
         ordered.sort(java.util.Comparator.comparing(AccessStep.RemoveAcl.class::isInstance));
-        return new AccessChanges(report.state().clusterId(), ordered, leftOut);
+        return new AccessChanges(report.state().clusterId(), new PlanBasis.Steps(ordered, basis), leftOut);
     }
 
-    /** Without its DENY, an ALLOW would permit what neither the cluster nor the file does. Returns whether any was held back. */
-    private static boolean holdBackAllows(
-            MissingDenies missing, List<AccessDrift> planned, List<AccessChanges.LeftOut> leftOut) {
+    private static Set<AccessStep> steps(List<AccessDrift> drifts) {
+        return drifts.stream()
+                .flatMap(drift -> drift.steps().stream())
+                .collect(Collectors.toCollection(LinkedHashSet::new));
+    }
+
+    /** Leaves out the drifts with a step that must wait. Returns whether there were any. */
+    private static boolean holdBack(
+            AclGuard guard, LockOut lockOut, List<AccessDrift> planned, List<AccessChanges.LeftOut> leftOut) {
         return planned.removeIf(drift -> {
-            Optional<AclBinding> deny = missing.restricting(drift);
-            deny.ifPresent(acl -> leftOut.add(new AccessChanges.LeftOut(
-                    drift, "it waits for the DENY ACL that restricts it: " + AclText.of(acl))));
-            return deny.isPresent();
+            Optional<String> objection = drift.steps().stream()
+                    .filter(step -> !lockOut.steps().contains(step))
+                    .flatMap(step -> guard.objection(step).stream())
+                    .findFirst();
+            objection.ifPresent(reason -> leftOut.add(new AccessChanges.LeftOut(drift, reason)));
+            return objection.isPresent();
         });
     }
 
@@ -65,10 +75,16 @@ final class AccessPlanning {
         if (mode.compareTo(needed) < 0) {
             return Optional.of("mode " + needed.word() + " would, the mode is " + mode.word());
         }
-        if (needed == Mode.RECONCILE && !consents.contains(new AccessConsent(drift.subject(), drift.risk()))) {
-            return Optional.of("there is no consent to " + drift.risk() + " for " + drift.subject());
+        if (needed != Mode.RECONCILE) {
+            return Optional.empty();
         }
-        return Optional.empty();
+        String lacking = drift.risks().stream()
+                .filter(risk -> !consents.contains(new AccessConsent(drift.subject(), risk)))
+                .map(Risk::name)
+                .collect(Collectors.joining(" and "));
+        return lacking.isEmpty()
+                ? Optional.empty()
+                : Optional.of("there is no consent to " + lacking + " for " + drift.subject());
     }
 
     private static Mode neededMode(AccessDrift drift) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.access;
 
+import org.apache.kafka.common.acl.AclOperation;
 import io.quorate.access.AccessDrift.Kind;
 import io.quorate.access.AccessState.WithoutAcls;
 import java.util.ArrayList;
@@ -58,15 +59,11 @@ final class AclComparison {
         this.denials = new AclIndex(
                 others.stream().filter(acl -> !AclRules.allows(acl)).toList());
         // Where resources without ACLs are closed anyway, nobody asks which is the first one.
-        this.ofAnybody = new AclIndex(
-                withoutAcls == WithoutAcls.DENIED
-                        ? List.of()
-                        : acls.stream().map(AclComparison::forAnybody).toList());
         this.mayBeOpen = withoutAcls == WithoutAcls.PERHAPS_ALLOWED;
-        this.ofAnybodyAfter = new AclIndex(
+        this.ofAnybody = AclIndex.ignoringPrincipals(mayBeOpen ? acls : List.of());
+        this.ofAnybodyAfter = AclIndex.ignoringPrincipals(
                 mayBeOpen
                         ? Stream.concat(acls.stream().filter(acl -> !going.contains(acl)), declared.stream())
-                                .map(AclComparison::forAnybody)
                                 .toList()
                         : List.of());
         policy.grants().forEach(grant -> compare(grant, withoutAcls));
@@ -93,7 +90,11 @@ final class AclComparison {
                         Kind.MISSING_DENIAL,
                         grant.principal(),
                         "is not denied what is declared: " + AclText.of(acl),
-                        "create the denial with consent: it takes a right that may be in use",
+                        "create the denial with consent: it takes a right that may be in use"
+                                + (mayBeOpen && !withoutAcl(List.of(acl), ofAnybody).isEmpty()
+                                        ? ", and as the resource's first ACL it may lock out everybody else"
+                                                + " (allow.everyone.if.no.acl.found)"
+                                        : ""),
                         List.of(new AccessStep.CreateAcl(acl))));
             }
         }
@@ -101,7 +102,7 @@ final class AclComparison {
 
     private void right(AccessGrant grant, String what, List<AclBinding> needed, WithoutAcls withoutAcls) {
         List<AclBinding> missing = needed.stream()
-                .filter(acl -> !seen.contains(acl) && !isGiven(acl, staying))
+                .filter(acl -> !seen.contains(acl) && !isProvided(acl))
                 .toList();
         if (!missing.isEmpty()) {
             String firstOn = withoutAcls == WithoutAcls.DENIED ? "" : withoutAcl(missing, ofAnybody);
@@ -123,20 +124,29 @@ final class AclComparison {
                 .forEach(denial -> beaten.putIfAbsent(denial, "'" + what + "' of " + grant.principal())));
     }
 
+    /** A wider ACL counts only if it is declared: whoever made it can remove it without knowing who relies on it. */
+    private boolean isProvided(AclBinding acl) {
+        return staying.covering(acl.entry().principal(), acl.pattern())
+                .filter(other -> AclRules.implies(other, acl))
+                .anyMatch(other -> declared.contains(other) || differsInOperationOnly(other, acl));
+    }
+
+    private static boolean differsInOperationOnly(AclBinding other, AclBinding acl) {
+        return other.pattern().equals(acl.pattern())
+                && other.entry().principal().equals(acl.entry().principal())
+                && other.entry().host().equals(acl.entry().host())
+                && other.entry().operation() != AclOperation.ALL;
+    }
+
     /** What of it no ACL is about, for people; empty if each has one. */
     private static String withoutAcl(List<AclBinding> acls, AclIndex ofAnybody) {
         return acls.stream()
                 .map(AclBinding::pattern)
                 .filter(pattern ->
                         ofAnybody.covering(ANYBODY, pattern).findAny().isEmpty())
-                .map(AclComparison::name)
+                .map(AclText::describe)
                 .distinct()
                 .collect(Collectors.joining(", "));
-    }
-
-    private static String name(ResourcePattern pattern) {
-        return pattern.patternType().name().toLowerCase(Locale.ROOT) + " " + AclText.word(pattern.resourceType()) + " "
-                + pattern.name();
     }
 
     private void other(AclBinding acl) {
@@ -170,8 +180,8 @@ final class AclComparison {
     /** The last ACL of something is what keeps everybody else out, where brokers are open without one. */
     private String opened(AclBinding acl) {
         return mayBeOpen && withoutAcl(List.of(acl), ofAnybodyAfter).length() > 0
-                ? "; it is the last one for " + name(acl.pattern())
-                        + ", and brokers may let everybody use what has none"
+                ? "; it is the last one for " + AclText.describe(acl.pattern())
+                        + ", and brokers may let everybody use what has none, so that resource needs a consent of its own"
                 : "";
     }
 
@@ -186,18 +196,11 @@ final class AclComparison {
     private static String operations(List<AclBinding> acls) {
         Map<String, List<String>> byPattern = acls.stream()
                 .collect(Collectors.groupingBy(
-                        acl -> name(acl.pattern()),
+                        acl -> AclText.describe(acl.pattern()),
                         LinkedHashMap::new,
                         Collectors.mapping(acl -> acl.entry().operation().name(), Collectors.toList())));
         Stream<String> parts = byPattern.entrySet().stream()
                 .map(entry -> String.join(", ", entry.getValue()) + " on " + entry.getKey());
         return parts.collect(Collectors.joining("; "));
-    }
-
-    private static AclBinding forAnybody(AclBinding acl) {
-        AccessControlEntry entry = acl.entry();
-        return new AclBinding(
-                acl.pattern(),
-                new AccessControlEntry(ANYBODY, entry.host(), entry.operation(), entry.permissionType()));
     }
 }

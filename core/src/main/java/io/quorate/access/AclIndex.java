@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.access;
 
+import java.util.function.Function;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.EnumMap;
@@ -19,16 +20,32 @@ import org.apache.kafka.common.resource.ResourceType;
 
 /** ACLs by principal and resource: a cluster may have 50,000, and each is compared with those that touch it alone. */
 final class AclIndex {
-    private static final String ANYBODY = "User:*";
+    static final String ANYBODY = "User:*";
     private static final String ALL = ResourcePattern.WILDCARD_RESOURCE;
 
     private final Map<String, Map<ResourceType, Names>> byPrincipal = new HashMap<>();
 
     AclIndex(Collection<AclBinding> acls) {
+        this(acls, acl -> acl.entry().principal());
+    }
+
+    private AclIndex(Collection<AclBinding> acls, Function<AclBinding, String> principal) {
         acls.forEach(acl -> byPrincipal
-                .computeIfAbsent(acl.entry().principal(), any -> new EnumMap<>(ResourceType.class))
+                .computeIfAbsent(principal.apply(acl), any -> new EnumMap<>(ResourceType.class))
                 .computeIfAbsent(acl.pattern().resourceType(), any -> new Names())
                 .add(acl));
+    }
+
+    /** An index that has every ACL under {@link #ANYBODY}, to ask whether a resource has ACLs at all. */
+    static AclIndex ignoringPrincipals(Collection<AclBinding> acls) {
+        return new AclIndex(acls, acl -> ANYBODY);
+    }
+
+    /** Those that match a request that this ACL matches, too. */
+    Stream<AclBinding> overlapping(AclBinding acl) {
+        String principal = acl.entry().principal();
+        Stream<String> affected = principal.equals(ANYBODY) ? byPrincipal.keySet().stream() : Stream.of(principal);
+        return affected.flatMap(name -> touching(name, acl.pattern())).filter(other -> AclRules.overlap(acl, other));
     }
 
     /** Those for a principal, or for anybody, that are about all that a pattern is about. */

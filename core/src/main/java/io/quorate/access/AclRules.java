@@ -47,11 +47,18 @@ final class AclRules {
      * topic, nobody reads or writes it: clients ask for its partitions first.
      */
     static boolean beats(AclBinding denial, AclBinding allowed) {
-        AclOperation denied = denial.entry().operation();
-        AclOperation given = allowed.entry().operation();
-        return !allows(denial)
-                && (denied == ALL || given == ALL || implies(given, denied))
-                && isSameHost(denial.entry().host(), allowed.entry().host());
+        return !allows(denial) && overlap(denial, allowed);
+    }
+
+    /** Whether both match the operation and host of some request. Only an ALLOW matches implied operations. */
+    static boolean overlap(AclBinding one, AclBinding other) {
+        return (matches(one, other.entry().operation()) || matches(other, one.entry().operation()))
+                && isSameHost(one.entry().host(), other.entry().host());
+    }
+
+    private static boolean matches(AclBinding acl, AclOperation operation) {
+        AclOperation named = acl.entry().operation();
+        return allows(acl) ? implies(named, operation) : named == operation || named == ALL;
     }
 
     /** Newer brokers know ranges of addresses; what is in them is theirs to say, so they may be the same. */

@@ -67,6 +67,12 @@ public final class AclText {
     }
 
     /** A type as people call it. */
+    /** For example {@code prefixed topic shop.}. */
+    static String describe(ResourcePattern pattern) {
+        return pattern.patternType().name().toLowerCase(Locale.ROOT) + " " + word(pattern.resourceType()) + " "
+                + pattern.name();
+    }
+
     static String word(ResourceType type) {
         return type.name().toLowerCase(Locale.ROOT).replace('_', ' ');
     }

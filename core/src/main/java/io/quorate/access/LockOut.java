@@ -48,7 +48,7 @@ public record LockOut(Set<AccessStep> steps, String reason) {
         Set<AclBinding> before = new HashSet<>(state.access().acls().orElse(List.of()));
         before.removeIf(acl -> !isOfCluster(acl));
         Control control = new Control(before, caller, state.withoutAcls());
-        if (control.staysAfter(ofCluster)) {
+        if (control.staysAfter(ofCluster) && control.staysAfter(firstWritten(ofCluster))) {
             return NONE;
         }
         // What gives rights is left out only if that alone does it: by being the first ACL of the cluster.
@@ -63,6 +63,15 @@ public record LockOut(Set<AccessStep> steps, String reason) {
                         .orElse(
                                 "it may take the control of the cluster from whoever applies it, and nobody has said who"
                                         + " that is; say it, and plan again"));
+    }
+
+    /** An ALLOW ACL is created only after the DENY ACLs that restrict it, and the caller must be able to do that. */
+    private static List<AccessStep> firstWritten(List<AccessStep> steps) {
+        AclIndex created = new AclIndex(AclGuard.after(List.of(), steps));
+        return steps.stream()
+                .filter(step -> step instanceof CreateAcl first
+                        && (takes(first) || created.overlapping(first.acl()).allMatch(AclRules::allows)))
+                .toList();
     }
 
     private static boolean isOfCluster(AccessStep step) {
@@ -83,14 +92,7 @@ public record LockOut(Set<AccessStep> steps, String reason) {
     /** Whoever the caller may be, wherever it may call from: what it may do now, it must be able to do afterwards. */
     private record Control(Set<AclBinding> before, Caller caller, WithoutAcls withoutAcls) {
         boolean staysAfter(List<AccessStep> steps) {
-            Set<AclBinding> after = new HashSet<>(before);
-            for (AccessStep step : steps) {
-                if (step instanceof CreateAcl created) {
-                    after.add(created.acl());
-                } else if (step instanceof RemoveAcl removed) {
-                    after.remove(removed.acl());
-                }
-            }
+            Set<AclBinding> after = AclGuard.after(before, steps);
             Set<AclBinding> all = new HashSet<>(before);
             all.addAll(after);
             Set<String> principals = new TreeSet<>();

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.access;
 
+import org.apache.kafka.common.acl.AccessControlEntry;
+import org.apache.kafka.common.resource.ResourcePattern;
+import org.apache.kafka.common.resource.ResourceType;
+import org.apache.kafka.common.resource.PatternType;
 import static io.quorate.access.Seen.acls;
 import static io.quorate.access.Seen.allow;
 import static io.quorate.access.Seen.deny;
@@ -65,17 +69,38 @@ class AccessPolicyTest {
     }
 
     @Test
-    void whatAnotherAclGivesIsNotMissing() {
-        assertThat(READS_ORDERS.validate(acls(List.of(allow(SHOP, ALL, "*")))).isAsDeclared())
-                .isTrue();
-        assertThat(READS_ORDERS
-                        .validate(acls(List.of(allow("User:*", READ, "ord*"))))
-                        .isAsDeclared())
-                .isTrue();
-        assertThat(READS_ORDERS
-                        .validate(acls(List.of(allow(SHOP, READ, "orders.v1"))))
-                        .isAsDeclared())
-                .isFalse();
+    void aDeclaredAclIsCreatedEvenIfAnUndeclaredWildcardCoversIt() {
+        for (AclBinding other : List.of(
+                allow(SHOP, ALL, "*"), allow("User:*", READ, "ord*"), allow(SHOP, READ, "orders.v1"))) {
+            assertThat(plan(READS_ORDERS.validate(acls(List.of(other))), Mode.CREATE_MISSING).steps())
+                    .containsExactly(new CreateAcl(allow(SHOP, READ, "orders.*")));
+        }
+    }
+
+    @Test
+    void whatADeclaredAclOrAnImplyingOperationGivesIsNotMissing() {
+        AclBinding describe = allow(SHOP, DESCRIBE, "payments");
+        AccessPolicy policy = AccessPolicy.builder()
+                .grant(AccessGrant.toUser("shop")
+                        .role(AccessRole.READ_TOPICS, "orders.*", "orders.v1")
+                        .acl(describe.pattern(), describe.entry())
+                        .build())
+                .build();
+
+        assertThat(policy.validate(acls(List.of(allow(SHOP, READ, "orders.*"), allow(SHOP, WRITE, "payments"))))
+                        .violations())
+                .isEmpty();
+    }
+
+    @Test
+    void anAclThatBrokersRejectCannotBeDeclared() {
+        AccessControlEntry entry = allow(SHOP, ALL, "*").entry();
+        AccessGrant.Builder grant = AccessGrant.to(SHOP);
+
+        assertThatThrownBy(() -> grant.acl(new ResourcePattern(ResourceType.TOPIC, "", PatternType.PREFIXED), entry))
+                .hasMessageContaining("empty resource name");
+        assertThatThrownBy(() -> grant.acl(new ResourcePattern(ResourceType.CLUSTER, "*", PatternType.LITERAL), entry))
+                .hasMessageContaining("only the name kafka-cluster");
     }
 
     @Test
@@ -140,7 +165,7 @@ class AccessPolicyTest {
         AccessPolicy policy = AccessPolicy.builder().quota(quota("shop", 100)).build();
 
         assertThat(kinds(policy, quota("shop", 100))).isEmpty();
-        assertThat(kinds(policy, quota("other", 100))).containsExactly(Kind.MISSING_LIMIT);
+        assertThat(kinds(policy, quota("other", 100))).containsExactly(Kind.MISSING_LOWER_LIMIT);
         assertThat(kinds(policy, quota("shop", 50))).containsExactly(Kind.LOW_LIMIT);
         assertThat(kinds(policy, quota("shop", 200))).containsExactly(Kind.HIGH_LIMIT);
 

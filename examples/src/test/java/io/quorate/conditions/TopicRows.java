@@ -165,9 +165,11 @@ final class TopicRows {
     private static Operation.Call applyAccess(User planner) {
         String file = "access: [{user: %1$s, read: ['%2$s*']}]\nquotas: [{user: %1$s, producerByteRate: 5000}]"
                 .formatted(planner.names.application(), Names.PREFIX);
+        PolicyConsents firstQuota =
+                PolicyConsents.parse(List.of("quota of user " + planner.names.application() + "=AVAILABILITY"));
         PolicyChanges changes = planner.quorate()
                 .policy()
-                .plan(ClusterPolicyFile.parse(file, "policy.yaml"), Mode.RECONCILE_SAFE, PolicyConsents.none());
+                .plan(ClusterPolicyFile.parse(file, "policy.yaml"), Mode.RECONCILE, firstQuota);
         return user -> Result.of(user.quorate().policy().applyPlan(changes));
     }
 }

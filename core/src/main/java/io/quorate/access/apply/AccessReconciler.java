@@ -185,7 +185,7 @@ public final class AccessReconciler {
             throw new IllegalArgumentException("Did not change access: the changes were planned for cluster "
                     + changes.clusterId() + ", and this is cluster " + now.clusterId() + ". Check bootstrap.servers.");
         }
-        List<AccessStepResult> results = new AccessRun(new AdminCalls(admin, callTimeout), now).change(changes, caller);
+        List<AccessStepResult> results = new AccessRun(new AccessWrites(new AdminCalls(admin, callTimeout))::write, now, changes).apply(caller);
         awaitSeen(results.stream()
                 .filter(AccessStepResult::isDone)
                 .map(AccessStepResult::step)
@@ -215,7 +215,7 @@ public final class AccessReconciler {
                 .timeout(SEEN_WITHIN)
                 .until(
                         "changed ACLs and quotas",
-                        () -> AccessRun.unseen(done, SeenAccess.observe(admin, callTimeout)),
+                        () -> new StepStates(SeenAccess.observe(admin, callTimeout)).unseen(done),
                         List::isEmpty);
         if (!unseen.isMet()) {
             LOG.warn("Changed access, but brokers did not report it within {}: {}", SEEN_WITHIN, unseen.last());

@@ -10,240 +10,106 @@ import io.quorate.access.AccessStep.RemoveAcl;
 import io.quorate.access.Caller;
 import io.quorate.access.LockOut;
 import io.quorate.access.apply.AccessStepResult.Outcome;
-import io.quorate.backup.AccessBackup;
-import io.quorate.backup.QuotaBackup;
-import io.quorate.backup.observe.SeenAccess;
 import io.quorate.cluster.Gap;
-import io.quorate.cluster.Observed;
-import io.quorate.internal.admin.AdminCalls;
-import io.quorate.internal.admin.AdminErrors;
-import io.quorate.internal.admin.Recheck;
-import io.quorate.internal.admin.WriteMode;
-import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
-import org.apache.kafka.common.KafkaException;
-import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclPermissionType;
-import org.apache.kafka.common.quota.ClientQuotaAlteration;
-import org.apache.kafka.common.quota.ClientQuotaEntity;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import org.apache.kafka.common.resource.ResourceType;
 
-/** Makes the changes of one plan: refuses what is stale, then creates ACLs, changes quotas, and removes ACLs last. */
+/** Applies one plan: refuses what is stale, then creates ACLs, changes quotas, and removes ACLs last. */
 final class AccessRun {
-    private static final Logger LOG = LoggerFactory.getLogger(AccessRun.class);
-
-    private final AdminCalls calls;
+    private final Function<List<AccessStep>, List<AccessStepResult>> writer;
     private final AccessState now;
+    private final AccessChanges changes;
     private final Map<AccessStep, AccessStepResult> results = new HashMap<>();
 
-    AccessRun(AdminCalls calls, AccessState now) {
-        this.calls = calls;
+    /** The writer gets steps of one type at a time. It may apply them in any order, and fail for any of them. */
+    AccessRun(Function<List<AccessStep>, List<AccessStepResult>> writer, AccessState now, AccessChanges changes) {
+        this.writer = writer;
         this.now = now;
+        this.changes = changes;
     }
 
-    List<AccessStepResult> change(AccessChanges changes, Caller caller) {
+    List<AccessStepResult> apply(Caller caller) {
         LockOut lockOut = changes.lockOut(now, caller);
-        Set<AclBinding> there = new HashSet<>(now.access().acls().orElse(List.of()));
-        List<AclBinding> created = new ArrayList<>();
-        List<AclBinding> removed = new ArrayList<>();
-        List<ChangeLimit> limits = new ArrayList<>();
-        for (AccessStep step : changes.steps()) {
-            Optional<Gap> unseen = unseen(step, now.access());
-            if (unseen.isPresent()) {
-                end(
-                        step,
-                        outcome(unseen.get()),
-                        "it is not known what is there now: " + unseen.get().describe());
-            } else if (lockOut.steps().contains(step)) {
-                end(step, Outcome.REFUSED_STALE, lockOut.reason());
-            } else if (step instanceof CreateAcl acl) {
-                take(step, acl.acl(), !there.contains(acl.acl()), created);
-            } else if (step instanceof RemoveAcl acl) {
-                take(step, acl.acl(), there.contains(acl.acl()), removed);
-            } else if (step instanceof ChangeLimit limit) {
-                take(limit, limits);
-            }
-        }
-        // At no point may a principal do what neither the old state nor the plan allows: DENYs come first and go last.
-        create(created, AclPermissionType.DENY);
-        if (isDone(step -> step instanceof CreateAcl acl && !allows(acl.acl()))) {
-            create(created, AclPermissionType.ALLOW);
-        } else {
-            skip(
-                    created.stream().filter(AccessRun::allows).map(CreateAcl::new),
-                    "a DENY ACL of the plan was not created");
-        }
-        write(limits, this::alter);
+        StepStates states = new StepStates(now.access());
+        changes.steps().forEach(step -> check(step, states, lockOut).ifPresent(this::end));
+        // The second round creates the ALLOW ACLs that have waited for a DENY ACL of the first.
+        write(CreateAcl.class::isInstance);
+        writeOrRefuse(CreateAcl.class::isInstance);
+        writeOrRefuse(ChangeLimit.class::isInstance);
         // Somebody may need the right that was to be given in place of this one.
-        if (isDone(CreateAcl.class::isInstance)) {
-            remove(removed, AclPermissionType.ALLOW);
-            if (isDone(step -> step instanceof RemoveAcl acl && allows(acl.acl()))) {
-                remove(removed, AclPermissionType.DENY);
-            } else {
-                skip(
-                        removed.stream().filter(acl -> !allows(acl)).map(RemoveAcl::new),
-                        "an ALLOW ACL of the plan was not removed");
-            }
+        if (results.values().stream().allMatch(result -> result.isDone() || !(result.step() instanceof CreateAcl))) {
+            writeOrRefuse(step ->
+                    step instanceof RemoveAcl removed && removed.acl().entry().permissionType() == AclPermissionType.ALLOW);
+            writeOrRefuse(RemoveAcl.class::isInstance);
         }
+        open(step -> true)
+                .forEach(step -> end(stale(step, "not every right was given, so none was taken; see to that, and plan again")));
+        return changes.steps().stream().map(results::get).toList();
+    }
+
+    /** The result of a step that needs no write, or must have none. */
+    private static Optional<AccessStepResult> check(AccessStep step, StepStates states, LockOut lockOut) {
+        Optional<Gap> unseen = states.gap(step);
+        if (unseen.isPresent()) {
+            return unseen.map(gap -> new AccessStepResult(
+                    step, AccessWrites.outcome(gap), "it is not known what is there now: " + gap.describe()));
+        }
+        if (lockOut.steps().contains(step)) {
+            return Optional.of(stale(step, lockOut.reason()));
+        }
+        if (states.isApplied(step)) {
+            return Optional.of(new AccessStepResult(step, Outcome.DONE_BY_ANOTHER, ""));
+        }
+        return states.otherValue(step).map(value -> stale(step, "it is " + value + " now; plan again"));
+    }
+
+    private void writeOrRefuse(Predicate<AccessStep> kind) {
+        Map<AccessStep, String> waiting = write(kind);
+        open(kind).forEach(step -> end(stale(step, waiting.get(step) + "; plan again")));
+    }
+
+    /** Writes the open steps of a kind that are safe by now, and returns why the others are not. */
+    private Map<AccessStep, String> write(Predicate<AccessStep> kind) {
+        List<AccessStep> open = open(kind);
+        if (open.isEmpty()) {
+            return Map.of();
+        }
+        List<AccessStep> done = results.values().stream()
+                .filter(AccessStepResult::isDone)
+                .map(AccessStepResult::step)
+                .toList();
+        Map<AccessStep, String> waiting = changes.waiting(now, done);
+        // A long list takes several requests. The caller's own rights must come with the first ACL of the cluster.
+        List<AccessStep> safe = open.stream()
+                .filter(step -> !waiting.containsKey(step))
+                .sorted(Comparator.comparing(step -> !(step instanceof CreateAcl created
+                        && created.acl().pattern().resourceType() == ResourceType.CLUSTER)))
+                .toList();
+        if (!safe.isEmpty()) {
+            writer.apply(safe).forEach(this::end);
+        }
+        return waiting;
+    }
+
+    private List<AccessStep> open(Predicate<AccessStep> kind) {
         return changes.steps().stream()
-                .map(step -> results.getOrDefault(
-                        step,
-                        new AccessStepResult(
-                                step,
-                                Outcome.REFUSED_STALE,
-                                "not every right was given, so none was taken; see to that, and plan again")))
+                .filter(step -> kind.test(step) && !results.containsKey(step))
+                .distinct()
                 .toList();
     }
 
-    private static boolean allows(AclBinding acl) {
-        return acl.entry().permissionType() == AclPermissionType.ALLOW;
+    private static AccessStepResult stale(AccessStep step, String reason) {
+        return new AccessStepResult(step, Outcome.REFUSED_STALE, reason);
     }
 
-    /** Whether none of these steps has failed so far. */
-    private boolean isDone(Predicate<AccessStep> steps) {
-        return results.values().stream().noneMatch(result -> steps.test(result.step()) && !result.isDone());
-    }
-
-    private void skip(Stream<AccessStep> steps, String reason) {
-        steps.forEach(step -> end(step, Outcome.REFUSED_STALE, reason + "; fix that, and plan again"));
-    }
-
-    private void create(List<AclBinding> acls, AclPermissionType type) {
-        write(
-                acls.stream()
-                        .filter(acl -> acl.entry().permissionType() == type)
-                        .map(CreateAcl::new)
-                        .toList(),
-                steps -> AdminCalls.byKey(
-                        steps,
-                        CreateAcl::acl,
-                        calls.access()
-                                .createAcls(steps.stream().map(CreateAcl::acl).toList())));
-    }
-
-    private void remove(List<AclBinding> acls, AclPermissionType type) {
-        write(
-                acls.stream()
-                        .filter(acl -> acl.entry().permissionType() == type)
-                        .map(RemoveAcl::new)
-                        .toList(),
-                steps -> AdminCalls.byKey(
-                        steps,
-                        RemoveAcl::acl,
-                        calls.access()
-                                .deleteAcls(steps.stream().map(RemoveAcl::acl).toList())));
-    }
-
-    /** What may not be seen is not gone. */
-    private static Optional<Gap> unseen(AccessStep step, AccessBackup access) {
-        Observed<?> section = step instanceof ChangeLimit ? access.quotas() : access.acls();
-        return section.gaps().stream().findFirst();
-    }
-
-    private void take(AccessStep step, AclBinding acl, boolean isOpen, List<AclBinding> todo) {
-        if (isOpen) {
-            todo.add(acl);
-        } else {
-            end(step, Outcome.DONE_BY_ANOTHER, "");
-        }
-    }
-
-    private void take(ChangeLimit step, List<ChangeLimit> todo) {
-        Optional<Double> seen = limit(step, now.access());
-        if (seen.equals(step.from())) {
-            todo.add(step);
-        } else if (seen.equals(step.to())) {
-            end(step, Outcome.DONE_BY_ANOTHER, "");
-        } else {
-            end(
-                    step,
-                    Outcome.REFUSED_STALE,
-                    "it is " + seen.map(String::valueOf).orElse("not set") + " now; plan again");
-        }
-    }
-
-    private static Optional<Double> limit(ChangeLimit step, AccessBackup access) {
-        String subject = new QuotaBackup(step.entity(), Map.of()).subject();
-        return access.quotas().orElse(List.of()).stream()
-                .filter(quota -> quota.subject().equals(subject))
-                .findFirst()
-                .map(quota -> quota.limits().get(step.key()));
-    }
-
-    /** Steps that are done and not seen; what cannot be read says nothing. */
-    static List<String> unseen(List<AccessStep> done, AccessBackup access) {
-        Set<AclBinding> there = new HashSet<>(access.acls().orElse(List.of()));
-        return done.stream()
-                .filter(step -> !isApplied(step, there, access))
-                .map(step -> "not seen yet: " + step.describe())
-                .toList();
-    }
-
-    private static boolean isApplied(AccessStep step, Set<AclBinding> acls, AccessBackup access) {
-        return (step instanceof CreateAcl created && acls.contains(created.acl()))
-                || (step instanceof RemoveAcl removed && !acls.contains(removed.acl()))
-                || (step instanceof ChangeLimit limit && limit(limit, access).equals(limit.to()));
-    }
-
-    /** The brokers take all limits of an entity or none, so they travel together. */
-    private Map<ChangeLimit, KafkaException> alter(List<ChangeLimit> steps) {
-        Function<ChangeLimit, ClientQuotaEntity> entity =
-                step -> new QuotaBackup(step.entity(), Map.of()).kafkaEntity();
-        var changes = steps.stream()
-                .collect(Collectors.groupingBy(entity, Collectors.mapping(AccessRun::operation, Collectors.toList())));
-        return AdminCalls.byKey(steps, entity, calls.access().alterQuotas(changes, WriteMode.APPLY));
-    }
-
-    @SuppressWarnings("NullAway") // null removes the limit
-    private static ClientQuotaAlteration.Op operation(ChangeLimit step) {
-        return new ClientQuotaAlteration.Op(step.key(), step.to().orElse(null));
-    }
-
-    private <S extends AccessStep> void write(List<S> steps, Function<List<S>, Map<S, KafkaException>> write) {
-        if (steps.isEmpty()) {
-            return;
-        }
-        Map<S, KafkaException> failures = AdminCalls.writeAndRecheck(steps, write, unsure -> {
-            AccessBackup access = SeenAccess.observe(calls.admin(), calls.callTimeout());
-            Set<AclBinding> acls = new HashSet<>(access.acls().orElse(List.of()));
-            return step -> unseen(step, access).isPresent()
-                    ? Recheck.UNKNOWN
-                    : Recheck.of(
-                            isApplied(step, acls, access),
-                            !(step instanceof ChangeLimit quota)
-                                    || limit(quota, access).equals(quota.from()));
-        });
-        for (S step : steps) {
-            KafkaException error = failures.get(step);
-            if (error == null) {
-                LOG.info("Changed access: {}", step.describe());
-                end(step, Outcome.DONE, "");
-            } else {
-                Gap gap = AdminErrors.gap(step.describe(), error);
-                end(step, outcome(gap), gap.cause());
-            }
-        }
-    }
-
-    private static Outcome outcome(Gap gap) {
-        return switch (gap.kind()) {
-            case DENIED -> Outcome.DENIED;
-            case UNREACHABLE -> Outcome.UNREACHABLE;
-            default -> Outcome.REFUSED_BY_BROKER;
-        };
-    }
-
-    private void end(AccessStep step, Outcome outcome, String detail) {
-        results.put(step, new AccessStepResult(step, outcome, detail));
+    private void end(AccessStepResult result) {
+        results.put(result.step(), result);
     }
 }

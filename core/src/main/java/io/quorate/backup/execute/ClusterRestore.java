@@ -95,7 +95,8 @@ public final class ClusterRestore {
 
     /**
      * Applies a plan, unless the target has changed since it was made, or the brokers refuse a step when they are asked first: then
-     * nothing is written. A step that fails later does not hold up the others.
+     * nothing is written. A step that fails later does not hold up the others, except that an ALLOW ACL waits
+     * for the DENY ACLs that restrict it.
      *
      * @param plan the plan
      * @return what became of each step
@@ -122,24 +123,26 @@ public final class ClusterRestore {
         refused.forEach((step, gap) -> results.put(step, new StepResult.Failed(step, gap)));
         if (refused.isEmpty()) {
             for (RestoreSection section : RestoreSection.values()) {
-                write(
-                        plan,
-                        todo.stream().filter(step -> step.section() == section).toList(),
-                        results);
+                List<RestoreStep> steps =
+                        todo.stream().filter(step -> step.section() == section).toList();
+                Map<RestoreStep, Gap> failed = section == RestoreSection.ACLS
+                        ? new AclOrder(now.writes(), some -> write(plan, some)).write(steps)
+                        : write(plan, steps);
+                for (RestoreStep step : steps) {
+                    Gap gap = failed.get(step);
+                    results.put(step, gap == null ? new StepResult.Done(step) : new StepResult.Failed(step, gap));
+                }
             }
         }
         return new RestoreResult(plan, results(plan, results), List.of());
     }
 
-    private void write(RestorePlan plan, List<RestoreStep> steps, Map<RestoreStep, StepResult> results) {
+    private Map<RestoreStep, Gap> write(RestorePlan plan, List<RestoreStep> steps) {
         Map<RestoreStep, Gap> failed = elrLosses(steps);
         List<RestoreStep> harmless =
                 steps.stream().filter(step -> !failed.containsKey(step)).toList();
         failed.putAll(failures(harmless, WriteMode.APPLY, unsure -> recheck(plan)));
-        for (RestoreStep step : steps) {
-            Gap gap = failed.get(step);
-            results.put(step, gap == null ? new StepResult.Done(step) : new StepResult.Failed(step, gap));
-        }
+        return failed;
     }
 
     /** A broker may have gone since the plan was made, so what costs eligible leader replicas is found out right before. */

@@ -1,6 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.access.apply;
 
+import io.quorate.access.AclText;
+import io.quorate.access.AccessStep.CreateAcl;
+import io.quorate.internal.poll.Poller;
+import io.quorate.time.Time;
+import java.util.Collection;
+import java.util.function.Predicate;
+import org.apache.kafka.common.resource.ResourceType;
+import org.apache.kafka.common.acl.AccessControlEntry;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclBindingFilter;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.Quorate;
@@ -128,7 +140,7 @@ class AccessReconcilerIT {
         AccessReconciler superUser = AccessReconciler.using(cluster.admin());
         assertThat(superUser.observe().withoutAcls()).isEqualTo(AccessState.WithoutAcls.DENIED);
 
-        AccessChanges changes = superUser.plan(POLICY, Mode.CREATE_MISSING, Set.of());
+        AccessChanges changes = superUser.plan(POLICY, Mode.RECONCILE, Set.of(new AccessConsent("quota of user shop", Risk.AVAILABILITY)));
         assertThat(superUser.apply(changes)).allMatch(AccessStepResult::isDone);
         assertThat(superUser.observe(POLICY).isAsDeclared()).isTrue();
 
@@ -187,6 +199,72 @@ class AccessReconcilerIT {
         assertThat(result.explain().exitCode()).as(result.describe()).isZero();
         assertThat(result.access().after().drifts()).isEmpty();
         assertThat(policy.observe(read).isAsDeclared()).isTrue();
+    }
+
+    @Test
+    @Order(5)
+    void anAllowIsNotCreatedAfterTheWriteOfItsDenyHasFailed() throws Exception {
+        AclBinding wide = acl(AclPermissionType.ALLOW, "failed.*");
+        AclBinding other = acl(AclPermissionType.ALLOW, "unrelated");
+        // Brokers reject a principal without a type. Planning would not produce one, so the plan is put together here.
+        AclBinding rejected = new AclBinding(
+                AclText.pattern(ResourceType.TOPIC, "failed.audit"),
+                new AccessControlEntry("untyped", "*", AclOperation.WRITE, AclPermissionType.DENY));
+        AccessReconciler access = AccessReconciler.using(cluster.admin()).as(Caller.superUser());
+        List<AccessStep> steps = List.of(new CreateAcl(wide), new CreateAcl(rejected), new CreateAcl(other));
+
+        assertThat(access.apply(new AccessChanges(access.observe().clusterId(), steps, List.of())))
+                .extracting(AccessStepResult::outcome)
+                .containsExactly(Outcome.REFUSED_STALE, Outcome.REFUSED_BY_BROKER, Outcome.DONE);
+
+        awaitAcls(acls -> acls.contains(other));
+        assertThat(acls()).doesNotContain(wide);
+    }
+
+    @Test
+    @Order(6)
+    void aSavedPlanDoesNotCreateAnAllowWhoseDenyWasDeletedSince() throws Exception {
+        AclBinding wide = acl(AclPermissionType.ALLOW, "saved.*");
+        AclBinding exception = acl(AclPermissionType.DENY, "saved.audit");
+        AccessPolicy policy = AccessPolicy.builder()
+                .grant(AccessGrant.to("User:*")
+                        .acl(wide.pattern(), wide.entry())
+                        .acl(exception.pattern(), exception.entry())
+                        .build())
+                .build();
+        AccessReconciler access = AccessReconciler.using(cluster.admin()).as(Caller.superUser());
+        cluster.admin().createAcls(List.of(exception)).all().get();
+        awaitAcls(acls -> acls.contains(exception));
+        AccessChanges saved = access.plan(policy, Mode.CREATE_MISSING, Set.of());
+        cluster.admin().deleteAcls(List.of(exception.toFilter())).all().get();
+        awaitAcls(acls -> !acls.contains(exception));
+
+        assertThat(access.apply(saved))
+                .singleElement()
+                .extracting(AccessStepResult::describe)
+                .asString()
+                .contains("REFUSED_STALE", "it waits for the DENY ACL");
+        assertThat(acls()).doesNotContain(wide);
+
+        access.apply(policy, Mode.RECONCILE, Set.of(new AccessConsent("User:*", Risk.AVAILABILITY)));
+        awaitAcls(acls -> acls.containsAll(List.of(wide, exception)));
+    }
+
+    private static AclBinding acl(AclPermissionType permission, String topic) {
+        return new AclBinding(
+                AclText.pattern(ResourceType.TOPIC, topic),
+                new AccessControlEntry("User:*", "*", AclOperation.WRITE, permission));
+    }
+
+    private Collection<AclBinding> acls() {
+        return cluster.admin().describeAcls(AclBindingFilter.ANY).values().toCompletionStage().toCompletableFuture().join();
+    }
+
+    private void awaitAcls(Predicate<Collection<AclBinding>> condition) {
+        Poller.every(Duration.ofMillis(50), Time.system())
+                .timeout(Duration.ofMinutes(1))
+                .until("the ACLs", this::acls, condition);
+        assertThat(acls()).matches(acls -> condition.test(List.copyOf(acls)));
     }
 
     private void sendInTransaction() throws Exception {

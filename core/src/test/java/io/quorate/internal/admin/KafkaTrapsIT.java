@@ -138,7 +138,7 @@ class KafkaTrapsIT {
                 .apply(
                         ClusterPolicyFile.parse("quotas: [{user: shop, producerByteRate: 10 MB}]", "test"),
                         Mode.RECONCILE,
-                        PolicyConsents.none());
+                        PolicyConsents.parse(List.of("quota of user shop=AVAILABILITY")));
 
         assertThat(result.describe()).contains("DONE").doesNotContain("Nothing was changed");
     }

@@ -1,6 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.access;
 
+import io.quorate.topic.Ownership;
+import io.quorate.policy.PolicyConsents;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.resource.ResourceType;
 import static io.quorate.access.Seen.allow;
 import static io.quorate.access.Seen.deny;
 import static org.apache.kafka.common.acl.AclOperation.READ;
@@ -19,9 +24,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class MissingDeniesTest {
+class AclGuardTest {
     private static final AclBinding WIDE = allow("User:shop", WRITE, "shop.*");
     private static final AclBinding EXCEPTION = deny("User:shop", WRITE, "shop.audit");
+
+    private static final AccessConsent SHOP_OWNER = new AccessConsent("User:shop", Risk.UNKNOWN_OWNER);
+    private static final AccessPolicy OWNS_ALL =
+            AccessPolicy.builder().owned(Ownership.of("*")).build();
 
     @ParameterizedTest
     @CsvSource({
@@ -64,6 +73,67 @@ class MissingDeniesTest {
                         .plan(Mode.CREATE_MISSING, Set.of(), Caller.superUser())
                         .steps())
                 .containsExactly(new CreateAcl(WIDE));
+    }
+
+    @Test
+    void aDenyStaysAsLongAsAnUndeclaredAllowThatItRestricts() {
+        AclBinding ofAll = deny("User:*", WRITE, "shop.audit");
+        AccessReport report = OWNS_ALL.validate(Seen.acls(List.of(WIDE, ofAll)));
+
+        AccessChanges changes =
+                report.plan(Mode.RECONCILE, Set.of(new AccessConsent("User:*", Risk.UNKNOWN_OWNER)), Caller.superUser());
+
+        assertThat(changes.steps()).isEmpty();
+        assertThat(changes.describe()).contains("it waits for the removal of the ALLOW ACL that it restricts");
+    }
+
+    @Test
+    void anAllowStaysUntilItsReplacementExists() {
+        AccessPolicy policy = AccessPolicy.builder()
+                .owned(Ownership.of("*"))
+                .grant(AccessGrant.toUser("shop")
+                        .acl(WIDE.pattern(), WIDE.entry())
+                        .acl(EXCEPTION.pattern(), EXCEPTION.entry())
+                        .build())
+                .build();
+
+        AccessChanges changes = policy.validate(Seen.acls(List.of(allow("User:shop", WRITE, "*"))))
+                .plan(Mode.RECONCILE, Set.of(SHOP_OWNER), Caller.superUser());
+
+        assertThat(changes.steps()).isEmpty();
+        assertThat(changes.describe()).contains("it waits for the ALLOW ACL that replaces it");
+    }
+
+    @Test
+    void removingTheLastAclNeedsConsentForTheResourceWhereThatMayOpenIt() {
+        AccessReport report =
+                OWNS_ALL.validate(Seen.state(List.of(WIDE), List.of(), AccessState.WithoutAcls.PERHAPS_ALLOWED));
+        Set<AccessConsent> both = PolicyConsents.parse(
+                        List.of("User:shop=UNKNOWN_OWNER", "prefixed topic shop.=UNKNOWN_OWNER"))
+                .access();
+
+        assertThat(report.plan(Mode.RECONCILE, Set.of(SHOP_OWNER), Caller.superUser()).describe())
+                .startsWith("will not touch")
+                .contains("may open it to everybody", "consent to UNKNOWN_OWNER for 'prefixed topic shop.'");
+        assertThat(report.plan(Mode.RECONCILE, both, Caller.superUser()).steps()).hasSize(1);
+    }
+
+    @Test
+    void aFirstDenyOnTheClusterMustNotLockTheCallerOutBeforeItsAllowIsCreated() {
+        AclBinding all = Seen.onCluster("User:ci", AclOperation.ALL);
+        AclBinding except = Seen.acl(
+                "User:ci", AclOperation.CLUSTER_ACTION, AclPermissionType.DENY, ResourceType.CLUSTER, "kafka-cluster");
+
+        AccessChanges changes = AccessPolicy.builder()
+                .grant(AccessGrant.toUser("ci")
+                        .acl(all.pattern(), all.entry())
+                        .acl(except.pattern(), except.entry())
+                        .build())
+                .build()
+                .validate(Seen.state(List.of(), List.of(), AccessState.WithoutAcls.PERHAPS_ALLOWED))
+                .plan(Mode.RECONCILE, Set.of(new AccessConsent("User:ci", Risk.AVAILABILITY)), Caller.of("User:ci"));
+
+        assertThat(changes.steps()).isEmpty();
     }
 
     private static AccessReport declare(List<AclBinding> existing, AclBinding... declared) {

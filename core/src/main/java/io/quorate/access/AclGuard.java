@@ -1,0 +1,104 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.access;
+
+import io.quorate.access.AccessStep.CreateAcl;
+import io.quorate.access.AccessStep.RemoveAcl;
+import io.quorate.topic.Risk;
+import java.util.Collection;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.resource.ResourcePattern;
+
+/**
+ * Decides which ACL steps must wait, so that no principal can do what neither the current nor the target ACLs allow. Steps that pass
+ * the same guard are safe in any order, and if only some of them succeed.
+ */
+final class AclGuard {
+    private final AclIndex missing;
+    private final AclIndex unwanted;
+    private final Optional<Open> open;
+
+    /** For brokers that may allow everything on a resource without ACLs. The indexes ignore principals. */
+    private record Open(AclIndex staying, AclIndex missing, Predicate<AccessConsent> isGiven) {}
+
+    /**
+     * @param current the ACLs that exist
+     * @param steps all steps of the plan: a removal whose request failed may still have happened
+     */
+    AclGuard(Set<AclBinding> current, Collection<AccessStep> steps, PlanBasis basis, AccessState.WithoutAcls without) {
+        List<AclBinding> absent =
+                basis.target().stream().filter(acl -> !current.contains(acl)).toList();
+        this.missing = new AclIndex(absent);
+        this.unwanted = new AclIndex(
+                current.stream().filter(acl -> !basis.target().contains(acl)).toList());
+        if (without == AccessState.WithoutAcls.DENIED) {
+            this.open = Optional.empty();
+        } else {
+            Set<AclBinding> staying =
+                    after(current, steps.stream().filter(RemoveAcl.class::isInstance).toList());
+            this.open = Optional.of(new Open(
+                    AclIndex.ignoringPrincipals(staying), AclIndex.ignoringPrincipals(absent), basis.isGiven()));
+        }
+    }
+
+    /** The ACLs that exist once the steps are done. */
+    static Set<AclBinding> after(Collection<AclBinding> before, Collection<AccessStep> steps) {
+        Set<AclBinding> acls = new LinkedHashSet<>(before);
+        for (AccessStep step : steps) {
+            if (step instanceof CreateAcl created) {
+                acls.add(created.acl());
+            } else if (step instanceof RemoveAcl removed) {
+                acls.remove(removed.acl());
+            }
+        }
+        return acls;
+    }
+
+    /** The consent that lets the last ACL of a resource be removed. */
+    static AccessConsent consentToOpen(ResourcePattern pattern) {
+        return new AccessConsent(AclText.describe(pattern), Risk.UNKNOWN_OWNER);
+    }
+
+    /** Why the step must wait; empty if it may be applied. */
+    Optional<String> objection(AccessStep step) {
+        if (step instanceof CreateAcl created && AclRules.allows(created.acl())) {
+            return waitsFor("the DENY ACL that restricts it", missing, created.acl(), false);
+        }
+        if (step instanceof RemoveAcl removed) {
+            AclBinding acl = removed.acl();
+            Optional<String> reason = AclRules.allows(acl)
+                    ? waitsFor("the ALLOW ACL that replaces it", missing, acl, true)
+                    : waitsFor("the DENY ACL that replaces it", missing, acl, false)
+                            .or(() -> waitsFor("the removal of the ALLOW ACL that it restricts", unwanted, acl, true));
+            return reason.or(() -> open.flatMap(brokers -> opens(acl.pattern(), brokers)));
+        }
+        return Optional.empty();
+    }
+
+    private static Optional<String> waitsFor(String what, AclIndex others, AclBinding acl, boolean allows) {
+        return others.overlapping(acl)
+                .filter(other -> AclRules.allows(other) == allows)
+                .findFirst()
+                .map(other -> "it waits for " + what + ": " + AclText.of(other));
+    }
+
+    private static Optional<String> opens(ResourcePattern pattern, Open brokers) {
+        if (brokers.staying().covering(AclIndex.ANYBODY, pattern).findAny().isPresent()) {
+            return Optional.empty();
+        }
+        String risk = "no ACL would be left on " + AclText.describe(pattern)
+                + ", which may open it to everybody (allow.everyone.if.no.acl.found); ";
+        if (brokers.missing().touching(AclIndex.ANYBODY, pattern).findAny().isPresent()) {
+            return Optional.of(risk + "it waits for the missing ACLs of that resource");
+        }
+        AccessConsent consent = consentToOpen(pattern);
+        return brokers.isGiven().test(consent)
+                ? Optional.empty()
+                : Optional.of(risk + "declare an ACL for it, or consent to " + consent.risk() + " for '"
+                        + consent.subject() + "'");
+    }
+}

@@ -1,0 +1,164 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.access;
+
+import static org.apache.kafka.common.quota.ClientQuotaEntity.CLIENT_ID;
+import static org.apache.kafka.common.quota.ClientQuotaEntity.IP;
+import static org.apache.kafka.common.quota.ClientQuotaEntity.USER;
+
+import io.quorate.access.AccessStep.ChangeLimit;
+import io.quorate.backup.QuotaBackup;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * Finds out whether a quota step tightens the effective limit of any client. Of the entities that match a client, Kafka takes the first
+ * that has the key: user and client id, user and default client id, user, the same three for the default user, client id, default
+ * client id.
+ *
+ * <p>The verdict holds whichever other steps are applied, so it does not depend on consents, order or failures.
+ */
+final class QuotaEffect {
+    /** Stands for every user, client id or address without a quota of its own. Kafka rejects the empty name. */
+    private static final String UNNAMED = "";
+
+    private final Map<String, Limits> byKey = new HashMap<>();
+
+    /** A part of an entity: a name, or the default. */
+    private record Part(String type, Optional<String> name) {}
+
+    private record Limit(List<Part> entity, double value) {
+        /** All clients with the same values for the entity's types share one limit, so fewer types mean more sharing. */
+        boolean isTighterThan(Limit old) {
+            return value < old.value || !types().containsAll(old.types());
+        }
+
+        private List<String> types() {
+            return entity.stream().map(Part::type).toList();
+        }
+
+        String describe() {
+            Map<String, Optional<String>> names = new HashMap<>();
+            entity.forEach(part -> names.put(part.type(), part.name()));
+            return value + " (" + new QuotaBackup(names, Map.of()).subject() + ")";
+        }
+    }
+
+    /** The limits for one key. */
+    private static final class Limits {
+        private final Map<List<Part>, Limit> before = new HashMap<>();
+        private final Map<List<Part>, Optional<Double>> changed = new HashMap<>();
+        private final Map<String, Set<String>> names = new HashMap<>();
+
+        /** One name for each class of clients that the entity matches. */
+        Collection<String> matching(Map<String, Optional<String>> entity, String type) {
+            return entity.getOrDefault(type, Optional.empty())
+                    .map(Set::of)
+                    .orElseGet(() -> names.getOrDefault(type, Set.of(UNNAMED)));
+        }
+    }
+
+    QuotaEffect(List<QuotaBackup> quotas, Collection<AccessStep> steps) {
+        for (QuotaBackup quota : quotas) {
+            List<Part> entity = parts(quota.entity());
+            quota.limits().forEach((key, value) -> limits(key, entity).before.put(entity, new Limit(entity, value)));
+        }
+        for (AccessStep step : steps) {
+            if (step instanceof ChangeLimit change) {
+                List<Part> entity = parts(change.entity());
+                limits(change.key(), entity).changed.put(entity, change.to());
+            }
+        }
+    }
+
+    private Limits limits(String key, List<Part> entity) {
+        Limits limits = byKey.computeIfAbsent(key, any -> new Limits());
+        entity.forEach(part -> part.name().ifPresent(name -> limits.names
+                .computeIfAbsent(part.type(), any -> new TreeSet<>(Set.of(UNNAMED)))
+                .add(name)));
+        return limits;
+    }
+
+    /** How the step would tighten a client's limit; empty if it does so for none. */
+    Optional<String> tightening(ChangeLimit step) {
+        Limits limits = limits(step.key(), List.of());
+        List<Part> entity = parts(step.entity());
+        String type = step.entity().containsKey(IP) ? IP : USER;
+        for (String name : limits.matching(step.entity(), type)) {
+            for (String clientId : limits.matching(step.entity(), CLIENT_ID)) {
+                Optional<String> found = tightening(limits, precedence(type, name, clientId), entity, step.to());
+                if (found.isPresent()) {
+                    return found;
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static Optional<String> tightening(
+            Limits limits, List<List<Part>> precedence, List<Part> entity, Optional<Double> to) {
+        Optional<Limit> old = precedence.stream()
+                .flatMap(each -> Optional.ofNullable(limits.before.get(each)).stream())
+                .findFirst();
+        int rank = precedence.indexOf(entity);
+        if (old.isEmpty()) {
+            return to.map(value -> "clients without a limit would get " + new Limit(entity, value).describe());
+        }
+        Limit effective = old.get();
+        if (precedence.indexOf(effective.entity()) < rank) {
+            return Optional.empty();
+        }
+        List<Limit> next = to.map(value -> List.of(new Limit(entity, value)))
+                .orElseGet(() -> fallbacks(limits, precedence.subList(rank + 1, precedence.size())));
+        return next.stream()
+                .filter(limit -> limit.isTighterThan(effective))
+                .findFirst()
+                .map(limit -> "clients limited to " + effective.describe() + " would "
+                        + (limit.value() < effective.value() ? "get " : "share ") + limit.describe());
+    }
+
+    /** Every limit that may apply after a removal, whether or not the other steps are applied. */
+    private static List<Limit> fallbacks(Limits limits, List<List<Part>> precedence) {
+        List<Limit> possible = new ArrayList<>();
+        for (List<Part> entity : precedence) {
+            Optional<Limit> old = Optional.ofNullable(limits.before.get(entity));
+            Optional<Double> changed = limits.changed.getOrDefault(entity, old.map(Limit::value));
+            old.ifPresent(possible::add);
+            changed.ifPresent(value -> possible.add(new Limit(entity, value)));
+            if (old.isPresent() && changed.isPresent()) {
+                break;
+            }
+        }
+        return possible;
+    }
+
+    /** Addresses have keys of their own and no client id, so the same order serves for them. */
+    private static List<List<Part>> precedence(String type, String name, String clientId) {
+        Part named = new Part(type, Optional.of(name));
+        Part anybody = new Part(type, Optional.empty());
+        Part client = new Part(CLIENT_ID, Optional.of(clientId));
+        Part anyClient = new Part(CLIENT_ID, Optional.empty());
+        return List.of(
+                List.of(client, named),
+                List.of(anyClient, named),
+                List.of(named),
+                List.of(client, anybody),
+                List.of(anyClient, anybody),
+                List.of(anybody),
+                List.of(client),
+                List.of(anyClient));
+    }
+
+    /** Sorted by type: the client id comes first. */
+    private static List<Part> parts(Map<String, Optional<String>> entity) {
+        return entity.entrySet().stream()
+                .sorted(Map.Entry.comparingByKey())
+                .map(entry -> new Part(entry.getKey(), entry.getValue()))
+                .toList();
+    }
+}

@@ -1,0 +1,100 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.access.apply;
+
+import io.quorate.access.AccessStep;
+import io.quorate.access.AccessStep.ChangeLimit;
+import io.quorate.access.AccessStep.CreateAcl;
+import io.quorate.access.AccessStep.RemoveAcl;
+import io.quorate.access.apply.AccessStepResult.Outcome;
+import io.quorate.backup.QuotaBackup;
+import io.quorate.backup.observe.SeenAccess;
+import io.quorate.cluster.Gap;
+import io.quorate.internal.admin.AdminCalls;
+import io.quorate.internal.admin.AdminErrors;
+import io.quorate.internal.admin.Recheck;
+import io.quorate.internal.admin.WriteMode;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.quota.ClientQuotaAlteration;
+import org.apache.kafka.common.quota.ClientQuotaEntity;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Sends access steps to the brokers. */
+final class AccessWrites {
+    private static final Logger LOG = LoggerFactory.getLogger(AccessWrites.class);
+
+    private final AdminCalls calls;
+
+    AccessWrites(AdminCalls calls) {
+        this.calls = calls;
+    }
+
+    List<AccessStepResult> write(List<AccessStep> steps) {
+        Map<AccessStep, KafkaException> failures = AdminCalls.writeAndRecheck(steps, this::send, unsure -> {
+            StepStates states = new StepStates(SeenAccess.observe(calls.admin(), calls.callTimeout()));
+            return step -> states.gap(step).isPresent()
+                    ? Recheck.UNKNOWN
+                    : Recheck.of(states.isApplied(step), states.otherValue(step).isEmpty());
+        });
+        List<AccessStepResult> results = new ArrayList<>();
+        for (AccessStep step : steps) {
+            KafkaException error = failures.get(step);
+            if (error == null) {
+                LOG.info("Changed access: {}", step.describe());
+                results.add(new AccessStepResult(step, Outcome.DONE, ""));
+            } else {
+                Gap gap = AdminErrors.gap(step.describe(), error);
+                results.add(new AccessStepResult(step, outcome(gap), gap.cause()));
+            }
+        }
+        return results;
+    }
+
+    static Outcome outcome(Gap gap) {
+        return switch (gap.kind()) {
+            case DENIED -> Outcome.DENIED;
+            case UNREACHABLE -> Outcome.UNREACHABLE;
+            default -> Outcome.REFUSED_BY_BROKER;
+        };
+    }
+
+    private Map<AccessStep, KafkaException> send(List<AccessStep> steps) {
+        List<CreateAcl> created = only(CreateAcl.class, steps);
+        List<RemoveAcl> removed = only(RemoveAcl.class, steps);
+        Map<AccessStep, KafkaException> failures = new HashMap<>();
+        failures.putAll(AdminCalls.byKey(
+                created,
+                CreateAcl::acl,
+                calls.access().createAcls(created.stream().map(CreateAcl::acl).toList())));
+        failures.putAll(alter(only(ChangeLimit.class, steps)));
+        failures.putAll(AdminCalls.byKey(
+                removed,
+                RemoveAcl::acl,
+                calls.access().deleteAcls(removed.stream().map(RemoveAcl::acl).toList())));
+        return failures;
+    }
+
+    private static <S extends AccessStep> List<S> only(Class<S> type, List<AccessStep> steps) {
+        return steps.stream().filter(type::isInstance).map(type::cast).toList();
+    }
+
+    /** The brokers take all limits of an entity or none, so they travel together. */
+    private Map<ChangeLimit, KafkaException> alter(List<ChangeLimit> steps) {
+        Function<ChangeLimit, ClientQuotaEntity> entity =
+                step -> new QuotaBackup(step.entity(), Map.of()).kafkaEntity();
+        var changes = steps.stream()
+                .collect(Collectors.groupingBy(entity, Collectors.mapping(AccessWrites::operation, Collectors.toList())));
+        return AdminCalls.byKey(steps, entity, calls.access().alterQuotas(changes, WriteMode.APPLY));
+    }
+
+    @SuppressWarnings("NullAway") // null removes the limit
+    private static ClientQuotaAlteration.Op operation(ChangeLimit step) {
+        return new ClientQuotaAlteration.Op(step.key(), step.to().orElse(null));
+    }
+}

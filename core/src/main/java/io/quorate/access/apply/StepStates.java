@@ -1,0 +1,61 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.access.apply;
+
+import io.quorate.access.AccessStep;
+import io.quorate.access.AccessStep.ChangeLimit;
+import io.quorate.access.AccessStep.CreateAcl;
+import io.quorate.access.AccessStep.RemoveAcl;
+import io.quorate.backup.AccessBackup;
+import io.quorate.cluster.Gap;
+import io.quorate.cluster.Observed;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.apache.kafka.common.acl.AclBinding;
+
+/** What one observation says about steps. */
+final class StepStates {
+    private final AccessBackup access;
+    private final Set<AclBinding> acls;
+    private final Map<Map<String, Optional<String>>, Map<String, Double>> limits = new HashMap<>();
+
+    StepStates(AccessBackup access) {
+        this.access = access;
+        this.acls = new HashSet<>(access.acls().orElse(List.of()));
+        access.quotas().orElse(List.of()).forEach(quota -> limits.put(quota.entity(), quota.limits()));
+    }
+
+    /** Why the step's state could not be read. What may not be seen is not gone. */
+    Optional<Gap> gap(AccessStep step) {
+        Observed<?> section = step instanceof ChangeLimit ? access.quotas() : access.acls();
+        return section.gaps().stream().findFirst();
+    }
+
+    boolean isApplied(AccessStep step) {
+        return (step instanceof CreateAcl created && acls.contains(created.acl()))
+                || (step instanceof RemoveAcl removed && !acls.contains(removed.acl()))
+                || (step instanceof ChangeLimit change && limit(change).equals(change.to()));
+    }
+
+    /** The value of a limit, if it is not the one that the step was planned from. */
+    Optional<String> otherValue(AccessStep step) {
+        return step instanceof ChangeLimit change && !limit(change).equals(change.from())
+                ? Optional.of(limit(change).map(String::valueOf).orElse("not set"))
+                : Optional.empty();
+    }
+
+    /** Describes the steps that are done and not visible yet. */
+    List<String> unseen(List<AccessStep> done) {
+        return done.stream()
+                .filter(step -> !isApplied(step))
+                .map(step -> "not seen yet: " + step.describe())
+                .toList();
+    }
+
+    private Optional<Double> limit(ChangeLimit step) {
+        return Optional.ofNullable(limits.getOrDefault(step.entity(), Map.of()).get(step.key()));
+    }
+}

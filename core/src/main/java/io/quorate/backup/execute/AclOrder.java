@@ -1,0 +1,71 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.backup.execute;
+
+import io.quorate.access.AccessChanges;
+import io.quorate.access.AccessState;
+import io.quorate.access.AccessStep;
+import io.quorate.backup.AccessBackup;
+import io.quorate.backup.plan.RestoreStep;
+import io.quorate.cluster.Gap;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.resource.ResourceType;
+
+/** Restores ACLs so that no ALLOW ACL exists without the backup's DENY ACLs that restrict it. */
+final class AclOrder {
+    /** A restore only creates, so the ACLs that exist make no step wait. */
+    private static final AccessState NO_ACLS =
+            new AccessState("", AccessBackup.notAsked(), AccessState.WithoutAcls.DENIED);
+
+    private final AccessChanges missing;
+    private final Function<List<RestoreStep>, Map<RestoreStep, Gap>> writer;
+    private final List<AccessStep> done = new ArrayList<>();
+    private final Map<RestoreStep, Gap> failures = new HashMap<>();
+
+    /** The missing steps are those of a fresh plan: they include DENY ACLs that were deleted after the caller's plan was made. */
+    AclOrder(List<RestoreStep> missing, Function<List<RestoreStep>, Map<RestoreStep, Gap>> writer) {
+        this.missing = new AccessChanges(
+                "",
+                missing.stream()
+                        .filter(RestoreStep.CreateAcl.class::isInstance)
+                        .map(AclOrder::change)
+                        .toList(),
+                List.of());
+        this.writer = writer;
+    }
+
+    /** Creates ACLs, and returns those that failed or had to wait. */
+    Map<RestoreStep, Gap> write(List<RestoreStep> steps) {
+        // The first ACL of the cluster resource can take the right to create ACLs from the caller, so these come last.
+        Map<Boolean, List<RestoreStep>> onCluster = steps.stream()
+                .collect(Collectors.partitioningBy(
+                        step -> ((RestoreStep.CreateAcl) step).acl().pattern().resourceType() == ResourceType.CLUSTER));
+        for (boolean isOnCluster : List.of(false, true)) {
+            List<RestoreStep> left = writeSafe(writeSafe(onCluster.getOrDefault(isOnCluster, List.of())));
+            Map<AccessStep, String> reasons = missing.waiting(NO_ACLS, done);
+            left.forEach(step -> failures.put(
+                    step, new Gap(step.subject(), Gap.Kind.NOT_ASKED, reasons.get(change(step)) + "; plan again")));
+        }
+        return failures;
+    }
+
+    /** Returns the steps that must wait. */
+    private List<RestoreStep> writeSafe(List<RestoreStep> steps) {
+        Map<AccessStep, String> waiting = missing.waiting(NO_ACLS, done);
+        List<RestoreStep> safe =
+                steps.stream().filter(step -> !waiting.containsKey(change(step))).toList();
+        if (!safe.isEmpty()) {
+            failures.putAll(writer.apply(safe));
+            safe.stream().filter(step -> !failures.containsKey(step)).forEach(step -> done.add(change(step)));
+        }
+        return steps.stream().filter(step -> waiting.containsKey(change(step))).toList();
+    }
+
+    private static AccessStep change(RestoreStep step) {
+        return new AccessStep.CreateAcl(((RestoreStep.CreateAcl) step).acl());
+    }
+}
