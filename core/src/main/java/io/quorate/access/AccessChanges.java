@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.access;
 
+import io.quorate.topic.PlanReport;
 import io.quorate.topic.Risk;
 import java.util.Collection;
 import java.util.HashMap;
-import org.apache.kafka.common.acl.AclBinding;
-import io.quorate.topic.PlanReport;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.kafka.common.acl.AclBinding;
 
 /**
  * The planned changes of access, and the differences that stay, with the reasons.

@@ -2,15 +2,11 @@
 package io.quorate.access;
 
 import io.quorate.access.AccessDrift.Kind;
-import io.quorate.backup.QuotaBackup;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 
@@ -30,7 +26,10 @@ final class AccessComparison {
                 state.access().acls(),
                 owns || !policy.grants().isEmpty(),
                 acls -> comparison.drifts.addAll(new AclComparison(policy, acls, state.withoutAcls()).drifts()));
-        comparison.with(state.access().quotas(), owns || !policy.quotas().isEmpty(), quotas -> comparison.drifts.addAll(QuotaComparison.drifts(policy, quotas)));
+        comparison.with(
+                state.access().quotas(),
+                owns || !policy.quotas().isEmpty(),
+                quotas -> comparison.drifts.addAll(QuotaComparison.drifts(policy, quotas)));
         comparison.with(state.access().scramUsers(), owns || !policy.users().isEmpty(), comparison::users);
         return new AccessReport(state, comparison.drifts);
     }

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.access;
 
-import org.apache.kafka.common.resource.Resource;
-import org.apache.kafka.common.resource.ResourceType;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
@@ -15,7 +13,9 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.resource.Resource;
 import org.apache.kafka.common.resource.ResourcePattern;
+import org.apache.kafka.common.resource.ResourceType;
 
 /**
  * What one principal may do.
@@ -198,7 +198,8 @@ public final class AccessGrant {
                 throw new IllegalArgumentException(
                         "'" + AclText.of(acl) + "' has an empty resource name, which brokers reject; write * for all");
             }
-            if (pattern.resourceType() == ResourceType.CLUSTER && !pattern.name().equals(Resource.CLUSTER_NAME)) {
+            if (pattern.resourceType() == ResourceType.CLUSTER
+                    && !pattern.name().equals(Resource.CLUSTER_NAME)) {
                 throw new IllegalArgumentException("'" + AclText.of(acl) + "': brokers accept only the name "
                         + Resource.CLUSTER_NAME + " for the cluster");
             }

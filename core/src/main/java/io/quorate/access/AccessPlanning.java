@@ -35,7 +35,8 @@ final class AccessPlanning {
             steps = steps(planned);
             lockOut = LockOut.of(report.state(), steps, caller);
             steps.removeAll(lockOut.steps());
-            guard = new AclGuard(AclGuard.after(seen, steps), steps, basis, report.state().withoutAcls());
+            guard = new AclGuard(
+                    AclGuard.after(seen, steps), steps, basis, report.state().withoutAcls());
         } while (holdBack(guard, lockOut, planned, leftOut));
         for (AccessDrift drift : planned) {
             if (!Collections.disjoint(drift.steps(), lockOut.steps())) {

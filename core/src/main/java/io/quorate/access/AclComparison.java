@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.access;
 
-import org.apache.kafka.common.acl.AclOperation;
 import io.quorate.access.AccessDrift.Kind;
 import io.quorate.access.AccessState.WithoutAcls;
 import java.util.ArrayList;
@@ -9,14 +8,12 @@ import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
-import org.apache.kafka.common.resource.ResourcePattern;
+import org.apache.kafka.common.acl.AclOperation;
 
 /** Compares declared rights with the ACLs of a cluster. */
 final class AclComparison {
@@ -91,7 +88,9 @@ final class AclComparison {
                         grant.principal(),
                         "is not denied what is declared: " + AclText.of(acl),
                         "create the denial with consent: it takes a right that may be in use"
-                                + (mayBeOpen && !withoutAcl(List.of(acl), ofAnybody).isEmpty()
+                                + (mayBeOpen
+                                                && !withoutAcl(List.of(acl), ofAnybody)
+                                                        .isEmpty()
                                         ? ", and as the resource's first ACL it may lock out everybody else"
                                                 + " (allow.everyone.if.no.acl.found)"
                                         : ""),

@@ -38,8 +38,8 @@ final class AclGuard {
         if (without == AccessState.WithoutAcls.DENIED) {
             this.open = Optional.empty();
         } else {
-            Set<AclBinding> staying =
-                    after(current, steps.stream().filter(RemoveAcl.class::isInstance).toList());
+            Set<AclBinding> staying = after(
+                    current, steps.stream().filter(RemoveAcl.class::isInstance).toList());
             this.open = Optional.of(new Open(
                     AclIndex.ignoringPrincipals(staying), AclIndex.ignoringPrincipals(absent), basis.isGiven()));
         }

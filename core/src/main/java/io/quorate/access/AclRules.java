@@ -52,7 +52,8 @@ final class AclRules {
 
     /** Whether both match the operation and host of some request. Only an ALLOW matches implied operations. */
     static boolean overlap(AclBinding one, AclBinding other) {
-        return (matches(one, other.entry().operation()) || matches(other, one.entry().operation()))
+        return (matches(one, other.entry().operation())
+                        || matches(other, one.entry().operation()))
                 && isSameHost(one.entry().host(), other.entry().host());
     }
 

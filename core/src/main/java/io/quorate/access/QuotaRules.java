@@ -42,7 +42,8 @@ final class QuotaRules {
 
     private static Optional<String> problem(Map<String, Optional<String>> entity) {
         Set<String> types = entity.keySet();
-        if (types.isEmpty() || !(types.equals(Set.of(IP)) || Set.of(USER, CLIENT_ID).containsAll(types))) {
+        if (types.isEmpty()
+                || !(types.equals(Set.of(IP)) || Set.of(USER, CLIENT_ID).containsAll(types))) {
             return Optional.of("a quota is for a user, a client id, both, or an IP address alone");
         }
         if (entity.containsValue(Optional.of(""))) {

@@ -1,10 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.access;
 
-import org.apache.kafka.common.acl.AccessControlEntry;
-import org.apache.kafka.common.resource.ResourcePattern;
-import org.apache.kafka.common.resource.ResourceType;
-import org.apache.kafka.common.resource.PatternType;
 import static io.quorate.access.Seen.acls;
 import static io.quorate.access.Seen.allow;
 import static io.quorate.access.Seen.deny;
@@ -30,7 +26,11 @@ import io.quorate.topic.Risk;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourcePattern;
+import org.apache.kafka.common.resource.ResourceType;
 import org.junit.jupiter.api.Test;
 
 class AccessPolicyTest {
@@ -70,9 +70,10 @@ class AccessPolicyTest {
 
     @Test
     void aDeclaredAclIsCreatedEvenIfAnUndeclaredWildcardCoversIt() {
-        for (AclBinding other : List.of(
-                allow(SHOP, ALL, "*"), allow("User:*", READ, "ord*"), allow(SHOP, READ, "orders.v1"))) {
-            assertThat(plan(READS_ORDERS.validate(acls(List.of(other))), Mode.CREATE_MISSING).steps())
+        for (AclBinding other :
+                List.of(allow(SHOP, ALL, "*"), allow("User:*", READ, "ord*"), allow(SHOP, READ, "orders.v1"))) {
+            assertThat(plan(READS_ORDERS.validate(acls(List.of(other))), Mode.CREATE_MISSING)
+                            .steps())
                     .containsExactly(new CreateAcl(allow(SHOP, READ, "orders.*")));
         }
     }

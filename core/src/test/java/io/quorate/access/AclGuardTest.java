@@ -1,11 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.access;
 
-import io.quorate.topic.Ownership;
-import io.quorate.policy.PolicyConsents;
-import org.apache.kafka.common.acl.AclOperation;
-import org.apache.kafka.common.acl.AclPermissionType;
-import org.apache.kafka.common.resource.ResourceType;
 import static io.quorate.access.Seen.allow;
 import static io.quorate.access.Seen.deny;
 import static org.apache.kafka.common.acl.AclOperation.READ;
@@ -13,13 +8,18 @@ import static org.apache.kafka.common.acl.AclOperation.WRITE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.access.AccessStep.CreateAcl;
+import io.quorate.policy.PolicyConsents;
 import io.quorate.topic.Mode;
+import io.quorate.topic.Ownership;
 import io.quorate.topic.Risk;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.resource.ResourceType;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -80,8 +80,8 @@ class AclGuardTest {
         AclBinding ofAll = deny("User:*", WRITE, "shop.audit");
         AccessReport report = OWNS_ALL.validate(Seen.acls(List.of(WIDE, ofAll)));
 
-        AccessChanges changes =
-                report.plan(Mode.RECONCILE, Set.of(new AccessConsent("User:*", Risk.UNKNOWN_OWNER)), Caller.superUser());
+        AccessChanges changes = report.plan(
+                Mode.RECONCILE, Set.of(new AccessConsent("User:*", Risk.UNKNOWN_OWNER)), Caller.superUser());
 
         assertThat(changes.steps()).isEmpty();
         assertThat(changes.describe()).contains("it waits for the removal of the ALLOW ACL that it restricts");
@@ -112,10 +112,12 @@ class AclGuardTest {
                         List.of("User:shop=UNKNOWN_OWNER", "prefixed topic shop.=UNKNOWN_OWNER"))
                 .access();
 
-        assertThat(report.plan(Mode.RECONCILE, Set.of(SHOP_OWNER), Caller.superUser()).describe())
+        assertThat(report.plan(Mode.RECONCILE, Set.of(SHOP_OWNER), Caller.superUser())
+                        .describe())
                 .startsWith("will not touch")
                 .contains("may open it to everybody", "consent to UNKNOWN_OWNER for 'prefixed topic shop.'");
-        assertThat(report.plan(Mode.RECONCILE, both, Caller.superUser()).steps()).hasSize(1);
+        assertThat(report.plan(Mode.RECONCILE, both, Caller.superUser()).steps())
+                .hasSize(1);
     }
 
     @Test

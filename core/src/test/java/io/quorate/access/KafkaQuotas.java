@@ -16,8 +16,8 @@ import org.apache.kafka.server.quota.QuotaType;
 
 /** Asks the quota manager of Kafka's brokers which limit a client has, and with whom it shares it. */
 final class KafkaQuotas {
-    private final ClientQuotaManager manager =
-            new ClientQuotaManager(new ClientQuotaManagerConfig(), new Metrics(), QuotaType.PRODUCE, Time.SYSTEM, "oracle-");
+    private final ClientQuotaManager manager = new ClientQuotaManager(
+            new ClientQuotaManagerConfig(), new Metrics(), QuotaType.PRODUCE, Time.SYSTEM, "oracle-");
     private final Map<Map<String, Optional<String>>, Double> limits = new HashMap<>();
 
     /** Clients with equal tags share the limit; an empty tag matches all. */
@@ -25,7 +25,11 @@ final class KafkaQuotas {
         boolean isTighterThan(Effective old) {
             return old.limit >= Long.MAX_VALUE
                     ? limit < Long.MAX_VALUE
-                    : limit < old.limit || (limit < Long.MAX_VALUE && tags.keySet().stream().anyMatch(tag -> tags.get(tag).isEmpty() && !old.tags.get(tag).isEmpty()));
+                    : limit < old.limit
+                            || (limit < Long.MAX_VALUE
+                                    && tags.keySet().stream()
+                                            .anyMatch(tag -> tags.get(tag).isEmpty()
+                                                    && !old.tags.get(tag).isEmpty()));
         }
     }
 

@@ -26,14 +26,16 @@ class QuotaComparisonTest {
         AccessReport report = compare(quota("user=<default>", BYTES, 1000));
 
         assertThat(report.describe()).contains("AVAILABILITY", "clients without a limit would get 1000.0");
-        assertThat(report.plan(Mode.RECONCILE, Set.of(), Caller.unknown()).steps()).isEmpty();
+        assertThat(report.plan(Mode.RECONCILE, Set.of(), Caller.unknown()).steps())
+                .isEmpty();
     }
 
     @Test
     void aQuotaAboveTheDefaultIsCreatedWithoutConsent() {
         AccessReport report = compare(quota("user=shop", BYTES, 200), quota("user=<default>", BYTES, 100));
 
-        assertThat(report.plan(Mode.CREATE_MISSING, Set.of(), Caller.unknown()).steps()).hasSize(1);
+        assertThat(report.plan(Mode.CREATE_MISSING, Set.of(), Caller.unknown()).steps())
+                .hasSize(1);
     }
 
     @Test
@@ -55,9 +57,11 @@ class QuotaComparisonTest {
 
         assertThat(report.plan(Mode.RECONCILE, Set.of(owner), Caller.unknown()).describe())
                 .contains("no consent to AVAILABILITY for");
-        assertThat(report.plan(Mode.RECONCILE, Set.of(availability), Caller.unknown()).describe())
+        assertThat(report.plan(Mode.RECONCILE, Set.of(availability), Caller.unknown())
+                        .describe())
                 .contains("no consent to UNKNOWN_OWNER for");
-        assertThat(report.plan(Mode.RECONCILE, Set.of(owner, availability), Caller.unknown()).steps())
+        assertThat(report.plan(Mode.RECONCILE, Set.of(owner, availability), Caller.unknown())
+                        .steps())
                 .hasSize(1);
     }
 
@@ -84,7 +88,9 @@ class QuotaComparisonTest {
 
         assertThat(changes.steps()).isEmpty();
         assertThat(changes.describe()).contains("brokers would reject", reason);
-        assertThat(compare(quota, quota).drifts()).as("where older brokers have accepted it").isEmpty();
+        assertThat(compare(quota, quota).drifts())
+                .as("where older brokers have accepted it")
+                .isEmpty();
     }
 
     private static Kind kind(QuotaBackup declared, QuotaBackup... existing) {

@@ -50,7 +50,9 @@ class QuotaProperties {
             // A colleague changes other quotas between planning and applying.
             var changed = limits(random);
             existing.keySet().forEach(entity -> changed.putIfAbsent(entity, random.nextBoolean() ? 100.0 : 300.0));
-            plan.steps().forEach(step -> changed.compute(((ChangeLimit) step).entity(), (entity, any) -> existing.get(entity)));
+            plan.steps()
+                    .forEach(step ->
+                            changed.compute(((ChangeLimit) step).entity(), (entity, any) -> existing.get(entity)));
             existing.clear();
             existing.putAll(changed);
         }
@@ -85,7 +87,8 @@ class QuotaProperties {
     private boolean tightens(ChangeLimit step, List<KafkaQuotas.Effective> before) {
         kafka.set(step.entity(), step.to());
         List<KafkaQuotas.Effective> after = clients();
-        return IntStream.range(0, after.size()).anyMatch(client -> after.get(client).isTighterThan(before.get(client)));
+        return IntStream.range(0, after.size())
+                .anyMatch(client -> after.get(client).isTighterThan(before.get(client)));
     }
 
     private List<KafkaQuotas.Effective> clients() {

@@ -185,7 +185,8 @@ public final class AccessReconciler {
             throw new IllegalArgumentException("Did not change access: the changes were planned for cluster "
                     + changes.clusterId() + ", and this is cluster " + now.clusterId() + ". Check bootstrap.servers.");
         }
-        List<AccessStepResult> results = new AccessRun(new AccessWrites(new AdminCalls(admin, callTimeout))::write, now, changes).apply(caller);
+        List<AccessStepResult> results =
+                new AccessRun(new AccessWrites(new AdminCalls(admin, callTimeout))::write, now, changes).apply(caller);
         awaitSeen(results.stream()
                 .filter(AccessStepResult::isDone)
                 .map(AccessStepResult::step)

@@ -45,12 +45,13 @@ final class AccessRun {
         writeOrRefuse(ChangeLimit.class::isInstance);
         // Somebody may need the right that was to be given in place of this one.
         if (results.values().stream().allMatch(result -> result.isDone() || !(result.step() instanceof CreateAcl))) {
-            writeOrRefuse(step ->
-                    step instanceof RemoveAcl removed && removed.acl().entry().permissionType() == AclPermissionType.ALLOW);
+            writeOrRefuse(step -> step instanceof RemoveAcl removed
+                    && removed.acl().entry().permissionType() == AclPermissionType.ALLOW);
             writeOrRefuse(RemoveAcl.class::isInstance);
         }
         open(step -> true)
-                .forEach(step -> end(stale(step, "not every right was given, so none was taken; see to that, and plan again")));
+                .forEach(step ->
+                        end(stale(step, "not every right was given, so none was taken; see to that, and plan again")));
         return changes.steps().stream().map(results::get).toList();
     }
 

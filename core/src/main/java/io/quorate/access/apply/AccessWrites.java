@@ -89,7 +89,8 @@ final class AccessWrites {
         Function<ChangeLimit, ClientQuotaEntity> entity =
                 step -> new QuotaBackup(step.entity(), Map.of()).kafkaEntity();
         var changes = steps.stream()
-                .collect(Collectors.groupingBy(entity, Collectors.mapping(AccessWrites::operation, Collectors.toList())));
+                .collect(Collectors.groupingBy(
+                        entity, Collectors.mapping(AccessWrites::operation, Collectors.toList())));
         return AdminCalls.byKey(steps, entity, calls.access().alterQuotas(changes, WriteMode.APPLY));
     }
 

@@ -56,8 +56,9 @@ final class AclOrder {
     /** Returns the steps that must wait. */
     private List<RestoreStep> writeSafe(List<RestoreStep> steps) {
         Map<AccessStep, String> waiting = missing.waiting(NO_ACLS, done);
-        List<RestoreStep> safe =
-                steps.stream().filter(step -> !waiting.containsKey(change(step))).toList();
+        List<RestoreStep> safe = steps.stream()
+                .filter(step -> !waiting.containsKey(change(step)))
+                .toList();
         if (!safe.isEmpty()) {
             failures.putAll(writer.apply(safe));
             safe.stream().filter(step -> !failures.containsKey(step)).forEach(step -> done.add(change(step)));

@@ -1,18 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.access.apply;
 
-import io.quorate.access.AclText;
-import io.quorate.access.AccessStep.CreateAcl;
-import io.quorate.internal.poll.Poller;
-import io.quorate.time.Time;
-import java.util.Collection;
-import java.util.function.Predicate;
-import org.apache.kafka.common.resource.ResourceType;
-import org.apache.kafka.common.acl.AccessControlEntry;
-import org.apache.kafka.common.acl.AclBinding;
-import org.apache.kafka.common.acl.AclBindingFilter;
-import org.apache.kafka.common.acl.AclOperation;
-import org.apache.kafka.common.acl.AclPermissionType;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.Quorate;
@@ -25,11 +13,14 @@ import io.quorate.access.AccessReport;
 import io.quorate.access.AccessRole;
 import io.quorate.access.AccessState;
 import io.quorate.access.AccessStep;
+import io.quorate.access.AccessStep.CreateAcl;
 import io.quorate.access.AccessStep.RemoveAcl;
+import io.quorate.access.AclText;
 import io.quorate.access.Caller;
 import io.quorate.access.ExistingAccess;
 import io.quorate.access.apply.AccessStepResult.Outcome;
 import io.quorate.backup.QuotaBackup;
+import io.quorate.internal.poll.Poller;
 import io.quorate.observe.ClusterObserver;
 import io.quorate.policy.ClusterPolicy;
 import io.quorate.policy.PolicyConsents;
@@ -37,17 +28,20 @@ import io.quorate.policy.apply.PolicyReconciler;
 import io.quorate.policy.apply.PolicyResult;
 import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.testkit.security.Security;
+import io.quorate.time.Time;
 import io.quorate.topic.ExistingTopics;
 import io.quorate.topic.Mode;
 import io.quorate.topic.Ownership;
 import io.quorate.topic.Risk;
 import io.quorate.topic.yaml.ClusterPolicyFile;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.Consumer;
@@ -56,6 +50,12 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.acl.AccessControlEntry;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclBindingFilter;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
@@ -140,7 +140,8 @@ class AccessReconcilerIT {
         AccessReconciler superUser = AccessReconciler.using(cluster.admin());
         assertThat(superUser.observe().withoutAcls()).isEqualTo(AccessState.WithoutAcls.DENIED);
 
-        AccessChanges changes = superUser.plan(POLICY, Mode.RECONCILE, Set.of(new AccessConsent("quota of user shop", Risk.AVAILABILITY)));
+        AccessChanges changes = superUser.plan(
+                POLICY, Mode.RECONCILE, Set.of(new AccessConsent("quota of user shop", Risk.AVAILABILITY)));
         assertThat(superUser.apply(changes)).allMatch(AccessStepResult::isDone);
         assertThat(superUser.observe(POLICY).isAsDeclared()).isTrue();
 
@@ -257,7 +258,12 @@ class AccessReconcilerIT {
     }
 
     private Collection<AclBinding> acls() {
-        return cluster.admin().describeAcls(AclBindingFilter.ANY).values().toCompletionStage().toCompletableFuture().join();
+        return cluster.admin()
+                .describeAcls(AclBindingFilter.ANY)
+                .values()
+                .toCompletionStage()
+                .toCompletableFuture()
+                .join();
     }
 
     private void awaitAcls(Predicate<Collection<AclBinding>> condition) {

@@ -1,10 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.access.apply;
 
-import net.jqwik.api.Provide;
-import net.jqwik.api.Arbitrary;
-import net.jqwik.api.Arbitraries;
-import java.util.Random;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.access.AccessChanges;
@@ -18,11 +14,14 @@ import java.util.BitSet;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Random;
 import java.util.Set;
 import java.util.function.Function;
+import net.jqwik.api.Arbitraries;
+import net.jqwik.api.Arbitrary;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
-import net.jqwik.api.ShrinkingMode;
+import net.jqwik.api.Provide;
 import org.apache.kafka.common.acl.AclBinding;
 
 /** Runs the real planner and the real order of writes, and lets Kafka's authorizer judge the state after each single ACL. */
@@ -40,7 +39,8 @@ class AclSafetyProperties {
         }
         Mode mode = random.random.nextInt(3) > 0 ? Mode.RECONCILE : random.oneOf(List.of(Mode.values()));
         Caller caller = random.oneOf(List.of(Caller.superUser(), Caller.unknown(), Caller.of("User:a")));
-        AccessChanges plan = random.policy().validate(random.state(random.existing)).plan(mode, consents, caller);
+        AccessChanges plan =
+                random.policy().validate(random.state(random.existing)).plan(mode, consents, caller);
 
         Set<AclBinding> acls = new LinkedHashSet<>(random.existing);
         if (random.random.nextInt(3) == 0) {
@@ -57,7 +57,8 @@ class AclSafetyProperties {
             BitSet excess = brokers.allowed(acls);
             excess.andNot(permitted);
             assertThat(KafkaAuthorizer.describe(excess))
-                    .as(() -> "from " + random.existing + "\nto " + random.declared + "\nnow " + acls + "\n" + plan.describe())
+                    .as(() -> "from " + random.existing + "\nto " + random.declared + "\nnow " + acls + "\n"
+                            + plan.describe())
                     .isEmpty();
         });
         new AccessRun(writer, random.state(acls), plan).apply(caller);
@@ -69,7 +70,8 @@ class AclSafetyProperties {
         Set<AccessConsent> consents = random.consents(1);
         consents.addAll(RandomAcls.consentsToOpen());
         Set<AclBinding> acls = new LinkedHashSet<>(random.existing);
-        AccessChanges plan = random.policy().validate(random.state(acls)).plan(Mode.RECONCILE, consents, Caller.superUser());
+        AccessChanges plan =
+                random.policy().validate(random.state(acls)).plan(Mode.RECONCILE, consents, Caller.superUser());
 
         assertThat(new AccessRun(writer(random, acls, 0, () -> {}), random.state(acls), plan).apply(Caller.superUser()))
                 .allMatch(result -> result.outcome() == Outcome.DONE);
@@ -85,7 +87,8 @@ class AclSafetyProperties {
         RandomAcls random = new RandomAcls(seed);
         Set<AclBinding> acls = new LinkedHashSet<>(random.existing);
         Caller caller = random.oneOf(List.of(Caller.superUser(), Caller.unknown(), Caller.of("User:a")));
-        AccessChanges plan = random.policy().validate(random.state(acls)).plan(Mode.RECONCILE, random.consents(0.7), caller);
+        AccessChanges plan =
+                random.policy().validate(random.state(acls)).plan(Mode.RECONCILE, random.consents(0.7), caller);
 
         assertThat(new AccessRun(writer(random, acls, 0, () -> {}), random.state(acls), plan).apply(caller))
                 .allMatch(result -> result.outcome() == Outcome.DONE);

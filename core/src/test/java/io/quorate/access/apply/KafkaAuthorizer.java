@@ -49,7 +49,8 @@ final class KafkaAuthorizer {
                         false));
             }
         }
-        for (AclOperation operation : List.of(AclOperation.READ, AclOperation.WRITE, AclOperation.DESCRIBE, AclOperation.ALTER)) {
+        for (AclOperation operation :
+                List.of(AclOperation.READ, AclOperation.WRITE, AclOperation.DESCRIBE, AclOperation.ALTER)) {
             for (String topic : List.of("s", "sa", "sab", "sx", "t", "x")) {
                 ACTIONS.add(action(operation, ResourceType.TOPIC, topic));
             }

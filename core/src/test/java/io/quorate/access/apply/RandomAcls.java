@@ -64,7 +64,8 @@ final class RandomAcls {
                     new AccessControlEntry(
                             oneOf(PRINCIPALS),
                             oneOf(List.of("*", "*", "*", "127.0.0.1", "127.0.0.2")),
-                            oneOf(List.of(AclOperation.ALL, AclOperation.READ, AclOperation.WRITE, AclOperation.DESCRIBE)),
+                            oneOf(List.of(
+                                    AclOperation.ALL, AclOperation.READ, AclOperation.WRITE, AclOperation.DESCRIBE)),
                             random.nextInt(5) < 2 ? AclPermissionType.DENY : AclPermissionType.ALLOW)));
         }
         return acls;
@@ -82,7 +83,9 @@ final class RandomAcls {
     Set<AclBinding> ofFile() {
         Set<AclBinding> acls = new HashSet<>(declared);
         String prefix = owns.replace("*", "");
-        existing.stream().filter(acl -> !acl.pattern().name().startsWith(prefix)).forEach(acls::add);
+        existing.stream()
+                .filter(acl -> !acl.pattern().name().startsWith(prefix))
+                .forEach(acls::add);
         return acls;
     }
 

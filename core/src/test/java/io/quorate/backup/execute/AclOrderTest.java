@@ -36,14 +36,18 @@ class AclOrderTest {
     void aFailedDenyHoldsBackOnlyWhatItRestricts() {
         List<RestoreStep> steps = List.of(WIDE, EXCEPTION, OTHER);
 
-        assertThat(order(steps, Map.of(EXCEPTION, new Gap("acl", Gap.Kind.UNREACHABLE, "timed out"))).write(steps))
+        assertThat(order(steps, Map.of(EXCEPTION, new Gap("acl", Gap.Kind.UNREACHABLE, "timed out")))
+                        .write(steps))
                 .containsOnlyKeys(WIDE, EXCEPTION);
         assertThat(requests).containsExactly(List.of(EXCEPTION, OTHER));
     }
 
     @Test
     void aDenyThatWasDeletedSinceThePlanHoldsBackItsAllow() {
-        assertThat(order(List.of(WIDE, EXCEPTION), Map.of()).write(List.of(WIDE)).get(WIDE).cause())
+        assertThat(order(List.of(WIDE, EXCEPTION), Map.of())
+                        .write(List.of(WIDE))
+                        .get(WIDE)
+                        .cause())
                 .contains("it waits for the DENY ACL");
         assertThat(requests).isEmpty();
     }
