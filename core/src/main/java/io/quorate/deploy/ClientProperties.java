@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.deploy;
 
+import io.quorate.internal.PropertiesText;
 import io.quorate.topology.ClusterTopology;
 import io.quorate.topology.Listener;
 
@@ -17,8 +18,8 @@ public final class ClientProperties {
      * @throws IllegalArgumentException if no broker is reached from that network
      */
     public static RenderedFile of(ClusterTopology topology, String network) {
-        StringBuilder text = new StringBuilder("bootstrap.servers=")
-                .append(topology.bootstrapServers(network))
+        StringBuilder text = new StringBuilder(
+                        PropertiesText.entry("bootstrap.servers", topology.bootstrapServers(network)))
                 .append('\n');
         topology.listeners().stream()
                 .filter(listener -> listener.network().equals(network) && listener.use() == Listener.Use.CLIENTS)

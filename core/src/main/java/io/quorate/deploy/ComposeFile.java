@@ -59,6 +59,7 @@ public final class ComposeFile {
         YamlMap services = new YamlMap();
         YamlMap volumes = new YamlMap();
         for (TopologyNode node : topology.nodes().values()) {
+            Mounts.requireMountable(node);
             services.put(node.host(), service(topology, node));
             for (int i = 0; i < node.logDirs().size(); i++) {
                 volumes.put(volume(node, i), new YamlMap());
@@ -104,10 +105,15 @@ public final class ComposeFile {
         String start = tidy(node) + format + " && exec /opt/kafka/bin/kafka-server-start.sh " + CONFIG;
         String script = hasDirOfImage(node)
                 ? start
-                : "chown " + USER_OF_IMAGE + " " + String.join(" ", node.logDirs()) + " && exec su " + USER_OF_IMAGE
-                        + " -s /bin/sh -c '" + start + "'";
-        // Compose would take a dollar for a variable of its own.
-        return script.replace("$", "$$");
+                : "chown " + USER_OF_IMAGE + " "
+                        + node.logDirs().stream().map(Shell::word).collect(Collectors.joining(" ")) + " && exec su "
+                        + USER_OF_IMAGE + " -s /bin/sh -c " + Shell.word(start);
+        return literal(script);
+    }
+
+    /** Compose would take a dollar for a variable of its own. */
+    private static String literal(String text) {
+        return text.replace("$", "$$");
     }
 
     private static boolean hasDirOfImage(TopologyNode node) {
@@ -117,7 +123,7 @@ public final class ComposeFile {
     /** A volume that was mounted one directory higher before has an empty directory, which no broker takes for a partition. */
     private static String tidy(TopologyNode node) {
         return node.logDirs().stream()
-                .map(dir -> "rmdir " + dir + dir.substring(dir.lastIndexOf('/')) + " 2>/dev/null; ")
+                .map(dir -> "rmdir " + Shell.word(dir + dir.substring(dir.lastIndexOf('/'))) + " 2>/dev/null; ")
                 .collect(Collectors.joining());
     }
 
@@ -125,7 +131,7 @@ public final class ComposeFile {
         List<Object> mounts = new ArrayList<>();
         mounts.add("./" + file(node) + ":" + CONFIG + ":ro");
         for (int i = 0; i < node.logDirs().size(); i++) {
-            mounts.add(volume(node, i) + ":" + node.logDirs().get(i));
+            mounts.add(volume(node, i) + ":" + literal(node.logDirs().get(i)));
         }
         return mounts;
     }
@@ -170,7 +176,7 @@ public final class ComposeFile {
     private static List<Object> mountedSecrets(ClusterTopology topology, TopologySecurity security) {
         List<Object> mounted = new ArrayList<>();
         for (String file : secretFiles(topology)) {
-            mounted.add(YamlMap.of("source", file).put("target", security.secretsDirectory() + "/" + file));
+            mounted.add(YamlMap.of("source", file).put("target", literal(security.secretsDirectory()) + "/" + file));
         }
         return mounted;
     }

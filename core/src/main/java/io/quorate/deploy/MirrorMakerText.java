@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.deploy;
 
+import io.quorate.internal.PropertiesText;
 import java.util.Map;
 
 /** Writes {@code mm2.properties} with the reason of each value that is not obvious. */
@@ -62,10 +63,7 @@ final class MirrorMakerText {
             if (!why.isEmpty()) {
                 text.append("\n# ").append(why).append('\n');
             }
-            text.append(escapedKey(key))
-                    .append('=')
-                    .append(value.replace("\\", "\\\\"))
-                    .append('\n');
+            text.append(PropertiesText.entry(key, value)).append('\n');
         });
         return text.toString();
     }
@@ -83,10 +81,5 @@ final class MirrorMakerText {
     /** An alias has no dots, so what stands behind the first one is the key of the cluster. */
     private static boolean ofCluster(String key, String known) {
         return !key.contains(">") && key.substring(key.indexOf('.') + 1).equals(known);
-    }
-
-    /** In a properties file a space, a colon or an equals sign would end the key. */
-    private static String escapedKey(String key) {
-        return key.replace(":", "\\:").replace("=", "\\=").replace(" ", "\\ ");
     }
 }

@@ -32,6 +32,7 @@ final class PodManifests {
         this.name = name;
         this.nodes = nodes;
         this.first = nodes.get(0);
+        Mounts.requireMountable(first);
         for (TopologyNode node : nodes) {
             if (!node.logDirs().equals(first.logDirs()) || node.storage() != first.storage()) {
                 throw new IllegalArgumentException("Nodes " + first.nodeId() + " and " + node.nodeId()
@@ -153,7 +154,9 @@ final class PodManifests {
 
     private YamlMap formatContainer() {
         String script = StorageFormat.of(topology, first.nodeId(), CONFIG + "/${HOSTNAME}.properties")
-                .shell("/opt/kafka/bin/kafka-storage.sh");
+                .shell("/opt/kafka/bin/kafka-storage.sh")
+                // Kubernetes reduces $$ to $ and expands $(NAME).
+                .replaceAll("\\$(?=\\$|\\(\\w+\\))", "\\$\\$");
         return image("format")
                 .put(
                         "command",

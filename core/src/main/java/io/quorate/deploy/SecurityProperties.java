@@ -73,8 +73,8 @@ final class SecurityProperties {
             if (listener.usesSasl()) {
                 // A listener for clients alone needs the module, and no user of its own.
                 String user = listener.equals(topology.interBrokerListener())
-                        ? " username=\"" + security.user() + "\" password=\"" + secret(TopologySecurity.USER_PASSWORD)
-                                + "\""
+                        ? " username=\"" + inJaasQuotes(security.user()) + "\" password=\""
+                                + secret(TopologySecurity.USER_PASSWORD) + "\""
                         : "";
                 all.put(
                         prefix(listener) + mechanism.toLowerCase(Locale.ROOT) + ".sasl.jaas.config",
@@ -85,6 +85,13 @@ final class SecurityProperties {
 
     private String secret(String file) {
         return "${secrets:" + security.secretsDirectory() + ":" + file + "}";
+    }
+
+    private static String inJaasQuotes(String text) {
+        return text.replace("\\", "\\\\")
+                .replace("\"", "\\\"")
+                .replace("\n", "\\n")
+                .replace("\r", "\\r");
     }
 
     private static String prefix(Listener listener) {

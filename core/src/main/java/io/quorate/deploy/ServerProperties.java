@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.deploy;
 
+import io.quorate.internal.PropertiesText;
 import io.quorate.topology.ClusterTopology;
 import io.quorate.topology.Listener;
 import io.quorate.topology.NodeRole;
@@ -65,7 +66,7 @@ public final class ServerProperties {
             if (why != null) {
                 text.append("\n# ").append(why).append('\n');
             }
-            text.append(key).append('=').append(value.replace("\\", "\\\\")).append('\n');
+            text.append(PropertiesText.entry(key, value)).append('\n');
         });
         return text.toString();
     }

@@ -89,15 +89,24 @@ public record StorageFormat(List<String> arguments, Optional<ScramUser> scramUse
     }
 
     /**
-     * Returns the command for a shell.
+     * Returns the command for a POSIX shell, with each argument quoted as needed. In the paths of the tool and of the config file, the
+     * shell still expands variables and a leading {@code ~/}.
      *
-     * @param tool where {@code kafka-storage.sh} is
-     * @return one line
+     * @param tool where {@code kafka-storage.sh} is; text that begins with a letter, such as {@code sudo kafka-storage.sh}, is taken as a
+     *     command and not quoted
+     * @return one command
      */
     public String shell(String tool) {
-        String user = scramUser
-                .map(who -> " --add-scram \"" + who.option("$(cat " + who.passwordFile() + ")") + "\"")
-                .orElse("");
-        return tool + " " + String.join(" ", arguments) + user;
+        List<String> words = new ArrayList<>(List.of(tool.matches("(?s)[/.~$].*") ? Shell.path(tool) : tool));
+        for (int i = 0; i < arguments.size(); i++) {
+            boolean isConfig = i > 0 && arguments.get(i - 1).equals("--config");
+            words.add(isConfig ? Shell.path(arguments.get(i)) : Shell.word(arguments.get(i)));
+        }
+        scramUser.ifPresent(who -> {
+            ScramUser quoted = new ScramUser(
+                    Shell.inDoubleQuotes(who.mechanism()), Shell.inDoubleQuotes(who.name()), who.passwordFile());
+            words.add("--add-scram \"" + quoted.option("$(cat " + Shell.word(who.passwordFile()) + ")") + "\"");
+        });
+        return String.join(" ", words);
     }
 }

@@ -112,6 +112,10 @@ public final class TopologySecurity {
                 throw new IllegalArgumentException(
                         "Directory for secrets: \"" + secretsDirectory + "\" is not absolute. Give a path from /.");
             }
+            if (secretsDirectory.matches("(?s).*[:,}].*")) {
+                throw new IllegalArgumentException("Directory for secrets: \"" + secretsDirectory
+                        + "\" contains ':', ',' or '}', at which Kafka's config provider would split it.");
+            }
             this.secretsDirectory = secretsDirectory;
         }
 
@@ -147,6 +151,10 @@ public final class TopologySecurity {
          * @return this
          */
         public Builder user(String name) {
+            if (name.contains(",")) {
+                throw new IllegalArgumentException(
+                        "User \"" + name + "\" contains a comma, at which kafka-storage --add-scram would split it.");
+            }
             this.user = name;
             return this;
         }

@@ -205,7 +205,7 @@ final class ProcessNode implements Member {
 
     private static String text(SortedMap<String, String> properties) {
         return properties.entrySet().stream()
-                .map(entry -> entry.getKey() + "=" + entry.getValue().replace("\\", "\\\\"))
+                .map(entry -> PropertiesFile.entry(entry.getKey(), entry.getValue()))
                 .collect(Collectors.joining("\n", "", "\n"));
     }
 

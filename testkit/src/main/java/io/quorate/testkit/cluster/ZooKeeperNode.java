@@ -88,7 +88,7 @@ final class ZooKeeperNode {
     private String properties() {
         return String.join(
                 "\n",
-                "dataDir=" + directory.resolve("data").toString().replace("\\", "\\\\"),
+                PropertiesFile.entry("dataDir", directory.resolve("data").toString()),
                 "clientPortAddress=127.0.0.1",
                 "clientPort=" + lease.port(),
                 "tickTime=500",

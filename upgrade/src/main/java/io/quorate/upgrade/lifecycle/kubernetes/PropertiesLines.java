@@ -1,13 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.lifecycle.kubernetes;
 
+import io.quorate.internal.PropertiesText;
 import io.quorate.upgrade.lifecycle.ConfigChange;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 
 /** Changes settings in the text of a properties file; comments and the order of lines stay. */
 final class PropertiesLines {
@@ -20,12 +19,12 @@ final class PropertiesLines {
             String key = key(line);
             if (change.set().containsKey(key)) {
                 missing.remove(key);
-                lines.add(entry(key, change.set().getOrDefault(key, "")));
+                lines.add(PropertiesText.entry(key, change.set().getOrDefault(key, "")));
             } else if (!change.unset().contains(key)) {
                 lines.add(line);
             }
         }
-        missing.forEach((key, value) -> lines.add(entry(key, value)));
+        missing.forEach((key, value) -> lines.add(PropertiesText.entry(key, value)));
         return String.join("\n", lines) + "\n";
     }
 
@@ -39,14 +38,6 @@ final class PropertiesLines {
             continued = !key(entry).isEmpty() && line.replace("\\\\", "").endsWith("\\");
         }
         return entries;
-    }
-
-    /** Kafka reads the file as ISO 8859-1, and a ConfigMap is UTF-8. */
-    private static String entry(String key, String value) {
-        return value.replace("\\", "\\\\")
-                .chars()
-                .mapToObj(c -> c >= ' ' && c <= '~' ? Character.toString(c) : String.format(Locale.ROOT, "\\u%04x", c))
-                .collect(Collectors.joining("", key + "=", ""));
     }
 
     private static String key(String line) {
