@@ -11,7 +11,6 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 
@@ -262,9 +261,8 @@ public final class ClusterState {
          * @return this builder
          */
         public Builder brokers(Observed<List<Broker>> section) {
-            this.brokers = map(section, all -> all.stream()
-                    .sorted(Comparator.comparingInt(Broker::nodeId))
-                    .toList());
+            this.brokers = section.map(all ->
+                    all.stream().sorted(Comparator.comparingInt(Broker::nodeId)).toList());
             return this;
         }
 
@@ -297,7 +295,7 @@ public final class ClusterState {
          * @return this builder
          */
         public Builder topics(Observed<Map<String, Topic>> section) {
-            this.topics = map(section, Sorted::copyOf);
+            this.topics = section.map(Sorted::copyOf);
             return this;
         }
 
@@ -308,7 +306,7 @@ public final class ClusterState {
          * @return this builder
          */
         public Builder topicConfigs(Observed<Map<String, ConfigSet>> section) {
-            this.topicConfigs = map(section, Sorted::copyOf);
+            this.topicConfigs = section.map(Sorted::copyOf);
             return this;
         }
 
@@ -319,7 +317,7 @@ public final class ClusterState {
          * @return this builder
          */
         public Builder brokerConfigs(Observed<Map<Integer, ConfigSet>> section) {
-            this.brokerConfigs = map(section, Sorted::copyOf);
+            this.brokerConfigs = section.map(Sorted::copyOf);
             return this;
         }
 
@@ -341,7 +339,7 @@ public final class ClusterState {
          * @return this builder
          */
         public Builder reassignments(Observed<List<OngoingReassignment>> section) {
-            this.reassignments = map(section, List::copyOf);
+            this.reassignments = section.map(List::copyOf);
             return this;
         }
 
@@ -352,7 +350,7 @@ public final class ClusterState {
          * @return this builder
          */
         public Builder logDirs(Observed<Map<Integer, List<LogDir>>> section) {
-            this.logDirs = map(section, dirs -> Sorted.copyOf(dirs, List::copyOf));
+            this.logDirs = section.map(dirs -> Sorted.copyOf(dirs, List::copyOf));
             return this;
         }
 
@@ -370,12 +368,6 @@ public final class ClusterState {
         /** {@return the state} */
         public ClusterState build() {
             return new ClusterState(this);
-        }
-
-        private static <T> Observed<T> map(Observed<T> section, UnaryOperator<T> copy) {
-            return section.value()
-                    .map(value -> Observed.of(copy.apply(value), section.gaps()))
-                    .orElse(section);
         }
     }
 }

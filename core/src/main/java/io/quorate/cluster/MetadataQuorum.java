@@ -47,7 +47,8 @@ public record MetadataQuorum(
     public MetadataQuorum {
         voters = List.copyOf(voters);
         observers = List.copyOf(observers);
-        endpoints = Map.copyOf(endpoints);
+        endpoints = endpoints.entrySet().stream()
+                .collect(Collectors.toUnmodifiableMap(Map.Entry::getKey, node -> List.copyOf(node.getValue())));
     }
 
     /** {@return the smallest number of voters that can decide; more than half of the voters} */

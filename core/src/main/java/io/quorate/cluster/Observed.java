@@ -3,6 +3,7 @@ package io.quorate.cluster;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 /**
  * A part of a cluster's state: all of it, some of it, or nothing, and then why. "Could not be read" is never reported as "empty".
@@ -37,6 +38,16 @@ public sealed interface Observed<T> {
      */
     default T orElse(T other) {
         return value().orElse(other);
+    }
+
+    /**
+     * Replaces what was read, for example with an immutable copy, and keeps the gaps.
+     *
+     * @param change not called if nothing was read
+     * @return the changed section
+     */
+    default Observed<T> map(UnaryOperator<T> change) {
+        return value().map(content -> of(change.apply(content), gaps())).orElse(this);
     }
 
     /**

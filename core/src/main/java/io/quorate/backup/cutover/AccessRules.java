@@ -44,7 +44,7 @@ final class AccessRules {
 
     private static Optional<Set<AclBinding>> acls(String side, SeenCluster cluster, Findings findings) {
         if (!cluster.acls().isComplete()) {
-            findings.unread("ACLs of the " + side, Copies.gaps(cluster.acls().gaps()), NO_AUTHORIZER);
+            findings.unread("ACLs of the " + side, Gaps.describe(cluster.acls().gaps()), NO_AUTHORIZER);
         }
         return cluster.acls().value();
     }

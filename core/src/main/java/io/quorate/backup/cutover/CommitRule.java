@@ -66,7 +66,7 @@ final class CommitRule {
             if (nextHere.value().isEmpty() || nextThere.value().isEmpty()) {
                 findings.unread(
                         subject,
-                        Copies.gaps((nextHere.value().isEmpty() ? nextHere : nextThere).gaps()),
+                        Gaps.describe((nextHere.value().isEmpty() ? nextHere : nextThere).gaps()),
                         "Give the observer of each cluster a consumer");
                 return;
             }

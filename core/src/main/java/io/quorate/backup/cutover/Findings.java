@@ -35,7 +35,7 @@ final class Findings {
     /** What was read of a section; what was not is found to be unread. */
     <T> Optional<T> read(String subject, Observed<T> section) {
         if (!section.isComplete()) {
-            unread(subject, Copies.gaps(section.gaps()));
+            unread(subject, Gaps.describe(section.gaps()));
         }
         return section.value();
     }

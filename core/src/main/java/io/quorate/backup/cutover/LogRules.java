@@ -100,7 +100,7 @@ final class LogRules {
         if (source.value().isEmpty() || target.value().isEmpty()) {
             findings.unread(
                     "last record of " + partition,
-                    Copies.gaps((source.value().isEmpty() ? source : target).gaps()),
+                    Gaps.describe((source.value().isEmpty() ? source : target).gaps()),
                     "Give the observer of each cluster a consumer");
             return;
         }

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 
@@ -31,11 +32,12 @@ public final class SeenCluster {
     private SeenCluster(Builder builder) {
         this.state = builder.state;
         this.logs = builder.logs;
-        this.groups = Copies.of(builder.groups, Map::copyOf);
-        this.members = Copies.of(builder.members, Map::copyOf);
-        this.records = Copies.of(builder.records, Map::copyOf);
-        this.acls = Copies.of(builder.acls, Set::copyOf);
-        this.quotas = Copies.of(builder.quotas, Map::copyOf);
+        this.groups = builder.groups.map(Map::copyOf);
+        this.members = builder.members.map(Map::copyOf);
+        this.records = builder.records.map(Map::copyOf);
+        this.acls = builder.acls.map(Set::copyOf);
+        this.quotas = builder.quotas.map(all -> all.entrySet().stream()
+                .collect(Collectors.toUnmodifiableMap(Map.Entry::getKey, quota -> Map.copyOf(quota.getValue()))));
     }
 
     /**

@@ -20,6 +20,6 @@ public record SeenLogs(Duration between, Observed<Map<TopicPartition, SeenLog>> 
      * @param partitions the logs
      */
     public SeenLogs {
-        partitions = Copies.of(partitions, Map::copyOf);
+        partitions = partitions.map(Map::copyOf);
     }
 }

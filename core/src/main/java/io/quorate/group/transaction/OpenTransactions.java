@@ -45,11 +45,17 @@ public final class OpenTransactions {
     public static final Duration LONGER_THAN_ALLOWED = Duration.ofMinutes(16);
 
     private final AdminCalls calls;
-    private final Builder settings;
+    private final Duration callTimeout;
+    private final Duration openFor;
+    private final Predicate<String> topics;
+    private final Time time;
 
     private OpenTransactions(Builder builder) {
         this.calls = new AdminCalls(builder.admin, builder.callTimeout);
-        this.settings = builder;
+        this.callTimeout = builder.callTimeout;
+        this.openFor = builder.openFor;
+        this.topics = builder.topics;
+        this.time = builder.time;
     }
 
     /**
@@ -81,12 +87,12 @@ public final class OpenTransactions {
     public Observed<List<OpenTransaction>> observe() {
         try {
             ClusterState state = ClusterObserver.builder(calls.admin())
-                    .callTimeout(settings.callTimeout)
+                    .callTimeout(callTimeout)
                     .sections(Set.of(Section.TOPICS))
-                    .topics(settings.topics)
+                    .topics(this.topics)
                     .build()
                     .observe();
-            return Visibility.partial(observe(state), state.topicVisibility().gap(settings.topics));
+            return Visibility.partial(observe(state), state.topicVisibility().gap(this.topics));
         } catch (ClusterObservationException e) {
             return Observed.unavailable(e.gap());
         }
@@ -105,12 +111,12 @@ public final class OpenTransactions {
             return Observed.unavailable(gaps.get(0));
         }
         List<Topic> topics = cluster.topics().orElse(Map.of()).values().stream()
-                .filter(topic -> settings.topics.test(topic.name()))
+                .filter(topic -> this.topics.test(topic.name()))
                 .toList();
         List<OpenTransaction> found =
                 new ArrayList<>(new ProducerStates(calls).open(StablePoints.heldBack(calls, topics, gaps), gaps));
         gaps.removeIf(gap -> gap.kind() == Gap.Kind.VANISHED); // a deleted topic has no open transactions
-        Instant now = settings.time.now();
+        Instant now = time.now();
         found.removeIf(open -> isYoung(open, now));
         if (!found.isEmpty()) {
             found = withGroups(found, gaps);
@@ -124,14 +130,14 @@ public final class OpenTransactions {
 
     /** The time of a hanging transaction is that of its last record, which its producer may have set in the future. */
     private boolean isYoung(OpenTransaction open, Instant now) {
-        return open.since().isAfter(RecordTime.before(now, settings.openFor))
+        return open.since().isAfter(RecordTime.before(now, openFor))
                 && !(open.standing() == OpenTransaction.Standing.HANGING
                         && open.since().isAfter(now));
     }
 
     private List<OpenTransaction> withGroups(List<OpenTransaction> found, List<Gap> gaps) {
         Observed<Map<String, ConsumerGroup>> groups = ConsumerGroups.builder(calls.admin())
-                .callTimeout(settings.callTimeout)
+                .callTimeout(callTimeout)
                 .everyType()
                 .build()
                 .observe();

@@ -240,14 +240,18 @@ public final class HealthMonitorBuilder {
      * @throws org.apache.kafka.common.config.ConfigException if Kafka refuses the client's configs
      */
     public HealthMonitor start() {
+        return monitor().started();
+    }
+
+    private HealthMonitor monitor() {
         ClientFeature.demandOldest();
         // Refused now and not on the monitor's thread. Whether the hosts are known does not matter yet, and the client
         // itself will
         // log the values.
-        new AdminClientConfig(AdminClients.withTimeouts(configs(), callTimeout), false) {}.unused();
+        new AdminClientConfig(AdminClients.withTimeouts(configs().get(), callTimeout), false) {}.unused();
         AdminSource source = new AdminSource(
-                this::configs, callTimeout, groupReader(), new MonitorScope(time, topics, assumeVisible), probe);
-        return new HealthMonitor(source, settings(), listeners, readyWhile).started();
+                configs(), callTimeout, groupReader(), new MonitorScope(time, topics, assumeVisible), probe);
+        return new HealthMonitor(source, settings(), listeners.copy(), readyWhile);
     }
 
     private Function<Admin, ConsumerGroups.Builder> groupReader() {
@@ -277,12 +281,16 @@ public final class HealthMonitorBuilder {
                 .build();
     }
 
-    private Map<String, Object> configs() {
-        Map<String, Object> configs = new HashMap<>(adminConfigs);
-        if (bootstrapServers != null) {
-            configs.put(AdminClientConfig.BOOTSTRAP_SERVERS_CONFIG, bootstrapServers.get());
-        }
-        return configs;
+    private Supplier<Map<String, Object>> configs() {
+        Map<String, Object> fixed = adminConfigs;
+        Supplier<String> servers = bootstrapServers;
+        return () -> {
+            Map<String, Object> configs = new HashMap<>(fixed);
+            if (servers != null) {
+                configs.put(AdminClientConfig.BOOTSTRAP_SERVERS_CONFIG, servers.get());
+            }
+            return configs;
+        };
     }
 
     private static Duration atLeastShortest(String name, Duration value) {

@@ -13,6 +13,8 @@ import io.quorate.health.probe.ProbeReport;
 import io.quorate.observe.Section;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -45,10 +47,10 @@ public final class HealthSnapshot {
         this.health = builder.health;
         this.state = Optional.ofNullable(builder.state);
         this.readAt = builder.readAt;
-        this.groups = builder.groups;
-        this.transactions = builder.transactions;
+        this.groups = builder.groups.map(byId -> Collections.unmodifiableMap(new LinkedHashMap<>(byId)));
+        this.transactions = builder.transactions.map(List::copyOf);
         this.transactionsAt = builder.transactionsAt;
-        this.tiered = builder.tiered;
+        this.tiered = builder.tiered.map(List::copyOf);
         this.tieredAt = builder.tieredAt;
         this.probe = Optional.ofNullable(builder.probe);
     }

@@ -21,6 +21,12 @@ final class Listeners {
         all.add(Objects.requireNonNull(listener, "listener"));
     }
 
+    Listeners copy() {
+        Listeners copy = new Listeners();
+        copy.all.addAll(all);
+        return copy;
+    }
+
     void remove(HealthListener listener) {
         all.remove(listener);
         failed.remove(listener);

@@ -57,10 +57,10 @@ public final class TopicReconciler {
         this.callTimeout = builder.callTimeout;
         this.usableWithin = builder.usableWithin;
         this.time = builder.time;
+        var bytesPerSecond = builder.bytesPerSecond;
         this.replicas = new ReplicaSteps(
                 builder.reassigner,
-                factors -> new TopicReassigner.Request(
-                        builder.admin, builder.callTimeout, builder.time, factors, builder.bytesPerSecond),
+                factors -> new TopicReassigner.Request(admin, callTimeout, time, factors, bytesPerSecond),
                 builder.reassignWithin);
     }
 

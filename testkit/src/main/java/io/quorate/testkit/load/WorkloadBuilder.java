@@ -217,6 +217,10 @@ public final class WorkloadBuilder {
      * @throws org.apache.kafka.common.config.ConfigException if a setting is none that Kafka's clients take
      */
     public Workload start() {
+        return Workload.start(spec());
+    }
+
+    private WorkloadSpec spec() {
         if (topics.isEmpty() || producers.isEmpty()) {
             throw new IllegalStateException(
                     "Did not start the workload: it needs at least one topic and one producer, and has topics %s and producers %s."
@@ -227,7 +231,7 @@ public final class WorkloadBuilder {
                 clientConfig.getOrDefault(ConsumerConfig.ISOLATION_LEVEL_CONFIG, "read_committed"));
         Judge.Isolation promised =
                 "read_committed".equals(isolation) ? Judge.Isolation.READ_COMMITTED : Judge.Isolation.READ_UNCOMMITTED;
-        return Workload.start(new WorkloadSpec(
+        return new WorkloadSpec(
                 new ClientSettings(clientConfig),
                 topics,
                 producers,
@@ -235,6 +239,6 @@ public final class WorkloadBuilder {
                 new Volume(recordsPerSecond == null ? 200 : recordsPerSecond, recordBytes, maxRecords),
                 judgedAs == null ? promised : judgedAs,
                 startTimeout,
-                Time.system()));
+                Time.system());
     }
 }

@@ -9,13 +9,16 @@ import io.quorate.upgrade.lifecycle.NodeStatus;
 import io.quorate.upgrade.version.DetectedVersion;
 import io.quorate.upgrade.version.Era;
 import io.quorate.upgrade.version.ReleaseLine;
+import java.util.Collections;
 import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /** What the plan of an upgrade is based on: the cluster, and what its nodes and clients report. Immutable. */
 public final class UpgradeSurvey {
@@ -42,13 +45,19 @@ public final class UpgradeSurvey {
         this.hosts = Map.copyOf(builder.hosts);
         this.statuses = Map.copyOf(builder.statuses);
         this.installObstacles = Map.copyOf(builder.installObstacles);
-        this.oldClients = Map.copyOf(builder.oldClients);
-        this.groups = builder.groups;
-        this.hangingTransactions = builder.hangingTransactions;
+        this.oldClients = builder.oldClients.entrySet().stream()
+                .collect(Collectors.toUnmodifiableMap(
+                        Map.Entry::getKey, node -> node.getValue().map(List::copyOf)));
+        this.groups = builder.groups.map(UpgradeSurvey::inOrder);
+        this.hangingTransactions = builder.hangingTransactions.map(List::copyOf);
         this.traffic = builder.traffic;
-        this.topicsAheadOfTheClock = builder.topicsAheadOfTheClock;
+        this.topicsAheadOfTheClock = builder.topicsAheadOfTheClock.map(UpgradeSurvey::inOrder);
         this.zookeeperController = builder.zookeeperController;
-        this.migratingControllers = builder.migratingControllers;
+        this.migratingControllers = builder.migratingControllers.map(UpgradeSurvey::inOrder);
+    }
+
+    private static <T> Set<T> inOrder(Set<T> all) {
+        return Collections.unmodifiableSet(new LinkedHashSet<>(all));
     }
 
     /**

@@ -125,6 +125,17 @@ public final class KubernetesLifecycleBuilder {
         if (sets.isEmpty() && named.isEmpty()) {
             throw new IllegalStateException("A lifecycle in Kubernetes needs statefulSet(...) at least once.");
         }
-        return new KubernetesLifecycle(this);
+        return new KubernetesLifecycle(copy());
+    }
+
+    private KubernetesLifecycleBuilder copy() {
+        KubernetesLifecycleBuilder copy = new KubernetesLifecycleBuilder(client, namespace);
+        copy.sets.putAll(sets);
+        copy.named.putAll(named);
+        copy.container = container;
+        copy.image = image;
+        copy.startTimeout = startTimeout;
+        copy.time = time;
+        return copy;
     }
 }

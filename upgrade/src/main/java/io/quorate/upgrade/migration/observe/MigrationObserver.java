@@ -36,7 +36,7 @@ public final class MigrationObserver {
     private final Builder settings;
 
     private MigrationObserver(Builder settings) {
-        this.settings = settings;
+        this.settings = settings.copy();
     }
 
     /**
@@ -189,6 +189,16 @@ public final class MigrationObserver {
             this.admin = Objects.requireNonNull(admin, "admin");
             this.request = Objects.requireNonNull(request, "request");
             this.controllers = Objects.requireNonNull(controllers, "controllers");
+        }
+
+        private Builder copy() {
+            Builder copy = new Builder(admin, request, controllers);
+            copy.lifecycle = lifecycle;
+            copy.zooKeeper = zooKeeper;
+            copy.callTimeout = callTimeout;
+            copy.sockets = sockets;
+            copy.assumeVisible = assumeVisible;
+            return copy;
         }
 
         /**
