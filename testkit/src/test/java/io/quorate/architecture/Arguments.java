@@ -129,7 +129,7 @@ final class Arguments {
         } catch (InvocationTargetException e) {
             throw new Refused(code.getName(), e.getCause());
         } catch (ReflectiveOperationException e) {
-            throw new AssertionError(e);
+            throw new LinkageError(e.getMessage(), e);
         }
     }
 
@@ -166,7 +166,7 @@ final class Arguments {
                     ? raw.getMethod("present", Object.class).invoke(null, of(types[0]))
                     : of(raw);
         } catch (ReflectiveOperationException e) {
-            throw new AssertionError(e);
+            throw new LinkageError(e.getMessage(), e);
         }
     }
 
@@ -230,7 +230,7 @@ final class Arguments {
                 try {
                     constants.add(field.get(null));
                 } catch (IllegalAccessException e) {
-                    throw new AssertionError(e);
+                    throw new LinkageError(e.getMessage(), e);
                 }
             }
         }

@@ -58,7 +58,7 @@ final class DeepState {
                     try {
                         add(path + "." + field.getName(), field.get(value));
                     } catch (IllegalAccessException e) {
-                        throw new AssertionError(e);
+                        throw new LinkageError(e.getMessage(), e);
                     }
                 }
             }

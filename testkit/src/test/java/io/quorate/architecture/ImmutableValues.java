@@ -84,7 +84,7 @@ public abstract class ImmutableValues {
         try {
             return Class.forName(name, false, ImmutableValues.class.getClassLoader());
         } catch (ClassNotFoundException e) {
-            throw new AssertionError(e);
+            throw new LinkageError(e.getMessage(), e);
         }
     }
 
