@@ -23,13 +23,14 @@ final class KafkaQuotas {
     /** Clients with equal tags share the limit; an empty tag matches all. */
     record Effective(double limit, Map<String, String> tags) {
         boolean isTighterThan(Effective old) {
-            return old.limit >= Long.MAX_VALUE
-                    ? limit < Long.MAX_VALUE
-                    : limit < old.limit
-                            || (limit < Long.MAX_VALUE
-                                    && tags.keySet().stream()
-                                            .anyMatch(tag -> tags.get(tag).isEmpty()
-                                                    && !old.tags.get(tag).isEmpty()));
+            if (limit >= Long.MAX_VALUE || old.limit >= Long.MAX_VALUE) {
+                return limit < old.limit;
+            }
+            return limit < old.limit || tags.keySet().stream().anyMatch(tag -> isShared(tag) && !old.isShared(tag));
+        }
+
+        private boolean isShared(String tag) {
+            return "".equals(tags.get(tag));
         }
     }
 

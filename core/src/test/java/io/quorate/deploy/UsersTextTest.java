@@ -2,6 +2,7 @@
 package io.quorate.deploy;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
@@ -200,7 +201,8 @@ class UsersTextTest {
     private static Object at(Object root, Object... path) {
         Object node = root;
         for (Object step : path) {
-            node = step instanceof Integer index ? ((List<?>) node).get(index) : ((Map<?, ?>) node).get(step);
+            node = requireNonNull(
+                    step instanceof Integer index ? ((List<?>) node).get(index) : ((Map<?, ?>) node).get(step));
         }
         return node;
     }

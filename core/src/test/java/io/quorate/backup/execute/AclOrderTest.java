@@ -44,11 +44,8 @@ class AclOrderTest {
 
     @Test
     void aDenyThatWasDeletedSinceThePlanHoldsBackItsAllow() {
-        assertThat(order(List.of(WIDE, EXCEPTION), Map.of())
-                        .write(List.of(WIDE))
-                        .get(WIDE)
-                        .cause())
-                .contains("it waits for the DENY ACL");
+        assertThat(order(List.of(WIDE, EXCEPTION), Map.of()).write(List.of(WIDE)))
+                .hasEntrySatisfying(WIDE, gap -> assertThat(gap.cause()).contains("it waits for the DENY ACL"));
         assertThat(requests).isEmpty();
     }
 
