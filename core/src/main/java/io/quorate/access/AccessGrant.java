@@ -13,7 +13,9 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.resource.Resource;
 import org.apache.kafka.common.resource.ResourcePattern;
+import org.apache.kafka.common.resource.ResourceType;
 
 /**
  * What one principal may do.
@@ -191,6 +193,15 @@ public final class AccessGrant {
             if (acl.isUnknown() || !entry.principal().equals(principal)) {
                 throw new IllegalArgumentException(
                         "'" + AclText.of(acl) + "' is no ACL for " + principal + ": use values that Kafka knows");
+            }
+            if (pattern.name().isEmpty()) {
+                throw new IllegalArgumentException(
+                        "'" + AclText.of(acl) + "' has an empty resource name, which brokers reject; write * for all");
+            }
+            if (pattern.resourceType() == ResourceType.CLUSTER
+                    && !pattern.name().equals(Resource.CLUSTER_NAME)) {
+                throw new IllegalArgumentException("'" + AclText.of(acl) + "': brokers accept only the name "
+                        + Resource.CLUSTER_NAME + " for the cluster");
             }
             acls.add(acl);
             return this;

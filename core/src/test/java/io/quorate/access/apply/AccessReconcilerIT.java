@@ -13,11 +13,14 @@ import io.quorate.access.AccessReport;
 import io.quorate.access.AccessRole;
 import io.quorate.access.AccessState;
 import io.quorate.access.AccessStep;
+import io.quorate.access.AccessStep.CreateAcl;
 import io.quorate.access.AccessStep.RemoveAcl;
+import io.quorate.access.AclText;
 import io.quorate.access.Caller;
 import io.quorate.access.ExistingAccess;
 import io.quorate.access.apply.AccessStepResult.Outcome;
 import io.quorate.backup.QuotaBackup;
+import io.quorate.internal.poll.Poller;
 import io.quorate.observe.ClusterObserver;
 import io.quorate.policy.ClusterPolicy;
 import io.quorate.policy.PolicyConsents;
@@ -25,17 +28,20 @@ import io.quorate.policy.apply.PolicyReconciler;
 import io.quorate.policy.apply.PolicyResult;
 import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.testkit.security.Security;
+import io.quorate.time.Time;
 import io.quorate.topic.ExistingTopics;
 import io.quorate.topic.Mode;
 import io.quorate.topic.Ownership;
 import io.quorate.topic.Risk;
 import io.quorate.topic.yaml.ClusterPolicyFile;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.Consumer;
@@ -44,6 +50,12 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.acl.AccessControlEntry;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclBindingFilter;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
@@ -128,7 +140,8 @@ class AccessReconcilerIT {
         AccessReconciler superUser = AccessReconciler.using(cluster.admin());
         assertThat(superUser.observe().withoutAcls()).isEqualTo(AccessState.WithoutAcls.DENIED);
 
-        AccessChanges changes = superUser.plan(POLICY, Mode.CREATE_MISSING, Set.of());
+        AccessChanges changes = superUser.plan(
+                POLICY, Mode.RECONCILE, Set.of(new AccessConsent("quota of user shop", Risk.AVAILABILITY)));
         assertThat(superUser.apply(changes)).allMatch(AccessStepResult::isDone);
         assertThat(superUser.observe(POLICY).isAsDeclared()).isTrue();
 
@@ -187,6 +200,77 @@ class AccessReconcilerIT {
         assertThat(result.explain().exitCode()).as(result.describe()).isZero();
         assertThat(result.access().after().drifts()).isEmpty();
         assertThat(policy.observe(read).isAsDeclared()).isTrue();
+    }
+
+    @Test
+    @Order(5)
+    void anAllowIsNotCreatedAfterTheWriteOfItsDenyHasFailed() throws Exception {
+        AclBinding wide = acl(AclPermissionType.ALLOW, "failed.*");
+        AclBinding other = acl(AclPermissionType.ALLOW, "unrelated");
+        // Brokers reject a principal without a type. Planning would not produce one, so the plan is put together here.
+        AclBinding rejected = new AclBinding(
+                AclText.pattern(ResourceType.TOPIC, "failed.audit"),
+                new AccessControlEntry("untyped", "*", AclOperation.WRITE, AclPermissionType.DENY));
+        AccessReconciler access = AccessReconciler.using(cluster.admin()).as(Caller.superUser());
+        List<AccessStep> steps = List.of(new CreateAcl(wide), new CreateAcl(rejected), new CreateAcl(other));
+
+        assertThat(access.apply(new AccessChanges(access.observe().clusterId(), steps, List.of())))
+                .extracting(AccessStepResult::outcome)
+                .containsExactly(Outcome.REFUSED_STALE, Outcome.REFUSED_BY_BROKER, Outcome.DONE);
+
+        awaitAcls(acls -> acls.contains(other));
+        assertThat(acls()).doesNotContain(wide);
+    }
+
+    @Test
+    @Order(6)
+    void aSavedPlanDoesNotCreateAnAllowWhoseDenyWasDeletedSince() throws Exception {
+        AclBinding wide = acl(AclPermissionType.ALLOW, "saved.*");
+        AclBinding exception = acl(AclPermissionType.DENY, "saved.audit");
+        AccessPolicy policy = AccessPolicy.builder()
+                .grant(AccessGrant.to("User:*")
+                        .acl(wide.pattern(), wide.entry())
+                        .acl(exception.pattern(), exception.entry())
+                        .build())
+                .build();
+        AccessReconciler access = AccessReconciler.using(cluster.admin()).as(Caller.superUser());
+        cluster.admin().createAcls(List.of(exception)).all().get();
+        awaitAcls(acls -> acls.contains(exception));
+        AccessChanges saved = access.plan(policy, Mode.CREATE_MISSING, Set.of());
+        cluster.admin().deleteAcls(List.of(exception.toFilter())).all().get();
+        awaitAcls(acls -> !acls.contains(exception));
+
+        assertThat(access.apply(saved))
+                .singleElement()
+                .extracting(AccessStepResult::describe)
+                .asString()
+                .contains("REFUSED_STALE", "it waits for the DENY ACL");
+        assertThat(acls()).doesNotContain(wide);
+
+        access.apply(policy, Mode.RECONCILE, Set.of(new AccessConsent("User:*", Risk.AVAILABILITY)));
+        awaitAcls(acls -> acls.containsAll(List.of(wide, exception)));
+    }
+
+    private static AclBinding acl(AclPermissionType permission, String topic) {
+        return new AclBinding(
+                AclText.pattern(ResourceType.TOPIC, topic),
+                new AccessControlEntry("User:*", "*", AclOperation.WRITE, permission));
+    }
+
+    private Collection<AclBinding> acls() {
+        return cluster.admin()
+                .describeAcls(AclBindingFilter.ANY)
+                .values()
+                .toCompletionStage()
+                .toCompletableFuture()
+                .join();
+    }
+
+    private void awaitAcls(Predicate<Collection<AclBinding>> condition) {
+        Poller.every(Duration.ofMillis(50), Time.system())
+                .timeout(Duration.ofMinutes(1))
+                .until("the ACLs", this::acls, condition);
+        assertThat(acls()).matches(acls -> condition.test(List.copyOf(acls)));
     }
 
     private void sendInTransaction() throws Exception {
