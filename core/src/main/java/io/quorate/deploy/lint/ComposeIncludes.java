@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 
@@ -37,7 +38,7 @@ final class ComposeIncludes {
                     .filter(other -> !other.equals(file) && PathNames.same(other, wanted))
                     .findFirst();
             if (given.isPresent()) {
-                List<Yaml> documents = parts.remove(given.get());
+                List<Yaml> documents = Objects.requireNonNull(parts.remove(given.get()));
                 own.addAll(documents);
                 names.addAll(included(documents));
                 taken.addAll(joined.getOrDefault(given.get(), Set.of()));
