@@ -125,6 +125,13 @@ class ReaderLimitsTest {
     }
 
     @Test
+    void aNodeWithEndlessSettingsIsNotClean() {
+        String text = "node.id=1\n" + each(10_000, i -> "k" + i + "=v\n");
+
+        assertThat(unreadable(new ManifestFile("a.properties", text))).contains("more than 10000 settings");
+    }
+
+    @Test
     void aBadEscapeInAConfigMapIsReportedOnlyInPropertiesOfABroker() {
         String map = "---\nkind: ConfigMap\nmetadata: {name: files}\ndata:\n  file: |\n    ";
 

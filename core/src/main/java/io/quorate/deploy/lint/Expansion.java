@@ -7,6 +7,7 @@ import java.util.Collection;
 /** Limits what variables, replicas and {@code extends} make of the files: each of them multiplies, so a small file can fill any heap. */
 final class Expansion {
     private static final long MOST_BYTES = 64L << 20;
+    private static final int MOST_SETTINGS = 10_000;
     private static final int BYTES_OF_AN_ENTRY = 100;
 
     private long bytes;
@@ -18,9 +19,8 @@ final class Expansion {
         private final String file;
         private final int line;
 
-        private TooLarge(Place place) {
-            super("variables, replicas and extends expand the files to more than " + (MOST_BYTES >> 20)
-                    + " MiB, so nothing was checked");
+        private TooLarge(Place place, String what) {
+            super(what + ", so nothing was checked");
             this.file = place.file();
             this.line = place.line();
         }
@@ -45,6 +45,9 @@ final class Expansion {
     }
 
     void node(KafkaNode node, Place place) {
+        if (node.settings.size() > MOST_SETTINGS) {
+            throw new TooLarge(place, "a node has more than " + MOST_SETTINGS + " settings");
+        }
         settings(node.settings.values(), place);
     }
 
@@ -58,7 +61,9 @@ final class Expansion {
     private void add(long more, Place place) {
         bytes += more;
         if (bytes > MOST_BYTES) {
-            throw new TooLarge(place);
+            throw new TooLarge(
+                    place,
+                    "variables, replicas and extends expand the files to more than " + (MOST_BYTES >> 20) + " MiB");
         }
     }
 }

@@ -34,7 +34,10 @@ final class ManifestReader {
         new StrimziReader(found).read();
         texts.forEach((file, settings) -> {
             if (!found.used.contains(file)) {
-                plain(file, settings).ifPresent(found.nodes::add);
+                plain(file, settings).ifPresent(node -> {
+                    found.expansion.node(node, new Place(file, 1));
+                    found.nodes.add(node);
+                });
             }
         });
         if (found.nodes.isEmpty() && found.notRead.isEmpty() && !onlyTopics()) {
