@@ -2,7 +2,6 @@
 package io.quorate.topic;
 
 import io.quorate.availability.ElrImpact;
-import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.Topic;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,8 +20,8 @@ final class ChangePlanning {
     private final Set<TopicConsent> consents;
     private final List<TopicStep> steps = new ArrayList<>();
     private final List<TopicChanges.LeftOut> leftOut = new ArrayList<>();
-    private final Map<String, Map<String, String>> set = new TreeMap<>();
-    private final Map<String, Set<String>> removed = new TreeMap<>();
+    private final DriftRisks risks;
+    private final List<TopicDrift> configs = new ArrayList<>();
     private final Map<String, TopicStep.ChangeReplicationFactor> reassigned = new TreeMap<>();
     private final Set<String> recreated;
     private final Set<String> colliding;
@@ -32,6 +31,7 @@ final class ChangePlanning {
         this.report = report;
         this.mode = mode;
         this.consents = Set.copyOf(consents);
+        this.risks = new DriftRisks(report.state(), report.drifts());
         this.recreated = topicsWith(TopicDrift.Recreated.class);
         this.colliding = topicsWith(TopicDrift.NameCollision.class);
         this.breakingRules = topicsWith(TopicDrift.RuleBroken.class);
@@ -55,7 +55,7 @@ final class ChangePlanning {
                 planning.leftOut.add(new TopicChanges.LeftOut(drift, reason.get()));
             }
         }
-        planning.addConfigs();
+        planning.risks.editsByTopic(planning.configs).forEach(planning::addConfigs);
         planning.steps.addAll(planning.reassigned.values());
         return new TopicChanges(report.state().clusterId(), planning.steps, planning.leftOut);
     }
@@ -106,22 +106,33 @@ final class ChangePlanning {
                 return objection;
             }
         }
-        Mode needed = neededMode(drift);
+        return missingConsent(drift, risks.of(drift));
+    }
+
+    private Optional<String> missingConsent(TopicDrift drift, List<Risk> all) {
+        Mode needed = neededMode(drift, all);
         if (mode.compareTo(needed) < 0) {
             return Optional.of("mode " + needed.word() + " would, the mode is " + mode.word());
         }
-        if (needed == Mode.RECONCILE && !consents.contains(new TopicConsent(drift.topic(), drift.risk()))) {
-            return Optional.of(
-                    "it " + drift.risk().cost() + ", and there is no consent to " + drift.risk() + " for this topic");
-        }
-        return Optional.empty();
+        List<Risk> missing = all.stream()
+                .filter(risk -> risk != Risk.SAFE && !isAccepted(drift.topic(), risk))
+                .toList();
+        return missing.isEmpty()
+                ? Optional.empty()
+                : Optional.of("it " + missing.stream().map(Risk::cost).collect(Collectors.joining(" and "))
+                        + ", and there is no consent to " + DriftRisks.names(missing) + " for this topic"
+                        + risks.detail(drift));
     }
 
-    private static Mode neededMode(TopicDrift drift) {
+    private boolean isAccepted(String topic, Risk risk) {
+        return mode.compareTo(Mode.RECONCILE) >= 0 && consents.contains(new TopicConsent(topic, risk));
+    }
+
+    private static Mode neededMode(TopicDrift drift, List<Risk> risks) {
         if (drift instanceof TopicDrift.Missing) {
             return Mode.CREATE_MISSING;
         }
-        return drift.risk() == Risk.SAFE ? Mode.RECONCILE_SAFE : Mode.RECONCILE;
+        return risks.contains(Risk.SAFE) ? Mode.RECONCILE_SAFE : Mode.RECONCILE;
     }
 
     private void add(TopicDrift drift) {
@@ -140,29 +151,31 @@ final class ChangePlanning {
             Topic topic = seen(drift.topic());
             steps.add(new TopicStep.GrowPartitions(
                     topic.name(), topic.id(), few.seen(), few.declared().minimum()));
-        } else if (drift instanceof TopicDrift.Config config) {
-            set.computeIfAbsent(config.topic(), name -> new TreeMap<>()).put(config.key(), config.declared());
-        } else if (drift instanceof TopicDrift.Inherited inherited) {
-            set.computeIfAbsent(inherited.topic(), name -> new TreeMap<>())
-                    .put(inherited.key(), inherited.seen().value());
-        } else if (drift instanceof TopicDrift.UndeclaredOverride override) {
-            removed.computeIfAbsent(override.topic(), name -> new TreeSet<>()).add(override.key());
+        } else {
+            configs.add(drift);
         }
     }
 
-    private void addConfigs() {
-        Set<String> topics = new TreeSet<>(set.keySet());
-        topics.addAll(removed.keySet());
-        for (String name : topics) {
-            Map<String, String> toSet = set.getOrDefault(name, Map.of());
-            Set<String> toRemove = removed.getOrDefault(name, Set.of());
-            ConfigSet seen = report.state().topicConfigs().orElse(Map.of()).get(name);
-            Map<String, String> before = new TreeMap<>();
-            Set<String> touched = new TreeSet<>(toSet.keySet());
-            touched.addAll(toRemove);
-            touched.forEach(
-                    key -> before.put(key, seen == null ? "" : seen.value(key).orElse("")));
-            steps.add(new TopicStep.AlterConfigs(name, seen(name).id(), toSet, toRemove, before));
+    /** Judges the accepted edits of a topic once more, as the one write that they become. */
+    private void addConfigs(String topic, List<ConfigEdit> edits) {
+        ConfigEffects effects = risks.effects(topic);
+        Map<TopicDrift, List<ConfigRisk>> judged = effects.judge(edits, risk -> isAccepted(topic, risk));
+        List<ConfigEdit> made = new ArrayList<>();
+        for (ConfigEdit edit : edits) {
+            List<Risk> found = judged.getOrDefault(edit.drift(), List.of()).stream()
+                    .map(ConfigRisk::risk)
+                    .toList();
+            missingConsent(edit.drift(), DriftRisks.inOrder(found))
+                    .ifPresentOrElse(
+                            reason -> leftOut.add(new TopicChanges.LeftOut(edit.drift(), reason)),
+                            () -> made.add(edit));
+        }
+        Map<String, String> set = new TreeMap<>();
+        Set<String> removed = new TreeSet<>();
+        made.forEach(edit ->
+                edit.value().ifPresentOrElse(value -> set.put(edit.key(), value), () -> removed.add(edit.key())));
+        if (!made.isEmpty()) {
+            steps.add(new TopicStep.AlterConfigs(topic, seen(topic).id(), set, removed, effects.premises(made)));
         }
     }
 

@@ -20,6 +20,8 @@ final class Harm {
             "message.timestamp.before.max.ms",
             "message.timestamp.after.max.ms");
 
+    private static final Set<String> OF_COMPACTION = Set.of("delete.retention.ms", "min.compaction.lag.ms");
+
     /** These change cost and speed, but not which records a client can write or read. */
     private static final Pattern TUNING = Pattern.compile(
             "(compression|segment|flush|local\\.retention|remote)\\..+"
@@ -37,7 +39,10 @@ final class Harm {
         }
         if (drift instanceof TopicDrift.Config config) {
             boolean withoutEffect =
-                    config.key().startsWith("retention.") && policies.stream().anyMatch(Harm::onlyCompacts);
+                    config.key().startsWith("retention.")
+                    ? policies.stream().anyMatch(policy -> declares(policy, "compact"))
+                    : OF_COMPACTION.contains(config.key())
+                            && policies.stream().anyMatch(policy -> declares(policy, "delete"));
             return !withoutEffect
                     && ofConfig(config.key(), config.declared(), config.seen().value());
         }
@@ -47,9 +52,9 @@ final class Harm {
         return !(drift instanceof TopicDrift.TooManyPartitions);
     }
 
-    /** Retention does not apply to such a topic. Another cleanup policy than declared is a drift of its own. */
-    private static boolean onlyCompacts(TopicPolicy policy) {
-        return ConfigType.same("cleanup.policy", policy.configs().getOrDefault("cleanup.policy", "delete"), "compact");
+    /** Another cleanup policy than declared is a drift of its own. */
+    private static boolean declares(TopicPolicy policy, String cleanupPolicy) {
+        return new EffectiveConfigs(policy.configs()).is(EffectiveConfigs.CLEANUP_POLICY, cleanupPolicy);
     }
 
     private static boolean ofConfig(String key, String declared, String found) {

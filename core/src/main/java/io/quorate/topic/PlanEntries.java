@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.topic;
 
+import io.quorate.internal.Rejections;
 import io.quorate.topic.PlanReport.Decision;
 import io.quorate.topic.PlanReport.Entry;
 import io.quorate.topic.PlanReport.Status;
@@ -22,13 +23,19 @@ final class PlanEntries {
         Map<String, List<TopicStep>> steps = new HashMap<>();
         changes.steps().forEach(step -> steps.computeIfAbsent(step.topic(), name -> new ArrayList<>())
                 .add(step));
+        DriftRisks risks = new DriftRisks(report.state(), report.drifts());
         Set<TopicDrift> leftOut = new HashSet<>();
         List<Entry> entries = new ArrayList<>();
         for (TopicChanges.LeftOut left : changes.leftOut()) {
             TopicDrift drift = left.drift();
             leftOut.add(drift);
+            if (Rejections.isRejection(left.reason())) {
+                entries.add(new Entry(
+                        drift.topic(), drift.describe(), Risk.IMPOSSIBLE, new Decision(Status.FAILED, left.reason())));
+                continue;
+            }
             Status status = drift instanceof TopicDrift.NotReadable ? Status.UNKNOWN : Status.LEFT_OUT;
-            entries.add(entry(drift, status, left.reason()));
+            entries.add(entry(risks, drift, status, left.reason().replace(risks.detail(drift), "")));
         }
         for (TopicDrift drift : report.drifts()) {
             if (!leftOut.contains(drift)) {
@@ -36,7 +43,7 @@ final class PlanEntries {
                     removal(step, drift).ifPresent(text -> {
                         Decision outcome = outcomes.getOrDefault(step, new Decision(Status.PLANNED, ""));
                         String detail = outcome.text().isEmpty() ? "" : " (" + outcome.text() + ")";
-                        entries.add(entry(drift, outcome.status(), text + detail));
+                        entries.add(entry(risks, drift, outcome.status(), text + detail));
                     });
                 }
             }
@@ -45,8 +52,8 @@ final class PlanEntries {
         return entries;
     }
 
-    private static Entry entry(TopicDrift drift, Status status, String text) {
-        return new Entry(drift.topic(), drift.describe(), drift.risk(), new Decision(status, text));
+    private static Entry entry(DriftRisks risks, TopicDrift drift, Status status, String text) {
+        return new Entry(drift.topic(), risks.describe(drift), risks.of(drift).get(0), new Decision(status, text));
     }
 
     /** What a step does about a difference; nothing if it is about another one. */

@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
  *
  * <pre>{@code
  * TopicReport report = topics.observe(policies);
- * PlanReport plan = topics.plan(report, Mode.RECONCILE_SAFE).explain(report);
+ * PlanReport plan = topics.check(report, Mode.RECONCILE_SAFE);
  * System.out.println(plan.describe());
  * System.exit(plan.exitCode()); // 0: nothing to do, 1: error, 2: changes
  * }</pre>
@@ -34,7 +34,7 @@ public record PlanReport(String clusterId, Map<String, List<Entry>> sections) {
         UNKNOWN,
         /** It was removed. */
         DONE,
-        /** It was to be removed, and was not, or perhaps not. */
+        /** It was to be removed, and was not, or perhaps not; or brokers would reject the step. */
         FAILED
     }
 
@@ -43,7 +43,7 @@ public record PlanReport(String clusterId, Map<String, List<Entry>> sections) {
      *
      * @param subject what is different, for example the name of a topic
      * @param why what is declared and what was seen
-     * @param risk what it costs to remove it
+     * @param risk what it costs to remove it; of several risks the gravest, and {@code why} names them all
      * @param decision what becomes of it
      */
     public record Entry(String subject, String why, Risk risk, Decision decision) {}
@@ -97,8 +97,8 @@ public record PlanReport(String clusterId, Map<String, List<Entry>> sections) {
     /**
      * Returns the exit code for a pipeline, as {@code terraform plan -detailed-exitcode} has it.
      *
-     * @return 0 if everything is as declared; 2 if something differs, also if it stays; 1 if something could not be read, or has
-     *     failed
+     * @return 0 if everything is as declared; 2 if something differs, also if it stays; 1 if something could not be read, has
+     *     failed, or would be rejected by brokers
      */
     public int exitCode() {
         if (count(Status.UNKNOWN) + count(Status.FAILED) > 0) {

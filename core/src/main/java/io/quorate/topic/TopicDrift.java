@@ -22,7 +22,7 @@ public sealed interface TopicDrift {
     /** {@return the topic} */
     String topic();
 
-    /** {@return what it costs to remove the drift} */
+    /** {@return what it costs to remove the drift; a plan judges it in context, and names every risk} */
     Risk risk();
 
     /**
@@ -189,7 +189,7 @@ public sealed interface TopicDrift {
                     "do not grow a topic of Kafka Streams: reset the application, which creates it again";
                 case DATA_LOSS ->
                     "its records have keys, and those of one key would be in two partitions: create a new topic with "
-                            + declared.minimum() + " partitions and copy, or consent to DATA_LOSS";
+                            + declared.minimum() + " partitions and copy, or consent to DATA_LOSS and ORDERING";
                 default -> "add " + (declared.minimum() - seen) + " partitions, with consent to ORDERING";
             };
         }
@@ -346,7 +346,7 @@ public sealed interface TopicDrift {
 
         @Override
         public String remedy() {
-            return "declare it, or remove it with consent to UNKNOWN_OWNER";
+            return "declare it, or remove it with consent to UNKNOWN_OWNER and any other risk that the plan names";
         }
     }
 

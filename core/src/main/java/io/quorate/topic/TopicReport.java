@@ -101,8 +101,18 @@ public record TopicReport(ClusterState state, List<TopicDrift> drifts, int compa
     }
 
     /**
+     * Says why Apache Kafka would reject a step, as far as that can be told without asking brokers.
+     *
+     * @param step one that was planned from this report
+     * @return the reasons; empty if none is known
+     */
+    public Optional<String> rejection(TopicStep step) {
+        return new KafkaLimits(state).rejection(step);
+    }
+
+    /**
      * Plans the changes that bring the topics nearer to what is declared. Nothing is changed by it, and nothing is ever
-     * planned to be deleted or created again.
+     * planned to be deleted or created again. {@code TopicReconciler.plan} also leaves out what brokers would reject.
      *
      * @param mode how much may be changed
      * @param consents the risks that somebody takes, each for one topic; they count from mode {@link Mode#RECONCILE} on
@@ -145,12 +155,13 @@ public record TopicReport(ClusterState state, List<TopicDrift> drifts, int compa
         StringBuilder text = new StringBuilder(violations().size() + " violations and "
                 + (drifts.size() - violations().size()) + " remarks about topics of cluster " + state.clusterId() + " ("
                 + comparedTopics + " looked at)");
+        DriftRisks risks = new DriftRisks(state, drifts);
         byTopic.forEach((topic, ofTopic) -> {
             text.append("\n").append(topic);
             ofTopic.forEach(drift -> text.append("\n  ")
-                    .append(drift.severity() == TopicDrift.Severity.REMARK ? "remark" : drift.risk())
+                    .append(drift.severity() == TopicDrift.Severity.REMARK ? "remark" : risks.of(drift).get(0))
                     .append(": ")
-                    .append(drift.describe())
+                    .append(risks.describe(drift))
                     .append("\n    -> ")
                     .append(drift.remedy()));
         });

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.topic;
 
+import io.quorate.internal.InheritedConfigs;
 import java.util.Collections;
 import java.util.Map;
 import java.util.Set;
@@ -115,7 +116,8 @@ public sealed interface TopicStep {
      * @param id its id when it was planned
      * @param set what is set
      * @param removed which keys go back to the brokers' default
-     * @param before the effective values of these keys when it was planned
+     * @param before the effective values of these keys when it was planned, those of other configs on which the risk depends, and
+     *     under {@code default of KEY} what a removed key will inherit, if that is known
      */
     record AlterConfigs(String topic, Uuid id, Map<String, String> set, Set<String> removed, Map<String, String> before)
             implements TopicStep {
@@ -145,8 +147,13 @@ public sealed interface TopicStep {
                     .append(value)
                     .append(','));
             new TreeSet<>(removed)
-                    .forEach(key -> text.append(" remove ").append(key).append(','));
+                    .forEach(key -> text.append(" remove ").append(key).append(inherits(key)).append(','));
             return text.substring(0, text.length() - 1);
+        }
+
+        private String inherits(String key) {
+            String inherited = before.get(InheritedConfigs.defaultOf(key));
+            return inherited == null ? "" : " (" + before.get(key) + " -> " + inherited + ")";
         }
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.topic;
 
+import java.util.HashSet;
 import io.quorate.availability.ElrImpact;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.ConfigSet;
@@ -82,7 +83,9 @@ final class TopicValidation {
             });
         }
         unreadable();
-        return new TopicReport(state, List.copyOf(new LinkedHashSet<>(drifts)), compared);
+        List<TopicDrift> distinct = List.copyOf(new LinkedHashSet<>(drifts));
+        DriftRisks risks = new DriftRisks(state, distinct);
+        return new TopicReport(state, distinct.stream().map(risks::judged).toList(), compared);
     }
 
     private void patterns(Topic topic) {
@@ -234,10 +237,13 @@ final class TopicValidation {
     }
 
     private void undeclared(TopicPolicy policy, Topic topic, ConfigSet configs) {
-        Map<String, String> declared = policy.configs();
+        // What another pattern declares for the topic is declared, too.
+        Set<String> declared = new HashSet<>(policy.configs().keySet());
+        policies.applyingTo(topic.name())
+                .forEach(other -> declared.addAll(other.configs().keySet()));
         configs.values().entrySet().stream()
                 .filter(entry -> entry.getValue().source() == ConfigValue.Source.DYNAMIC_TOPIC)
-                .filter(entry -> !declared.containsKey(entry.getKey()) && !NEVER_OURS.contains(entry.getKey()))
+                .filter(entry -> !declared.contains(entry.getKey()) && !NEVER_OURS.contains(entry.getKey()))
                 .filter(entry -> !isChosenAtCreation(topic, entry.getKey(), entry.getValue()))
                 .sorted(Map.Entry.comparingByKey())
                 .forEach(entry -> drifts.add(new TopicDrift.UndeclaredOverride(

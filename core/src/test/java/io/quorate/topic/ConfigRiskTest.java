@@ -39,7 +39,8 @@ class ConfigRiskTest {
         "compression.type,producer,lz4,SAFE",
         "segment.bytes,1000,100,SAFE",
         "flush.ms,1000,100,SAFE",
-        "min.compaction.lag.ms,1000,100,SAFE",
+        "min.compaction.lag.ms,1000,100,DATA_LOSS",
+        "min.compaction.lag.ms,100,1000,SAFE",
         "max.compaction.lag.ms,1000,100,SAFE",
         "some.future.config,1,2,DATA_LOSS"
     })

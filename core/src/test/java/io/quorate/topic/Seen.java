@@ -22,6 +22,7 @@ final class Seen {
 
     private final Map<String, Topic> topics = new HashMap<>();
     private final Map<String, ConfigSet> configs = new HashMap<>();
+    private final Map<Integer, ConfigSet> brokerConfigs = new HashMap<>();
     private final List<Gap> topicGaps = new ArrayList<>();
     private final List<Gap> configGaps = new ArrayList<>();
 
@@ -38,6 +39,13 @@ final class Seen {
         return this;
     }
 
+    Seen brokerConfigs(Map<String, String> values, List<Integer> brokers) {
+        Map<String, ConfigValue> all = new HashMap<>();
+        values.forEach((key, value) -> all.put(key, new ConfigValue(value, ConfigValue.Source.STATIC_BROKER)));
+        brokers.forEach(broker -> brokerConfigs.put(broker, new ConfigSet(all)));
+        return this;
+    }
+
     Seen unreadable(String topic, Gap.Kind kind) {
         topicGaps.add(new Gap(Gap.topicSubject(topic), kind, "said Kafka"));
         return this;
@@ -51,7 +59,11 @@ final class Seen {
 
     ClusterState state() {
         List<Broker> brokers = List.of(broker(1, "a"), broker(2, "b"), broker(3, "c"));
-        return ClusterState.builder("here", Clusters.NOW)
+        ClusterState.Builder state = ClusterState.builder("here", Clusters.NOW);
+        if (!brokerConfigs.isEmpty()) {
+            state.brokerConfigs(Observed.present(brokerConfigs));
+        }
+        return state
                 .brokers(Observed.present(brokers))
                 .topics(Observed.of(topics, topicGaps))
                 .topicConfigs(Observed.of(configs, configGaps))

@@ -54,6 +54,7 @@ final class TopicRows {
                             assertDeclared(f, f.names.topic());
                             assertCreated(f);
                         }),
+                policyRow(),
                 new Operation("start-up", "topics().start(...)")
                         .needs(Acl.Scope.TOPICS, DESCRIBE, DESCRIBE_CONFIGS, CREATE)
                         .with(Operation.Trait.JOB, Operation.Trait.MUTATES_PARTITIONS)
@@ -121,12 +122,43 @@ final class TopicRows {
                         })
                         .plans(TopicRows::applyAccess)
                         .staleAfter(f -> f.oracle.quota(f.names.application(), RATE, 2000.0))
-                        .achieves(f -> {
-                            assertThat(f.oracle.acls())
-                                    .contains(new Acl(READ, Acl.Scope.TOPICS).binding(f.names.application()));
-                            assertThat(f.oracle.quotas())
-                                    .containsEntry(Oracle.user(f.names.application()), Map.of(RATE, 5000.0));
-                        }));
+                        .achieves(TopicRows::assertAccess));
+    }
+
+    /** Shares its steps with apply-topics and apply-access, which run in the other columns. */
+    private static Operation policyRow() {
+        String file = """
+                defaults: {partitions: 2, replicationFactor: 2, retention: 30d}
+                topics: [{name: %1$s}, {name: %2$s}]
+                access: [{user: %3$s, read: ['%4$s*']}]
+                quotas: [{user: %3$s, producerByteRate: 5000}]""";
+        return new Operation("apply-policy", "policy().apply(policy, mode, consents)")
+                .needs(Acl.Scope.TOPICS, DESCRIBE, DESCRIBE_CONFIGS, CREATE, ALTER_CONFIGS)
+                .needs(Acl.Scope.CLUSTER, DESCRIBE, ALTER_CONFIGS, ALTER)
+                .with(Operation.Trait.JOB, Operation.Trait.MUTATES_PARTITIONS)
+                .onlyIn("least-privilege", "denied", "hidden", "quota", "dead", "moving", "concurrent", "killed", "zookeeper")
+                .given(f -> f.finallyDo(() -> f.oracle.quota(f.names.application(), RATE, null)))
+                .calls(user -> {
+                    Names names = user.names;
+                    String text = file.formatted(names.topic(), names.newTopic(), names.application(), Names.PREFIX);
+                    return Result.of(user.quorate()
+                            .policy()
+                            .apply(
+                                    ClusterPolicyFile.parse(text, "policy.yaml"),
+                                    Mode.RECONCILE,
+                                    PolicyConsents.parse(
+                                            List.of("quota of user " + names.application() + "=AVAILABILITY"))));
+                })
+                .achieves(f -> {
+                    assertDeclared(f, f.names.topic());
+                    assertCreated(f);
+                    assertAccess(f);
+                });
+    }
+
+    private static void assertAccess(Fixture f) throws Exception {
+        assertThat(f.oracle.acls()).contains(new Acl(READ, Acl.Scope.TOPICS).binding(f.names.application()));
+        assertThat(f.oracle.quotas()).containsEntry(Oracle.user(f.names.application()), Map.of(RATE, 5000.0));
     }
 
     private static Topic observe(User user) {

@@ -163,6 +163,10 @@ final class ConfigRestoreRules {
         if (ConfigRisk.isSame(key, seen.get(), value)) {
             return Optional.empty();
         }
+        if (key.equals("cleanup.policy")) {
+            return Optional.of("from " + seen.get() + ", that may delete records that are kept today, or end compaction");
+        }
+        // Judged as if every limit applied, because only this config is compared again when the plan is applied.
         ConfigRisk risk = ConfigRisk.of(topic, key, seen.get(), value);
         return risk.risk() == Risk.SAFE || risk.risk() == Risk.NONE
                 ? Optional.empty()

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.policy.apply;
 
+import io.quorate.access.AccessChanges;
+import java.util.Map;
+import io.quorate.topic.PlanReport;
 import io.quorate.access.Caller;
 import io.quorate.access.apply.AccessReconciler;
 import io.quorate.access.apply.AccessResult;
@@ -91,7 +94,7 @@ public final class PolicyReconciler {
     }
 
     /**
-     * Plans from what was read before. Changes nothing in the cluster.
+     * Plans from what was read before, and leaves out what brokers would reject. Changes nothing in the cluster.
      *
      * @param report what {@link #observe} returned
      * @param mode how much may be changed
@@ -102,6 +105,22 @@ public final class PolicyReconciler {
         return new PolicyChanges(
                 topics.plan(report.topics(), mode, consents.topics().toArray(TopicConsent[]::new)),
                 report.access().plan(mode, consents.access(), access.caller()));
+    }
+
+    /**
+     * Explains what {@link #plan(PolicyReport, Mode, PolicyConsents)} plans, as the check of a pull request. Brokers validate the steps
+     * for topics if the principal may make them. Otherwise Apache Kafka's rules are checked locally, and the step says so. Changes nothing in the
+     * cluster.
+     *
+     * @param report what {@link #observe} returned
+     * @param mode how much may be changed
+     * @param consents the risks that somebody takes
+     * @return the plan for people and for pipelines; its exit code is 1 if brokers would reject a step
+     */
+    public PlanReport check(PolicyReport report, Mode mode, PolicyConsents consents) {
+        AccessChanges ofAccess = report.access().plan(mode, consents.access(), access.caller());
+        return topics.check(report.topics(), mode, consents.topics().toArray(TopicConsent[]::new))
+                .with("access", ofAccess.explain(report.access(), Map.of()));
     }
 
     /**

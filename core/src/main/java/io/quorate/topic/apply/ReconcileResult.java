@@ -74,15 +74,25 @@ public record ReconcileResult(TopicReport before, TopicChanges changes, List<Ste
         Map<TopicStep, Decision> outcomes = new HashMap<>();
         results.forEach(result -> outcomes.put(result.step(), new Decision(status(result), result.detail())));
         PlanReport known = changes.explain(before, outcomes);
-        Set<TopicDrift> seen = new HashSet<>(before.drifts());
-        changes.leftOut().forEach(left -> seen.add(left.drift()));
+        // By description, because the risk of a drift that stays may have changed with the others.
+        Set<String> seen = new HashSet<>();
+        before.drifts().forEach(drift -> seen.add(identity(drift)));
+        changes.leftOut().forEach(left -> seen.add(identity(left.drift())));
         List<PlanReport.Entry> all = new ArrayList<>(known.sections().getOrDefault("topics", List.of()));
-        after.violations().stream()
-                .filter(drift -> !seen.contains(drift))
-                .map(drift -> new PlanReport.Entry(
-                        drift.topic(), drift.describe(), drift.risk(), new Decision(Status.LEFT_OUT, drift.remedy())))
-                .forEach(all::add);
+        List<TopicChanges.LeftOut> appeared = after.violations().stream()
+                .filter(drift -> !seen.contains(identity(drift)))
+                .map(drift -> new TopicChanges.LeftOut(drift, drift.remedy()))
+                .toList();
+        new TopicChanges(changes.clusterId(), List.of(), appeared)
+                .explain(after)
+                .sections()
+                .values()
+                .forEach(all::addAll);
         return known.with("topics", all);
+    }
+
+    private static String identity(TopicDrift drift) {
+        return drift.topic() + ": " + drift.describe();
     }
 
     private static Status status(StepResult result) {

@@ -29,13 +29,15 @@ record ReconcileRun(TopicReads reads, ReplicaSteps replicas, Time time, Duration
 
     private ReconcileResult applyOnce(
             TopicPolicies policies, Mode mode, Set<TopicConsent> consents, Occasion occasion) {
-        TopicReport before = reads.report(policies);
+        TopicReport before = reads.report(policies, mode);
         TopicChanges changes = replicas.possible(before, before.plan(mode, consents), occasion);
         if (changes.steps().isEmpty()) {
             return new ReconcileResult(before, changes, List.of(), before);
         }
         TopicChangeRun run = new TopicChangeRun(reads, changes);
-        ClusterState after = finish(run, () -> reads.state(policies), reads.configsOf(policies));
+        ClusterState after = finish(run, () -> reads.state(policies), reads.configsOf(policies)).toBuilder()
+                .brokerConfigs(before.state().brokerConfigs())
+                .build();
         return new ReconcileResult(before, changes, run.results(), reads.validate(policies, after));
     }
 

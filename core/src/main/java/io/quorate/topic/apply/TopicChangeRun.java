@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.topic.apply;
 
+import io.quorate.internal.admin.WriteMode;
 import io.quorate.availability.ElrImpact;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.ConfigSet;
@@ -48,11 +49,16 @@ final class TopicChangeRun {
     TopicChangeRun(TopicReads reads, TopicChanges changes) {
         this.reads = reads;
         this.changes = changes;
-        this.now = reads.state(changes.steps());
+        this.now = read(reads, changes.steps());
         if (!now.clusterId().equals(changes.clusterId())) {
             throw new IllegalArgumentException("Did not change topics: the changes were planned for cluster "
                     + changes.clusterId() + ", and this is cluster " + now.clusterId() + ". Check bootstrap.servers.");
         }
+    }
+
+    private static ClusterState read(TopicReads reads, List<TopicStep> steps) {
+        ClusterState state = reads.state(steps);
+        return steps.stream().anyMatch(BrokerDefaults::arePremiseOf) ? BrokerDefaults.addTo(state, reads.calls()) : state;
     }
 
     void change() {
@@ -189,6 +195,7 @@ final class TopicChangeRun {
         }
         Map<String, String> values =
                 values(now, step.topic(), alteration.before().keySet());
+        values.putAll(BrokerDefaults.premises(alteration, now));
         return values.equals(alteration.before())
                 ? Optional.empty()
                 : Optional.of("planned from " + alteration.before() + ", seen now " + values + "; plan again");
@@ -250,10 +257,10 @@ final class TopicChangeRun {
 
     private void write(List<TopicStep> steps) {
         AdminCalls calls = reads.calls();
-        TopicCreation creation = new TopicCreation(calls, now);
+        TopicCreation creation = new TopicCreation(calls, now, WriteMode.APPLY);
         Map<TopicStep, KafkaException> failures =
                 AdminCalls.writeAndRecheck(steps, some -> TopicWrites.write(calls, creation, some), unsure -> {
-                    ClusterState state = reads.state(unsure);
+                    ClusterState state = read(reads, unsure);
                     return step -> Recheck.of(
                             isApplied(step, state),
                             unread(step, state).isEmpty()

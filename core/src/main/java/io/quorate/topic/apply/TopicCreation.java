@@ -14,14 +14,19 @@ import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.KafkaException;
 
-/** Creates the topics of one plan, with the replicas that {@link ReplicaChoice} gives them. */
+/** Creates or validates the topics of one plan, with the replicas that {@link ReplicaChoice} gives them. */
 final class TopicCreation {
+    /** A read-only principal is denied every preview, one request at a time. */
+    private static final int PREVIEWS_TO_VALIDATE = 3;
+
     private final AdminCalls calls;
+    private final WriteMode mode;
     private final ClusterState state;
     private final Map<TopicStep, String> details = new HashMap<>();
     private Defaults defaults = Defaults.UNKNOWN;
 
-    TopicCreation(AdminCalls calls, ClusterState state) {
+    TopicCreation(AdminCalls calls, ClusterState state, WriteMode mode) {
+        this.mode = mode;
         this.calls = calls;
         this.state = state;
     }
@@ -33,7 +38,7 @@ final class TopicCreation {
         try {
             if (!open.isEmpty() && defaults.equals(Defaults.UNKNOWN)) {
                 defaults = new DefaultsReader(calls, state)
-                        .read(open.stream().map(Create::topic).toList());
+                        .read(open.stream().map(Create::topic).limit(mode == WriteMode.APPLY ? open.size() : PREVIEWS_TO_VALIDATE).toList());
             }
         } catch (KafkaException e) {
             open.forEach(step -> failures.put(step, e));
@@ -54,7 +59,7 @@ final class TopicCreation {
                         steps.stream()
                                 .map(step -> choices(step).get(rank).newTopic(step))
                                 .toList(),
-                        WriteMode.APPLY);
+                        mode);
         List<Create> again = new ArrayList<>();
         for (Create step : steps) {
             KafkaException earlier = failures.remove(step);

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.topic.apply;
 
+import io.quorate.topic.ConfigRisk;
+import io.quorate.topic.Mode;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.OngoingReassignment;
@@ -96,13 +98,26 @@ final class TopicReads {
                 .map(left -> left.isNegative() ? Duration.ZERO : left);
     }
 
-    TopicReport report(TopicPolicies policies) {
+    TopicReport report(TopicPolicies policies, Mode mode) {
         TopicReport report = validate(policies, state(policies));
         Set<String> risky = report.violations().stream()
                 .filter(TopicReads::needsMoreToJudgeTheRisk)
                 .map(TopicDrift::topic)
                 .collect(Collectors.toSet());
-        return !declaredOnly || risky.isEmpty() ? report : validate(policies, state(policies, risky));
+        TopicReport full = !declaredOnly || risky.isEmpty() ? report : validate(policies, state(policies, risky));
+        return full.violations().stream().anyMatch(drift -> needsBrokerDefaults(drift, mode))
+                ? policies.validate(BrokerDefaults.addTo(full.state(), calls()))
+                : full;
+    }
+
+    /** Unless it removes an override, a start-up check goes by the inherited values that came with the topic, and asks no other broker. */
+    private boolean needsBrokerDefaults(TopicDrift drift, Mode mode) {
+        if (declaredOnly) {
+            return drift instanceof TopicDrift.UndeclaredOverride && mode.compareTo(Mode.RECONCILE) >= 0;
+        }
+        return drift instanceof TopicDrift.UndeclaredOverride
+                || drift instanceof TopicDrift.Inherited
+                || drift instanceof TopicDrift.Config;
     }
 
     /** Adding partitions is worse for a compacted topic, and changing min ISR depends on the ELR feature. */
@@ -186,10 +201,12 @@ final class TopicReads {
     private ClusterState state(TopicPolicies policies, Set<String> detailed) {
         Set<String> names = new HashSet<>(policies.topics());
         policies.policies().forEach(policy -> names.addAll(policy.coPartitionedWith()));
+        Set<String> keys = new HashSet<>(policies.configKeys());
+        keys.addAll(ConfigRisk.contextKeys());
         ClusterObserver.Builder observer = observer(names, !declaredOnly || !detailed.isEmpty())
                 .topics(policies::concerns)
                 .topicConfigs(configsOf(policies).or(detailed::contains))
-                .topicConfigKeys(policies.configKeys());
+                .topicConfigKeys(keys);
         if (declaredOnly && !isOpenEnded(policies)) {
             observer.withoutListing();
         }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.topic.apply;
 
+import io.quorate.topic.PlanReport;
 import io.quorate.cluster.Gap;
 import io.quorate.internal.Durations;
 import io.quorate.internal.admin.AdminCalls;
@@ -94,7 +95,7 @@ public final class TopicReconciler {
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
     public TopicReport observe(TopicPolicies policies) {
-        return TopicReads.complete(calls(), time).report(policies);
+        return TopicReads.complete(calls(), time).report(policies, Mode.VALIDATE);
     }
 
     /**
@@ -114,7 +115,7 @@ public final class TopicReconciler {
     }
 
     /**
-     * Plans from what was read before. Changes nothing in the cluster.
+     * Plans from what was read before, and leaves out what brokers would reject. Changes nothing in the cluster.
      *
      * @param report what {@link #observe} returned
      * @param mode how much may be changed
@@ -122,7 +123,23 @@ public final class TopicReconciler {
      * @return the changes; {@link TopicChanges#explain(TopicReport)} says why each is made
      */
     public TopicChanges plan(TopicReport report, Mode mode, TopicConsent... consents) {
-        return replicas.possible(report, report.plan(mode, Set.of(consents)), Occasion.ANY_TIME);
+        return validated(report, mode, Set.of(consents)).changes();
+    }
+
+    /**
+     * Explains what {@link #plan(TopicReport, Mode, TopicConsent...)} plans, and says which steps brokers have not validated.
+     *
+     * @param report what {@link #observe} returned
+     * @param mode how much may be changed
+     * @param consents the risks that somebody takes, topic by topic
+     * @return the plan for people and for pipelines
+     */
+    public PlanReport check(TopicReport report, Mode mode, TopicConsent... consents) {
+        return validated(report, mode, Set.of(consents)).explain();
+    }
+
+    private ValidatedPlan validated(TopicReport report, Mode mode, Set<TopicConsent> consents) {
+        return ValidatedPlan.of(calls(), report, replicas.possible(report, report.plan(mode, consents), Occasion.ANY_TIME));
     }
 
     /**

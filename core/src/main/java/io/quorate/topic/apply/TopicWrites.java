@@ -27,13 +27,7 @@ final class TopicWrites {
     static Map<TopicStep, KafkaException> write(AdminCalls calls, TopicCreation creation, List<TopicStep> steps) {
         Map<TopicStep, KafkaException> failures = new HashMap<>();
         // Configs first: the others may wait for a quota, and the checks before a config change must be recent.
-        List<TopicStep.AlterConfigs> alterations = only(TopicStep.AlterConfigs.class, steps);
-        Map<ConfigResource, List<AlterConfigOp>> ops = new LinkedHashMap<>();
-        alterations.forEach(step -> ops.put(ConfigCalls.topic(step.topic()), operations(step)));
-        failures.putAll(AdminCalls.byKey(
-                alterations,
-                step -> ConfigCalls.topic(step.topic()),
-                calls.configs().alter(ops, WriteMode.APPLY)));
+        failures.putAll(alter(calls, only(TopicStep.AlterConfigs.class, steps), WriteMode.APPLY));
 
         List<TopicStep.GrowPartitions> growths = only(TopicStep.GrowPartitions.class, steps);
         Map<String, NewPartitions> partitions = new LinkedHashMap<>();
@@ -43,6 +37,14 @@ final class TopicWrites {
 
         failures.putAll(creation.create(only(TopicStep.Create.class, steps)));
         return failures;
+    }
+
+    static Map<TopicStep.AlterConfigs, KafkaException> alter(
+            AdminCalls calls, List<TopicStep.AlterConfigs> steps, WriteMode mode) {
+        Map<ConfigResource, List<AlterConfigOp>> ops = new LinkedHashMap<>();
+        steps.forEach(step -> ops.put(ConfigCalls.topic(step.topic()), operations(step)));
+        return AdminCalls.byKey(
+                steps, step -> ConfigCalls.topic(step.topic()), calls.configs().alter(ops, mode));
     }
 
     /** Whether a topic's own configs are as these operations leave them. */
@@ -69,7 +71,7 @@ final class TopicWrites {
         return operations;
     }
 
-    private static <S extends TopicStep> List<S> only(Class<S> kind, List<TopicStep> steps) {
+    static <S extends TopicStep> List<S> only(Class<S> kind, List<TopicStep> steps) {
         return steps.stream().filter(kind::isInstance).map(kind::cast).toList();
     }
 }

@@ -3,6 +3,7 @@ package io.quorate.access.apply;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.policy.apply.PoliciesOnBrokers;
 import io.quorate.Quorate;
 import io.quorate.access.AccessChanges;
 import io.quorate.access.AccessConsent;
@@ -166,6 +167,24 @@ class AccessReconcilerIT {
         assertThat(access.apply(new AccessChanges(changes.clusterId(), ofShop, List.of())))
                 .extracting(AccessStepResult::outcome)
                 .containsOnly(Outcome.DONE_BY_ANOTHER);
+    }
+
+    @Test
+    @Order(20)
+    void aPlanLeavesOutWhatBrokersWouldReject() {
+        new PoliciesOnBrokers(cluster).aPlanLeavesOutWhatBrokersWouldReject();
+    }
+
+    @Test
+    @Order(21)
+    void anOverrideIsJudgedByTheDefaultThatFollowsIt() {
+        new PoliciesOnBrokers(cluster).anOverrideIsJudgedByTheDefaultThatFollowsIt();
+    }
+
+    @Test
+    @Order(22)
+    void exportApplyAndPlanEndWithAnEmptyPlan() {
+        new PoliciesOnBrokers(cluster).exportApplyAndPlanEndWithAnEmptyPlan(20_261_226);
     }
 
     @Test

@@ -75,6 +75,22 @@ class KafkaTrapsIT {
     }
 
     @Test
+    void aPlanLeavesTheMutationQuotaToItsApplication() throws Exception {
+        // The burst is 11 partitions: after validating all 60, creation would have to wait for 49 s.
+        try (Admin admin = limited("frugal", 1)) {
+            var topics = Quorate.using(admin).topics();
+            long before = requests(cluster, "CreateTopics");
+
+            assertThat(topics.check(topics.observe(declared("frugal", 20, 3)), Mode.CREATE_MISSING).describe())
+                    .contains("20 to change", "to spare a possible mutation quota");
+
+            assertThat(requests(cluster, "CreateTopics") - before).isLessThanOrEqualTo(2);
+            CreateTopicsOptions once = new CreateTopicsOptions().validateOnly(true).retryOnQuotaViolation(false);
+            admin.createTopics(List.of(new NewTopic("frugal", 1, (short) 1)), once).all().get();
+        }
+    }
+
+    @Test
     void creationWaitsForTheMutationQuota() throws Exception {
         try (Admin admin = limited("many", 5)) {
             Quorate.using(admin)

@@ -136,7 +136,7 @@ public final class ValidateTopics implements Callable<Integer> {
             PolicyReconciler reconciler = PolicyReconciler.of(topics(admin), access(admin));
             if (isPlan) {
                 PolicyReport report = reconciler.observe(declared);
-                return show(reconciler.plan(report, chosen, taken).explain(report), report.isAsDeclared());
+                return show(reconciler.check(report, chosen, taken), report.isAsDeclared());
             }
             PolicyResult result = reconciler.apply(declared, chosen, taken);
             if (isJson || isDetailed) {

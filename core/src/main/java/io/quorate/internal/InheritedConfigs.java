@@ -1,0 +1,137 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.internal;
+
+import io.quorate.cluster.ClusterState;
+import io.quorate.cluster.ConfigSet;
+import io.quorate.cluster.Topic;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * The configs that a topic inherits from brokers, by their topic-level names. Each broker applies its own defaults, so there may be
+ * several answers.
+ *
+ * <p>They come from the brokers' configs, because the synonyms in a topic's description leave out {@code log.retention.hours}.
+ */
+public final class InheritedConfigs {
+    private static final String DEFAULT_OF = "default of ";
+
+    /** The broker configs behind each topic config, strongest first, as in Kafka's {@code ServerTopicConfigSynonyms}. */
+    private static final Map<String, List<String>> SYNONYMS = synonyms();
+
+    /** These have no broker config. */
+    private static final Set<String> OFF_UNLESS_SET =
+            Set.of("remote.storage.enable", "remote.log.copy.disable", "remote.log.delete.on.disable");
+
+    private final Set<Integer> brokers;
+    private final List<Map<String, String>> distinct;
+
+    public InheritedConfigs(ClusterState state) {
+        Map<Integer, ConfigSet> configs = state.brokerConfigs().orElse(Map.of());
+        this.brokers = configs.keySet();
+        this.distinct =
+                configs.values().stream().map(InheritedConfigs::of).distinct().toList();
+    }
+
+    private static Map<String, List<String>> synonyms() {
+        Map<String, List<String>> all = new HashMap<>();
+        for (String key : List.of(
+                "cleanup.policy",
+                "index.interval.bytes",
+                "local.retention.bytes",
+                "local.retention.ms",
+                "message.downconversion.enable",
+                "message.timestamp.after.max.ms",
+                "message.timestamp.before.max.ms",
+                "message.timestamp.difference.max.ms",
+                "message.timestamp.type",
+                "preallocate",
+                "retention.bytes",
+                "segment.bytes")) {
+            all.put(key, List.of("log." + key));
+        }
+        for (String key : List.of(
+                "compression.type",
+                "compression.gzip.level",
+                "compression.lz4.level",
+                "compression.zstd.level",
+                "min.insync.replicas",
+                "unclean.leader.election.enable")) {
+            all.put(key, List.of(key));
+        }
+        for (String key : List.of("delete.retention.ms", "max.compaction.lag.ms", "min.compaction.lag.ms")) {
+            all.put(key, List.of("log.cleaner." + key));
+        }
+        all.put("file.delete.delay.ms", List.of("log.segment.delete.delay.ms"));
+        all.put("flush.messages", List.of("log.flush.interval.messages"));
+        all.put("flush.ms", List.of("log.flush.interval.ms", "log.flush.scheduler.interval.ms"));
+        all.put("max.message.bytes", List.of("message.max.bytes"));
+        all.put("min.cleanable.dirty.ratio", List.of("log.cleaner.min.cleanable.ratio"));
+        all.put("retention.ms", List.of("log.retention.ms", "log.retention.minutes", "log.retention.hours"));
+        all.put("segment.index.bytes", List.of("log.index.size.max.bytes"));
+        all.put("segment.jitter.ms", List.of("log.roll.jitter.ms", "log.roll.jitter.hours"));
+        all.put("segment.ms", List.of("log.roll.ms", "log.roll.hours"));
+        return Map.copyOf(all);
+    }
+
+    /** The broker configs that topics inherit. */
+    public static Set<String> brokerKeys() {
+        return SYNONYMS.values().stream().flatMap(List::stream).collect(Collectors.toSet());
+    }
+
+    /** What topics inherit from a broker with these effective configs; a key that is missing is unknown. */
+    public static Map<String, String> of(ConfigSet broker) {
+        Map<String, String> values = new HashMap<>();
+        SYNONYMS.forEach((key, names) -> names.stream()
+                .flatMap(name -> broker.value(name).map(value -> converted(name, value)).stream())
+                .findFirst()
+                .ifPresent(value -> values.put(key, value)));
+        return values;
+    }
+
+    private static String converted(String name, String value) {
+        if (name.startsWith("log.retention.") && !name.endsWith(".bytes") && value.matches("-\\d+")) {
+            return "-1";
+        }
+        long unit = name.endsWith(".hours") ? 3_600_000 : name.endsWith(".minutes") ? 60_000 : 1;
+        return unit > 1 && value.matches("\\d{1,10}") ? String.valueOf(unit * Long.parseLong(value)) : value;
+    }
+
+    /** The different sets of defaults. An empty one stands for the brokers of the topic whose configs were not read. */
+    public List<Map<String, String>> alternatives(Topic topic) {
+        List<Map<String, String>> all = new ArrayList<>(distinct);
+        if (all.isEmpty() || topic.partitions().stream().anyMatch(one -> !brokers.containsAll(one.replicas()))) {
+            all.add(Map.of());
+        }
+        return all;
+    }
+
+    /** The value of a config without its override, given one of the {@link #alternatives}. */
+    public static Optional<String> afterRemoval(Map<String, String> defaults, String key) {
+        return OFF_UNLESS_SET.contains(key) ? Optional.of("false") : Optional.ofNullable(defaults.get(key));
+    }
+
+    /** The value of a config without its override, or all values if brokers differ; empty if one is unknown. */
+    public Optional<String> describe(Topic topic, String key) {
+        List<Optional<String>> values = alternatives(topic).stream()
+                .map(defaults -> afterRemoval(defaults, key))
+                .toList();
+        return values.stream().anyMatch(Optional::isEmpty)
+                ? Optional.empty()
+                : Optional.of(values.stream()
+                        .flatMap(Optional::stream)
+                        .distinct()
+                        .sorted()
+                        .collect(Collectors.joining(" or ")));
+    }
+
+    /** The name under which a step records the default that it was planned with. */
+    public static String defaultOf(String key) {
+        return DEFAULT_OF + key;
+    }
+}

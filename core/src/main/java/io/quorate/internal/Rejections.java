@@ -1,0 +1,17 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.internal;
+
+/** Marks the reason of a difference that a plan leaves out because brokers would reject its step, which is an error in the policy. */
+public final class Rejections {
+    private static final String PREFIX = "brokers would reject the change: ";
+
+    private Rejections() {}
+
+    public static String reason(String cause) {
+        return PREFIX + cause;
+    }
+
+    public static boolean isRejection(String reason) {
+        return reason.startsWith(PREFIX);
+    }
+}

@@ -1,0 +1,109 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.topic;
+
+import io.quorate.cluster.ClusterState;
+import io.quorate.cluster.ConfigSet;
+import io.quorate.cluster.ConfigValue;
+import io.quorate.cluster.Topic;
+import io.quorate.internal.InheritedConfigs;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+
+/** Works out the effective configs of one topic before and after some edits, on each broker, and has the difference judged. */
+final class ConfigEffects {
+    private final Topic topic;
+    private final Map<String, ConfigValue> seen;
+    private final InheritedConfigs inherited;
+
+    ConfigEffects(Topic topic, ClusterState state, InheritedConfigs inherited) {
+        ConfigSet configs = state.topicConfigs().orElse(Map.of()).get(topic.name());
+        this.topic = topic;
+        this.seen = configs == null ? Map.of() : configs.values();
+        this.inherited = inherited;
+    }
+
+    /**
+     * Returns the risks of each edit, if only those are made whose risks are all accepted. Leaving one out can make another one
+     * harmful, such as a short retention that was meant to come with {@code cleanup.policy=compact}, so the rest is judged again.
+     */
+    Map<TopicDrift, List<ConfigRisk>> judge(List<ConfigEdit> edits, Predicate<Risk> accepted) {
+        Map<TopicDrift, List<ConfigRisk>> risks = new HashMap<>();
+        List<ConfigEdit> made = new ArrayList<>(edits);
+        boolean dropped = true;
+        while (dropped) {
+            made.forEach(edit -> risks.put(edit.drift(), risks(edit, made, Set.of())));
+            dropped = made.removeIf(edit -> risks.getOrDefault(edit.drift(), List.of()).stream()
+                    .anyMatch(risk -> risk.risk() != Risk.SAFE && !accepted.test(risk.risk())));
+        }
+        return risks;
+    }
+
+    /** The values that must still hold when these edits are made, because their risks depend on them. */
+    Map<String, String> premises(List<ConfigEdit> edits) {
+        Map<String, String> values = new TreeMap<>();
+        for (ConfigEdit edit : edits) {
+            values.put(edit.key(), value(edit.key()));
+            if (edit.value().isEmpty()) {
+                inherited
+                        .describe(topic, edit.key())
+                        .ifPresent(value -> values.put(InheritedConfigs.defaultOf(edit.key()), value));
+            }
+            if (!risks(edit, edits, Set.of()).equals(risks(edit, edits, ConfigRisk.contextKeys()))) {
+                ConfigRisk.contextKeys().stream().filter(seen::containsKey).forEach(key -> values.put(key, value(key)));
+            }
+        }
+        return values;
+    }
+
+    private String value(String key) {
+        ConfigValue value = seen.get(key);
+        return value == null ? "" : value.value();
+    }
+
+    /** Other configs than the edited one count as unknown if they are {@code ignored}. */
+    private List<ConfigRisk> risks(ConfigEdit edit, List<ConfigEdit> all, Set<String> ignored) {
+        Map<Risk, ConfigRisk> risks = new LinkedHashMap<>();
+        boolean changes = false;
+        for (Map<String, String> defaults : inherited.alternatives(topic)) {
+            // The topic was described by one broker; another may give it other defaults.
+            for (Map<String, String> before : List.of(effective(Map.of()), effective(defaults))) {
+                before.keySet().removeIf(key -> ignored.contains(key) && !key.equals(edit.key()));
+                Map<String, String> after = new HashMap<>(before);
+                all.forEach(other -> apply(other, defaults, after));
+                apply(edit, defaults, after); // two patterns may declare different values
+                ConfigRisk.between(topic, edit.key(), before, after)
+                        .forEach(risk -> risks.putIfAbsent(risk.risk(), risk));
+                changes |= !new EffectiveConfigs(after).is(edit.key(), value(edit.key()));
+            }
+        }
+        if (changes && edit.value().isEmpty()) {
+            risks.put(Risk.UNKNOWN_OWNER, new ConfigRisk(Risk.UNKNOWN_OWNER, "somebody may have set it on purpose"));
+        }
+        if (risks.size() > 1) {
+            risks.remove(Risk.SAFE);
+        }
+        return List.copyOf(risks.values());
+    }
+
+    private Map<String, String> effective(Map<String, String> defaults) {
+        Map<String, String> values = new HashMap<>();
+        seen.forEach((key, value) -> values.put(
+                key,
+                value.source() == ConfigValue.Source.DYNAMIC_TOPIC
+                        ? value.value()
+                        : defaults.getOrDefault(key, value.value())));
+        return values;
+    }
+
+    private static void apply(ConfigEdit edit, Map<String, String> defaults, Map<String, String> configs) {
+        edit.value()
+                .or(() -> InheritedConfigs.afterRemoval(defaults, edit.key()))
+                .ifPresentOrElse(value -> configs.put(edit.key(), value), () -> configs.remove(edit.key()));
+    }
+}

@@ -1,0 +1,186 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.topic;
+
+import static io.quorate.topic.EffectiveConfigs.CLEANUP_POLICY;
+import static io.quorate.topic.EffectiveConfigs.REMOTE_STORAGE;
+import static io.quorate.topic.EffectiveConfigs.TIMESTAMP_TYPE;
+
+import io.quorate.cluster.Partition;
+import io.quorate.cluster.Topic;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * The risks of going from one effective configuration of a topic to another, config by config. An unknown value counts as the worst.
+ *
+ * <p>A limit has a risk only if it applies both before and after. If it only begins to apply, the risk belongs to the config that
+ * enables it.
+ */
+record ConfigRules(Topic topic, EffectiveConfigs before, EffectiveConfigs after) {
+    private static final Set<String> HARMLESS = Set.of(
+            "compression.type",
+            "compression.gzip.level",
+            "compression.lz4.level",
+            "compression.zstd.level",
+            "file.delete.delay.ms",
+            "flush.messages",
+            "flush.ms",
+            "index.interval.bytes",
+            "max.compaction.lag.ms",
+            "message.downconversion.enable",
+            "min.cleanable.dirty.ratio",
+            "preallocate",
+            "segment.bytes",
+            "segment.index.bytes",
+            "segment.jitter.ms",
+            "segment.ms",
+            "leader.replication.throttled.replicas",
+            "follower.replication.throttled.replicas");
+
+    /** Returns either one {@link Risk#SAFE} entry, or the risks, gravest first. */
+    List<ConfigRisk> of(String key) {
+        if (after.value(key).filter(value -> before.is(key, value)).isPresent()) {
+            return safe("the effective value stays the same");
+        }
+        if (HARMLESS.contains(key)) {
+            return safe("takes effect on segments and requests from now on");
+        }
+        return switch (key) {
+            case "retention.ms", "retention.bytes" ->
+                before.mayExpire() && after.mayExpire()
+                        ? retention(key, "records older or beyond the new limit are deleted at the next check")
+                        : safe("it has no effect unless cleanup.policy includes delete");
+            case "local.retention.ms", "local.retention.bytes" ->
+                after.mayBeTiered()
+                        ? retention(key, "brokers delete records beyond the new limit, and only the remote tier has them")
+                        : safe("it has no effect without tiered storage");
+            case "delete.retention.ms" -> compaction(key, "tombstones are deleted before slow consumers read them");
+            case "min.compaction.lag.ms" -> compaction(key, "compaction removes records that are kept today");
+            case "max.message.bytes" -> acceptance(key);
+            case "message.timestamp.difference.max.ms",
+                    "message.timestamp.before.max.ms",
+                    "message.timestamp.after.max.ms" ->
+                before.mayBe(TIMESTAMP_TYPE, "CreateTime") && after.mayBe(TIMESTAMP_TYPE, "CreateTime")
+                        ? acceptance(key)
+                        : safe("it has no effect with LogAppendTime");
+            case TIMESTAMP_TYPE ->
+                risk(Risk.PRODUCER_BREAK, "timestamps mean something else from now on, for retention and for readers");
+            case CLEANUP_POLICY -> cleanupPolicy();
+            case "min.insync.replicas" -> minInSyncReplicas(key);
+            case "unclean.leader.election.enable" -> uncleanElection(key);
+            case REMOTE_STORAGE -> remoteStorage();
+            case "remote.log.delete.on.disable", "remote.log.copy.disable" ->
+                before.mayBeTiered() || after.mayBeTiered()
+                        ? risk(Risk.DATA_LOSS, "decides whether what the remote tier holds is kept")
+                        : safe("it has no effect without tiered storage");
+            default -> risk(Risk.DATA_LOSS, "Quorate does not know this config, so it assumes the worst");
+        };
+    }
+
+    private List<ConfigRisk> retention(String key, String loss) {
+        return mayBeLower(key) ? risk(Risk.DATA_LOSS, loss) : safe("records are kept longer, on more disk");
+    }
+
+    private List<ConfigRisk> compaction(String key, String loss) {
+        return before.mayCompact() && after.mayCompact()
+                ? retention(key, loss)
+                : safe("it has no effect unless cleanup.policy includes compact");
+    }
+
+    private List<ConfigRisk> acceptance(String key) {
+        return mayBeLower(key)
+                ? risk(Risk.PRODUCER_BREAK, "records that are accepted today would be refused")
+                : safe("more records are accepted than today");
+    }
+
+    private List<ConfigRisk> cleanupPolicy() {
+        if (after.mayCompact() && !before.compacts()) {
+            return List.of(
+                    new ConfigRisk(Risk.DATA_LOSS, "compaction keeps only the latest record of each key"),
+                    new ConfigRisk(Risk.PRODUCER_BREAK, "records without a key are refused"));
+        }
+        return beginsToExpire() ? expiry() : safe("no record is deleted that is kept today");
+    }
+
+    private boolean beginsToExpire() {
+        return after.mayExpire() && !before.expires() && !after.retainsForever();
+    }
+
+    private static List<ConfigRisk> expiry() {
+        return risk(Risk.DATA_LOSS, "retention.ms and retention.bytes begin to apply, so old records are deleted");
+    }
+
+    private List<ConfigRisk> remoteStorage() {
+        if (!after.is(REMOTE_STORAGE, "true")) {
+            return risk(Risk.DATA_LOSS, "what only the remote tier holds is out of reach or deleted");
+        }
+        return after.is(CLEANUP_POLICY, "") && beginsToExpire()
+                ? expiry()
+                : safe("closed segments are copied to the remote tier");
+    }
+
+    /** The controller looks for partitions without a leader every five minutes, so the write itself loses what they had. */
+    private List<ConfigRisk> uncleanElection(String key) {
+        if (before.is(key, "true") || after.is(key, "false")) {
+            return safe("only in-sync replicas become leader");
+        }
+        List<ConfigRisk> risks = new ArrayList<>();
+        topic.partitions().stream()
+                .filter(Partition::isOffline)
+                .findFirst()
+                .ifPresent(waiting -> risks.add(new ConfigRisk(
+                        Risk.DATA_LOSS,
+                        "partition " + waiting.index()
+                                + " has no leader: any replica becomes it, and what that one lacks is"
+                                + " lost; bring back the replicas that were in sync last")));
+        risks.add(new ConfigRisk(
+                Risk.DURABILITY, "a replica that is behind may become leader and drop acknowledged records"));
+        return risks;
+    }
+
+    private List<ConfigRisk> minInSyncReplicas(String key) {
+        ConfigRisk fewer = new ConfigRisk(Risk.DURABILITY, "records are acknowledged by fewer replicas than today");
+        if (after.limit(key).isEmpty()) {
+            ConfigRisk more = new ConfigRisk(Risk.AVAILABILITY, "a higher value may stop writes");
+            return before.is(key, "1") ? List.of(more) : List.of(fewer, more);
+        }
+        return mayBeLower(key) ? List.of(fewer) : moreInSync(after.limit(key).getAsLong());
+    }
+
+    private List<ConfigRisk> moreInSync(long wanted) {
+        if (topic.replicaGap().isPresent()) {
+            return risk(Risk.AVAILABILITY, "the cluster does not report replica lists, so writes may stop");
+        }
+        for (Partition partition : topic.partitions()) {
+            if (wanted >= partition.targetReplicationFactor()) {
+                return risk(
+                        Risk.AVAILABILITY,
+                        "partition " + partition.index() + " has "
+                                + partition.targetReplicationFactor()
+                                + (partition.isReassigning() ? " target" : "")
+                                + " replicas: the loss of one would stop writes; raise the replication factor first");
+            }
+            // Not isUnderReplicated(): the ISR may count replicas that a reassignment is about to remove.
+            if (!partition.isFullyInSync()) {
+                return risk(
+                        Risk.AVAILABILITY,
+                        "partition " + partition.index() + " has ISR " + partition.isr()
+                                + ": writes would stop at once, or with the next loss; wait until it is full");
+            }
+        }
+        return safe("every ISR is full, and has one replica more");
+    }
+
+    private boolean mayBeLower(String key) {
+        return after.limit(key).orElse(0) < before.limit(key).orElse(EffectiveConfigs.UNLIMITED);
+    }
+
+    private static List<ConfigRisk> safe(String reason) {
+        return risk(Risk.SAFE, reason);
+    }
+
+    private static List<ConfigRisk> risk(Risk risk, String reason) {
+        return List.of(new ConfigRisk(risk, reason));
+    }
+}

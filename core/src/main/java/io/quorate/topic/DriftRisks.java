@@ -1,0 +1,107 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.topic;
+
+import io.quorate.cluster.ClusterState;
+import io.quorate.internal.InheritedConfigs;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/** All risks of each drift of a report. {@link TopicDrift#risk()} has room for only one, and does not see the other drifts. */
+final class DriftRisks {
+    private final ClusterState state;
+    private final InheritedConfigs inherited;
+    private final Map<TopicDrift, List<ConfigRisk>> ofConfigs = new HashMap<>();
+
+    DriftRisks(ClusterState state, List<TopicDrift> drifts) {
+        this.state = state;
+        this.inherited = new InheritedConfigs(state);
+        editsByTopic(drifts)
+                .forEach((topic, edits) -> ofConfigs.putAll(effects(topic).judge(edits, risk -> false)));
+    }
+
+    /** Only for topics that exist. */
+    Map<String, List<ConfigEdit>> editsByTopic(List<TopicDrift> drifts) {
+        return drifts.stream()
+                .flatMap(drift -> ConfigEdit.of(drift).stream())
+                .filter(edit -> state.topic(edit.drift().topic()).isPresent())
+                .collect(Collectors.groupingBy(edit -> edit.drift().topic(), TreeMap::new, Collectors.toList()));
+    }
+
+    ConfigEffects effects(String topic) {
+        return new ConfigEffects(state.topic(topic).orElseThrow(), state, inherited);
+    }
+
+    /** Gravest first. {@link Risk#SAFE} is never among others. */
+    List<Risk> of(TopicDrift drift) {
+        List<Risk> risks = new ArrayList<>();
+        ofConfigs.getOrDefault(drift, List.of()).forEach(risk -> risks.add(risk.risk()));
+        if (risks.isEmpty() || drift instanceof TopicDrift.Config) {
+            risks.add(drift.risk());
+        }
+        if (drift instanceof TopicDrift.TooFewPartitions && drift.isFixableOnline()) {
+            risks.add(Risk.ORDERING);
+            if (hasUnreadableConfigs(drift.topic())) {
+                risks.add(Risk.DATA_LOSS);
+            }
+        }
+        return inOrder(risks);
+    }
+
+    private boolean hasUnreadableConfigs(String topic) {
+        return !state.topicConfigs().orElse(Map.of()).containsKey(topic);
+    }
+
+    static List<Risk> inOrder(Collection<Risk> risks) {
+        List<Risk> real = risks.stream()
+                .filter(risk -> risk != Risk.SAFE)
+                .distinct()
+                .sorted(Comparator.comparing((Risk risk) -> risk != Risk.DATA_LOSS)
+                        .thenComparing(Comparator.naturalOrder()))
+                .toList();
+        return real.isEmpty() ? List.of(Risk.SAFE) : real;
+    }
+
+    /** The drift of a config with its gravest risk in the context of the others. */
+    TopicDrift judged(TopicDrift drift) {
+        List<ConfigRisk> found = ofConfigs.get(drift);
+        if (found == null || !(drift instanceof TopicDrift.Config config)) {
+            return drift;
+        }
+        List<Risk> risks = inOrder(found.stream().map(ConfigRisk::risk).toList());
+        String reason = found.stream().map(ConfigRisk::reason).collect(Collectors.joining("; "))
+                + (risks.size() == 1 ? "" : "; it needs consent to " + names(risks));
+        return new TopicDrift.Config(
+                config.topic(), config.key(), config.declared(), config.seen(), risks.get(0), reason);
+    }
+
+    /** What the drift's own description lacks to explain its risks; empty text, or a clause that begins with a semicolon. */
+    String detail(TopicDrift drift) {
+        if (drift instanceof TopicDrift.TooFewPartitions && hasUnreadableConfigs(drift.topic())) {
+            return "; its cleanup.policy could not be read, so it may be compacted";
+        }
+        if (!(drift instanceof TopicDrift.UndeclaredOverride override) || !ofConfigs.containsKey(drift)) {
+            return "";
+        }
+        return inherited
+                .describe(state.topic(drift.topic()).orElseThrow(), override.key())
+                .map(value -> "; without it, the brokers' default " + value + " applies")
+                .orElse(of(drift).size() == 1 ? "" : "; the default that applies without it is unknown (reading it needs DESCRIBE_CONFIGS on the"
+                        + " cluster, and all brokers of the topic online)");
+    }
+
+    /** The drift's description with its {@link #detail}, and its risks if there are several. */
+    String describe(TopicDrift drift) {
+        List<Risk> risks = of(drift);
+        return drift.describe() + detail(drift) + (risks.size() == 1 ? "" : "; the risks are " + names(risks));
+    }
+
+    static String names(List<Risk> risks) {
+        return risks.stream().map(Risk::name).collect(Collectors.joining(" and "));
+    }
+}

@@ -1,0 +1,71 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.topic;
+
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/**
+ * What Kafka does with a topic that has these configs. A key that is missing is unknown, so some questions have a "may" and a
+ * "certainly" form.
+ */
+record EffectiveConfigs(Map<String, String> values) {
+    static final String CLEANUP_POLICY = "cleanup.policy";
+    static final String REMOTE_STORAGE = "remote.storage.enable";
+    static final String TIMESTAMP_TYPE = "message.timestamp.type";
+    static final long UNLIMITED = Long.MAX_VALUE;
+
+    private static final String LOCAL = "local.";
+
+    Optional<String> value(String key) {
+        return Optional.ofNullable(values.get(key)).map(String::trim);
+    }
+
+    boolean mayBe(String key, String value) {
+        return value(key).map(found -> ConfigType.same(key, found, value)).orElse(true);
+    }
+
+    boolean is(String key, String value) {
+        return values.containsKey(key) && mayBe(key, value);
+    }
+
+    boolean compacts() {
+        return value(CLEANUP_POLICY).filter(policy -> policy.contains("compact")).isPresent();
+    }
+
+    boolean mayCompact() {
+        return compacts() || !values.containsKey(CLEANUP_POLICY);
+    }
+
+    /** Whether retention applies. With an empty policy, the remote tier still enforces it. */
+    boolean expires() {
+        return value(CLEANUP_POLICY).filter(policy -> policy.contains("delete")).isPresent()
+                || (is(CLEANUP_POLICY, "") && is(REMOTE_STORAGE, "true"));
+    }
+
+    boolean mayExpire() {
+        return expires() || !values.containsKey(CLEANUP_POLICY) || (is(CLEANUP_POLICY, "") && mayBeTiered());
+    }
+
+    boolean mayBeTiered() {
+        return mayBe(REMOTE_STORAGE, "true");
+    }
+
+    boolean retainsForever() {
+        return limit("retention.ms").orElse(0) == UNLIMITED
+                && limit("retention.bytes").orElse(0) == UNLIMITED;
+    }
+
+    /** A negative value means no limit, except that -2 in {@code local.retention.*} means the limit of the whole log. */
+    OptionalLong limit(String key) {
+        try {
+            long number = Long.parseLong(value(key).orElse(""));
+            if (number == -2 && key.startsWith(LOCAL)) {
+                return limit(key.substring(LOCAL.length()));
+            }
+            return OptionalLong.of(number < 0 ? UNLIMITED : number);
+        } catch (NumberFormatException e) {
+            return OptionalLong.empty();
+        }
+    }
+}

@@ -1,0 +1,182 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.topic;
+
+import io.quorate.cluster.ClusterState;
+import io.quorate.cluster.ConfigSet;
+import io.quorate.cluster.ConfigValue;
+import io.quorate.cluster.Topic;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/** What Apache Kafka rejects in a step, after its {@code LogConfig}. A rule of newer releases applies only if the cluster is known to be as new. */
+final class KafkaLimits {
+    /** The first {@code metadata.version} of Kafka 4.1. */
+    private static final int KAFKA_4_1 = 26;
+
+    private static final Set<String> GONE_BY_4_1 =
+            Set.of("message.downconversion.enable", "message.format.version", "message.timestamp.difference.max.ms");
+    private static final Map<String, List<String>> WORDS = Map.of(
+            "cleanup.policy", List.of("delete", "compact"),
+            "compression.type", List.of("producer", "uncompressed", "gzip", "snappy", "lz4", "zstd"),
+            "message.timestamp.type", List.of("CreateTime", "LogAppendTime"));
+
+    private final ClusterState state;
+    private final boolean isRecent;
+
+    KafkaLimits(ClusterState state) {
+        this.state = state;
+        this.isRecent = state.features()
+                        .value()
+                        .map(features -> features.level("metadata.version").orElse(0))
+                        .orElse(0)
+                >= KAFKA_4_1;
+    }
+
+    Optional<String> rejection(TopicStep step) {
+        List<String> problems = new ArrayList<>();
+        if (step instanceof TopicStep.Create creation) {
+            replicas(creation.replicationFactor()).ifPresent(problems::add);
+            problems.addAll(configs(creation.configs(), creation.configs()));
+        } else if (step instanceof TopicStep.GrowPartitions) {
+            state.topic(step.topic())
+                    .map(KafkaLimits::replicationFactor)
+                    .flatMap(this::replicas)
+                    .ifPresent(problems::add);
+        } else if (step instanceof TopicStep.AlterConfigs alteration) {
+            Map<String, String> overrides = overrides(step.topic());
+            boolean wasTiered = new EffectiveConfigs(overrides).is(EffectiveConfigs.REMOTE_STORAGE, "true");
+            overrides.keySet().removeAll(alteration.removed());
+            overrides.putAll(alteration.set());
+            problems.addAll(configs(alteration.set(), overrides));
+            EffectiveConfigs after = new EffectiveConfigs(overrides);
+            if (wasTiered
+                    && !after.is(EffectiveConfigs.REMOTE_STORAGE, "true")
+                    && !after.is("remote.log.delete.on.disable", "true")) {
+                problems.add("disabling tiered storage needs remote.log.delete.on.disable=true");
+            }
+        }
+        return problems.isEmpty() ? Optional.empty() : Optional.of(String.join("; ", problems));
+    }
+
+    private static int replicationFactor(Topic topic) {
+        return topic.targetReplicationFactor(0);
+    }
+
+    /** The controller also places replicas on stopped brokers, which clients cannot list before Kafka 4.0. */
+    private Optional<String> replicas(int factor) {
+        int brokers = state.brokers().orElse(List.of()).size();
+        return state.brokers().isComplete() && factor > brokers
+                ? Optional.of("replication factor " + factor + " needs " + factor + " brokers, found " + brokers)
+                : Optional.empty();
+    }
+
+    private Map<String, String> overrides(String topic) {
+        Map<String, String> values = new TreeMap<>();
+        state.topicConfigs()
+                .orElse(Map.of())
+                .getOrDefault(topic, new ConfigSet(Map.of()))
+                .values()
+                .forEach((key, value) -> {
+                    if (value.source() == ConfigValue.Source.DYNAMIC_TOPIC) {
+                        values.put(key, value.value());
+                    }
+                });
+        return values;
+    }
+
+    private List<String> configs(Map<String, String> written, Map<String, String> overrides) {
+        List<String> problems = new ArrayList<>();
+        new TreeMap<>(written).forEach((key, value) -> name(key)
+                .or(() -> ConfigType.problem(key, value))
+                .or(() -> word(key, value.trim()))
+                .or(() -> range(key, value.trim()))
+                .ifPresent(problems::add));
+        EffectiveConfigs all = new EffectiveConfigs(overrides);
+        atMost(all, "min.compaction.lag.ms", "max.compaction.lag.ms").ifPresent(problems::add);
+        if (all.is(EffectiveConfigs.REMOTE_STORAGE, "true")) {
+            if (all.compacts()) {
+                problems.add("a topic with tiered storage cannot be compacted");
+            }
+            atMost(all, "local.retention.ms", "retention.ms").ifPresent(problems::add);
+            atMost(all, "local.retention.bytes", "retention.bytes").ifPresent(problems::add);
+        }
+        return problems;
+    }
+
+    private static Optional<String> atMost(EffectiveConfigs configs, String key, String bound) {
+        return configs.limit(key).orElse(0) > configs.limit(bound).orElse(EffectiveConfigs.UNLIMITED)
+                ? Optional.of(key + " must not exceed " + bound)
+                : Optional.empty();
+    }
+
+    /** A name that is far from all known ones may belong to a vendor or a later release. */
+    private Optional<String> name(String key) {
+        if (isRecent && GONE_BY_4_1.contains(key)) {
+            return Optional.of(key + " was removed in Kafka 4");
+        }
+        return ConfigType.knownKeys().contains(key)
+                ? Optional.empty()
+                : TopicKeys.nearest(key).map(near -> "unknown config " + key + "; did you mean " + near + "?");
+    }
+
+    private static Optional<String> word(String key, String value) {
+        List<String> words = WORDS.get(key);
+        Stream<String> given = ConfigType.of(key) == ConfigType.SET
+                ? Stream.of(value.split(",")).map(String::trim).filter(word -> !word.isEmpty())
+                : Stream.of(value);
+        return words == null || given.allMatch(words::contains)
+                ? Optional.empty()
+                : Optional.of(key + " must be one of " + words + ", not '" + value + "'");
+    }
+
+    private Optional<String> range(String key, String value) {
+        if (ConfigType.of(key) == ConfigType.DECIMAL) {
+            double ratio = Double.parseDouble(value);
+            return ratio < 0 || ratio > 1 ? Optional.of(key + " must be from 0 to 1, not " + value) : Optional.empty();
+        }
+        if (ConfigType.of(key) != ConfigType.INTEGER) {
+            return Optional.empty();
+        }
+        long number = Long.parseLong(value);
+        if (number < minimum(key) || (number == 0 && key.equals("compression.gzip.level"))) {
+            return Optional.of(key + " must be at least " + (number == 0 ? Math.max(1, minimum(key)) : minimum(key))
+                    + ", not " + value);
+        }
+        return number > maximum(key)
+                ? Optional.of(key + " must be at most " + maximum(key) + ", not " + value)
+                : Optional.empty();
+    }
+
+    private long minimum(String key) {
+        return switch (key) {
+            case "retention.bytes" -> Long.MIN_VALUE;
+            case "compression.zstd.level" -> -131_072;
+            case "local.retention.ms", "local.retention.bytes" -> -2;
+            case "retention.ms", "compression.gzip.level" -> -1;
+            case "segment.ms", "max.compaction.lag.ms", "min.insync.replicas", "compression.lz4.level" -> 1;
+            case "flush.messages" -> isRecent ? 1 : 0;
+            case "segment.index.bytes" -> isRecent ? 4 : 0;
+            case "segment.bytes" -> isRecent ? 1024 * 1024 : 14;
+            default -> 0;
+        };
+    }
+
+    private static long maximum(String key) {
+        return switch (key) {
+            case "compression.gzip.level" -> 9;
+            case "compression.lz4.level" -> 17;
+            case "compression.zstd.level" -> 22;
+            case "segment.bytes",
+                    "segment.index.bytes",
+                    "index.interval.bytes",
+                    "max.message.bytes",
+                    "min.insync.replicas" -> Integer.MAX_VALUE;
+            default -> Long.MAX_VALUE;
+        };
+    }
+}

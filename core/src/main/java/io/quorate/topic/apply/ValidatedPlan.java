@@ -1,0 +1,174 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.topic.apply;
+
+import io.quorate.internal.admin.AdminErrors;
+import io.quorate.internal.Rejections;
+import io.quorate.internal.admin.AdminCalls;
+import io.quorate.internal.admin.WriteMode;
+import io.quorate.topic.PlanReport;
+import io.quorate.topic.TopicChanges;
+import io.quorate.topic.TopicDrift;
+import io.quorate.topic.TopicReport;
+import io.quorate.topic.TopicStep;
+import io.quorate.topic.TopicStep.AlterConfigs;
+import io.quorate.topic.TopicStep.Create;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.KafkaException;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A plan without the steps that brokers would reject. Applying does not validate first: the write itself gets the same answer.
+ *
+ * <p>The controller charges each partition of a {@code validateOnly} request to the mutation quota. So unless the cluster is known to
+ * have no such quota, one topic with one partition stands for all with the same replication factor and configs. Added partitions are
+ * checked only locally, and nothing waits for a quota.
+ */
+final class ValidatedPlan {
+    private static final String MUTATION_RATE = "controller_mutation_rate";
+    private static final String SAMPLED =
+            "brokers validated only its configs and replication factor, to spare a possible mutation quota";
+
+    private final AdminCalls calls;
+    private final TopicReport report;
+    private final TopicChanges planned;
+    private final Map<TopicStep, String> rejections = new HashMap<>();
+    private final Map<TopicStep, String> unconfirmed = new LinkedHashMap<>();
+
+    private ValidatedPlan(AdminCalls calls, TopicReport report, TopicChanges planned) {
+        this.calls = calls.withQuotaWait(Duration.ZERO);
+        this.report = report;
+        this.planned = planned;
+    }
+
+    static ValidatedPlan of(AdminCalls calls, TopicReport report, TopicChanges planned) {
+        ValidatedPlan plan = new ValidatedPlan(calls, report, planned);
+        plan.validate();
+        return plan;
+    }
+
+    private void validate() {
+        List<TopicStep> steps = planned.steps();
+        TopicWrites.only(TopicStep.GrowPartitions.class, steps)
+                .forEach(step -> report.rejection(step).ifPresent(cause -> rejections.put(step, cause)));
+        TopicWrites.alter(calls, TopicWrites.only(AlterConfigs.class, steps), WriteMode.VALIDATE_ONLY)
+                .forEach(this::failed);
+        List<Create> creations = TopicWrites.only(Create.class, steps);
+        if (!creations.isEmpty()) {
+            TopicCreation creation = new TopicCreation(calls, report.state(), WriteMode.VALIDATE_ONLY);
+            creation.create(mayHaveMutationQuota() ? sample(creation, creations) : creations)
+                    .forEach(this::failed);
+        }
+    }
+
+    private boolean mayHaveMutationQuota() {
+        return calls.withoutRetries()
+                .access()
+                .quotas()
+                .map(quotas -> quotas.values().stream().anyMatch(limits -> limits.containsKey(MUTATION_RATE)))
+                .observed("quotas")
+                .orElse(true);
+    }
+
+    /**
+     * Returns the steps whose sample was rejected, which may be due to its name or its one partition. They must be validated as they
+     * are, and a rejection is not charged.
+     */
+    private List<Create> sample(TopicCreation creation, List<Create> steps) {
+        Map<Create, List<Create>> bySample = new LinkedHashMap<>();
+        steps.stream()
+                .collect(Collectors.groupingBy(
+                        step -> Map.entry(step.replicationFactor(), step.configs()),
+                        LinkedHashMap::new,
+                        Collectors.toList()))
+                .forEach((shape, alike) ->
+                        bySample.put(new Create(alike.get(0).topic(), 1, shape.getKey(), shape.getValue()), alike));
+        Map<TopicStep, KafkaException> errors = creation.create(List.copyOf(bySample.keySet()));
+        List<Create> open = new ArrayList<>();
+        bySample.forEach((sample, alike) -> {
+            KafkaException error = errors.get(sample);
+            if (error == null) {
+                alike.stream()
+                        .filter(step -> !step.equals(sample))
+                        .forEach(step -> unconfirmed.put(step, SAMPLED));
+            } else if (isRejection(error)) {
+                open.addAll(alike);
+            } else {
+                alike.forEach(step -> failed(step, error));
+            }
+        });
+        return open;
+    }
+
+    /** The brokers' answer counts. Apache Kafka's rules decide only without one, because a managed service may accept more. */
+    private void failed(TopicStep step, KafkaException error) {
+        if (isRejection(error)) {
+            rejections.put(step, AdminErrors.reason(error));
+        } else {
+            report.rejection(step)
+                    .ifPresentOrElse(
+                            cause -> rejections.put(step, cause),
+                            () -> unconfirmed.put(step, "not validated by brokers: " + AdminErrors.reason(error)));
+        }
+    }
+
+    /** Whether the error is about the step, not about the caller or the moment. */
+    private static boolean isRejection(KafkaException error) {
+        return AdminErrors.classify(error) == AdminErrors.Kind.REJECTED && !AdminErrors.isUnknownServerError(error);
+    }
+
+    /** The plan, with a warning in the log if brokers have not confirmed a step. */
+    TopicChanges changes() {
+        unconfirmed.entrySet().stream().findFirst().ifPresent(first -> LoggerFactory.getLogger(TopicReconciler.class)
+                .warn(
+                        "Brokers have not confirmed {} planned steps. For topic {}: {}",
+                        unconfirmed.size(),
+                        first.getKey().topic(),
+                        first.getValue()));
+        return accepted();
+    }
+
+    /** The plan, in which each step that brokers have not confirmed says so. */
+    PlanReport explain() {
+        Map<TopicStep, PlanReport.Decision> notes = new HashMap<>();
+        unconfirmed.forEach((step, note) -> notes.put(step, new PlanReport.Decision(PlanReport.Status.PLANNED, note)));
+        return accepted().explain(report, notes);
+    }
+
+    private TopicChanges accepted() {
+        Set<TopicDrift> stay = new HashSet<>();
+        planned.leftOut().forEach(left -> stay.add(left.drift()));
+        Map<String, List<TopicDrift>> toRemove = report.violations().stream()
+                .filter(drift -> !stay.contains(drift))
+                .collect(Collectors.groupingBy(TopicDrift::topic));
+        List<TopicStep> steps = new ArrayList<>();
+        List<TopicChanges.LeftOut> leftOut = new ArrayList<>(planned.leftOut());
+        for (TopicStep step : planned.steps()) {
+            String reason = rejections.get(step);
+            if (reason == null) {
+                steps.add(step);
+            } else {
+                toRemove.getOrDefault(step.topic(), List.of()).stream()
+                        .filter(drift -> removes(step, drift))
+                        .forEach(drift -> leftOut.add(new TopicChanges.LeftOut(drift, Rejections.reason(reason))));
+            }
+        }
+        return new TopicChanges(planned.clusterId(), steps, leftOut);
+    }
+
+    private static boolean removes(TopicStep step, TopicDrift drift) {
+        if (step instanceof AlterConfigs) {
+            return drift instanceof TopicDrift.Config
+                    || drift instanceof TopicDrift.Inherited
+                    || drift instanceof TopicDrift.UndeclaredOverride;
+        }
+        return step instanceof Create ? drift instanceof TopicDrift.Missing : drift instanceof TopicDrift.TooFewPartitions;
+    }
+}

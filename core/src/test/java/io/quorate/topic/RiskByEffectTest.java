@@ -1,0 +1,142 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.topic;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.cluster.ConfigValue;
+import io.quorate.cluster.Gap;
+import io.quorate.internal.Rejections;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class RiskByEffectTest {
+    private static final Map<String, String> WEEK = Map.of("log.retention.hours", "168");
+
+    @Test
+    void removingAnOverrideNeedsConsentToWhatTheDefaultDoes() {
+        TopicReport report = exact(retaining(-1).brokerConfigs(WEEK, Seen.ALL));
+
+        TopicChanges changes = plan(report, Risk.UNKNOWN_OWNER);
+
+        assertThat(changes.steps()).isEmpty();
+        assertThat(changes.describe()).contains("no consent to DATA_LOSS for", "default 604800000 applies");
+        assertThat(changes.explain(report).describe())
+                .contains("default 604800000 applies; the risks are DATA_LOSS and UNKNOWN_OWNER [DATA_LOSS]");
+        assertThat(plan(report, Risk.DATA_LOSS).steps()).isEmpty();
+        assertThat(plan(report, Risk.DATA_LOSS, Risk.UNKNOWN_OWNER).describe())
+                .isEqualTo("will topic a: remove retention.ms (-1 -> 604800000)");
+    }
+
+    @Test
+    void aDefaultThatOneBrokerDoesNotTellCountsAsTheWorst() {
+        assertThat(plan(exact(retaining(1000).brokerConfigs(WEEK, Seen.ALL)), Risk.UNKNOWN_OWNER)
+                        .steps())
+                .hasSize(1);
+        for (Seen seen : List.of(retaining(1000), retaining(1000).brokerConfigs(WEEK, List.of(1, 2)))) {
+            assertThat(plan(exact(seen), Risk.UNKNOWN_OWNER).describe())
+                    .contains("no consent to DATA_LOSS", "is unknown", "DESCRIBE_CONFIGS on the cluster");
+        }
+    }
+
+    @Test
+    void anOverrideThatEqualsTheDefaultIsRemovedWithoutConsent() {
+        TopicReport report = exact(retaining(604_800_000).brokerConfigs(WEEK, Seen.ALL));
+
+        assertThat(report.plan(Mode.RECONCILE_SAFE, Set.of()).explain(report).describe())
+                .contains("will remove retention.ms [SAFE]");
+    }
+
+    @Test
+    void aShortRetentionIsNotSetWithoutTheCompactionThatMakesItHarmless() {
+        TopicReport report = TopicValidationTest.report(
+                retaining(-1).state(),
+                TopicPolicy.named("a").cleanupPolicy("compact").config("retention.ms", "1000"));
+
+        assertThat(report.violations()).extracting(TopicDrift::risk).containsOnly(Risk.DATA_LOSS);
+        assertThat(report.describe()).contains("it needs consent to DATA_LOSS and PRODUCER_BREAK");
+        assertThat(plan(report, Risk.PRODUCER_BREAK).steps()).isEmpty();
+    }
+
+    @Test
+    void aStepRemembersTheConfigThatMakesItHarmless() {
+        Map<String, ConfigValue> compacted =
+                Map.of("cleanup.policy", Seen.set("compact"), "retention.ms", Seen.inherited(-1));
+        TopicReport report = TopicValidationTest.report(
+                new Seen().topic("a", 1, compacted).state(), TopicPolicy.named("a").config("retention.ms", "1000"));
+
+        TopicStep step = report.plan(Mode.RECONCILE_SAFE, Set.of()).steps().get(0);
+
+        assertThat(((TopicStep.AlterConfigs) step).before())
+                .isEqualTo(Map.of("cleanup.policy", "compact", "retention.ms", "-1"));
+    }
+
+    @Test
+    void whatOnePatternDeclaresIsNotRemovedForAnother() {
+        TopicReport report = TopicValidationTest.report(
+                retaining(-1).state(),
+                TopicPolicy.matching("a").config("retention.ms", "-1"),
+                TopicPolicy.matching("a.*").exact());
+
+        assertThat(report.violations()).isEmpty();
+    }
+
+    @Test
+    void growingATopicThatIsOrMayBeCompactedNeedsBothConsents() {
+        Seen compacted = new Seen().topic("a", 1, Map.of("cleanup.policy", Seen.set("compact")));
+        for (Seen seen : List.of(compacted, retaining(-1).unreadableConfigs("a", Gap.Kind.DENIED))) {
+            TopicReport report = TopicValidationTest.report(
+                    seen.state(), TopicPolicy.named("a").partitions(2));
+
+            assertThat(plan(report, Risk.DATA_LOSS).steps()).isEmpty();
+            assertThat(plan(report, Risk.ORDERING).steps()).isEmpty();
+            assertThat(plan(report, Risk.DATA_LOSS, Risk.ORDERING).steps()).hasSize(1);
+        }
+    }
+
+    @Test
+    void aStepThatBrokersWouldRejectFailsTheCheck() {
+        TopicReport report = TopicValidationTest.report(
+                new Seen().state(), TopicPolicy.named("a").partitions(1));
+        TopicChanges.LeftOut left = new TopicChanges.LeftOut(report.drifts().get(0), Rejections.reason("no"));
+
+        PlanReport plan = new TopicChanges("here", List.of(), List.of(left)).explain(report);
+
+        assertThat(plan.exitCode()).isEqualTo(1);
+        assertThat(plan.describe()).contains("FAILED: brokers would reject the change: no [IMPOSSIBLE]");
+    }
+
+    @Test
+    void compactionSettingsOfATopicThatIsNotCompactedDoNotStopAnApplication() {
+        TopicPolicies policies = TopicPolicies.builder()
+                .topic(TopicPolicy.named("a")
+                        .cleanupPolicy("delete")
+                        .config("min.compaction.lag.ms", "1000")
+                        .build())
+                .build();
+        Map<String, ConfigValue> found =
+                Map.of("cleanup.policy", Seen.set("delete"), "min.compaction.lag.ms", Seen.inherited(0));
+
+        assertThat(policies.validate(new Seen().topic("a", 1, found).state()).violations())
+                .hasSize(1)
+                .noneMatch(policies::isHarmful);
+    }
+
+    private static Seen retaining(long millis) {
+        return new Seen()
+                .topic("a", 1, Map.of("retention.ms", Seen.set(millis), "cleanup.policy", Seen.inherited("delete")));
+    }
+
+    private static TopicReport exact(Seen seen) {
+        return TopicValidationTest.report(seen.state(), TopicPolicy.named("a").exact());
+    }
+
+    private static TopicChanges plan(TopicReport report, Risk... consents) {
+        return report.plan(
+                Mode.RECONCILE,
+                Stream.of(consents).map(risk -> new TopicConsent("a", risk)).collect(Collectors.toSet()));
+    }
+}
