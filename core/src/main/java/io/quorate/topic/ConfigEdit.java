@@ -19,8 +19,8 @@ record ConfigEdit(TopicDrift drift, String key, Optional<String> value) {
             return Optional.of(new ConfigEdit(drift, config.key(), Optional.of(config.declared())));
         }
         if (drift instanceof TopicDrift.Inherited pinned) {
-            return Optional.of(
-                    new ConfigEdit(drift, pinned.key(), Optional.of(pinned.seen().value())));
+            return Optional.of(new ConfigEdit(
+                    drift, pinned.key(), Optional.of(pinned.seen().value())));
         }
         return drift instanceof TopicDrift.UndeclaredOverride override
                 ? Optional.of(new ConfigEdit(drift, override.key(), Optional.empty()))

@@ -53,7 +53,8 @@ record ConfigRules(Topic topic, EffectiveConfigs before, EffectiveConfigs after)
                         : safe("it has no effect unless cleanup.policy includes delete");
             case "local.retention.ms", "local.retention.bytes" ->
                 after.mayBeTiered()
-                        ? retention(key, "brokers delete records beyond the new limit, and only the remote tier has them")
+                        ? retention(
+                                key, "brokers delete records beyond the new limit, and only the remote tier has them")
                         : safe("it has no effect without tiered storage");
             case "delete.retention.ms" -> compaction(key, "tombstones are deleted before slow consumers read them");
             case "min.compaction.lag.ms" -> compaction(key, "compaction removes records that are kept today");

@@ -91,8 +91,11 @@ final class DriftRisks {
         return inherited
                 .describe(state.topic(drift.topic()).orElseThrow(), override.key())
                 .map(value -> "; without it, the brokers' default " + value + " applies")
-                .orElse(of(drift).size() == 1 ? "" : "; the default that applies without it is unknown (reading it needs DESCRIBE_CONFIGS on the"
-                        + " cluster, and all brokers of the topic online)");
+                .orElse(
+                        of(drift).size() == 1
+                                ? ""
+                                : "; the default that applies without it is unknown (reading it needs DESCRIBE_CONFIGS on the"
+                                        + " cluster, and all brokers of the topic online)");
     }
 
     /** The drift's description with its {@link #detail}, and its risks if there are several. */

@@ -30,7 +30,9 @@ record EffectiveConfigs(Map<String, String> values) {
     }
 
     boolean compacts() {
-        return value(CLEANUP_POLICY).filter(policy -> policy.contains("compact")).isPresent();
+        return value(CLEANUP_POLICY)
+                .filter(policy -> policy.contains("compact"))
+                .isPresent();
     }
 
     boolean mayCompact() {

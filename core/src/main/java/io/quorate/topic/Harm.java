@@ -38,8 +38,7 @@ final class Harm {
             return replicas.partitions().firstKey() < replicas.declared();
         }
         if (drift instanceof TopicDrift.Config config) {
-            boolean withoutEffect =
-                    config.key().startsWith("retention.")
+            boolean withoutEffect = config.key().startsWith("retention.")
                     ? policies.stream().anyMatch(policy -> declares(policy, "compact"))
                     : OF_COMPACTION.contains(config.key())
                             && policies.stream().anyMatch(policy -> declares(policy, "delete"));

@@ -159,7 +159,10 @@ public record TopicReport(ClusterState state, List<TopicDrift> drifts, int compa
         byTopic.forEach((topic, ofTopic) -> {
             text.append("\n").append(topic);
             ofTopic.forEach(drift -> text.append("\n  ")
-                    .append(drift.severity() == TopicDrift.Severity.REMARK ? "remark" : risks.of(drift).get(0))
+                    .append(
+                            drift.severity() == TopicDrift.Severity.REMARK
+                                    ? "remark"
+                                    : risks.of(drift).get(0))
                     .append(": ")
                     .append(risks.describe(drift))
                     .append("\n    -> ")

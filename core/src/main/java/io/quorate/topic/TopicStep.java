@@ -146,8 +146,10 @@ public sealed interface TopicStep {
                     .append(" -> ")
                     .append(value)
                     .append(','));
-            new TreeSet<>(removed)
-                    .forEach(key -> text.append(" remove ").append(key).append(inherits(key)).append(','));
+            new TreeSet<>(removed).forEach(key -> text.append(" remove ")
+                    .append(key)
+                    .append(inherits(key))
+                    .append(','));
             return text.substring(0, text.length() - 1);
         }
 

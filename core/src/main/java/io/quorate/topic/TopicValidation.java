@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.topic;
 
-import java.util.HashSet;
 import io.quorate.availability.ElrImpact;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.ConfigSet;
@@ -10,6 +9,7 @@ import io.quorate.cluster.Gap;
 import io.quorate.cluster.Topic;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -2,6 +2,7 @@
 package io.quorate.policy;
 
 import io.quorate.backup.QuotaBackup;
+import io.quorate.topic.Risk;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -11,6 +12,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
@@ -38,7 +40,8 @@ public record RandomCluster(List<NewTopic> topics, List<AclBinding> acls, List<Q
         Set<AclBinding> acls = new LinkedHashSet<>();
         Map<Map<String, Optional<String>>, QuotaBackup> quotas = new LinkedHashMap<>();
         for (int index = 0; index < size; index++) {
-            topics.add(new NewTopic(prefix + pick(random, List.of(".", "-", "_")) + index, 1 + random.nextInt(3), (short) 1)
+            topics.add(new NewTopic(
+                            prefix + pick(random, List.of(".", "-", "_")) + index, 1 + random.nextInt(3), (short) 1)
                     .configs(some(random, CONFIGS)));
             for (int more = random.nextInt(5); more > 0; more--) {
                 acls.add(acl(random, prefix));
@@ -106,13 +109,11 @@ public record RandomCluster(List<NewTopic> topics, List<AclBinding> acls, List<Q
     /** Consent to every risk, for every subject of the report. */
     public static PolicyConsents allConsents(PolicyReport report) {
         List<String> consents = new ArrayList<>();
-        List<String> subjects = new ArrayList<>();
-        report.topics().drifts().forEach(drift -> subjects.add(drift.topic()));
-        report.access().drifts().forEach(drift -> subjects.add(drift.subject()));
-        for (String risk :
-                List.of("ORDERING", "DATA_LOSS", "DURABILITY", "AVAILABILITY", "PRODUCER_BREAK", "UNKNOWN_OWNER")) {
-            subjects.forEach(subject -> consents.add(subject + "=" + risk));
-        }
+        report.topics().drifts().forEach(drift -> Stream.of(Risk.values())
+                .filter(Risk::canBeConsentedTo)
+                .forEach(risk -> consents.add(drift.topic() + "=" + risk)));
+        report.access().drifts().forEach(drift -> Stream.of(Risk.AVAILABILITY, Risk.UNKNOWN_OWNER)
+                .forEach(risk -> consents.add(drift.subject() + "=" + risk)));
         return PolicyConsents.parse(consents);
     }
 }

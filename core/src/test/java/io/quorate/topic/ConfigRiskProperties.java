@@ -79,7 +79,9 @@ class ConfigRiskProperties {
         boolean isTiered = "true".equals(after.get("remote.storage.enable"));
         boolean isHarmless = !isTiered && some.effects(after).isEmpty();
         if (isHarmless) {
-            assertThat(some.plan(Mode.RECONCILE_SAFE, Set.of())).as(some.toString()).isEqualTo(all);
+            assertThat(some.plan(Mode.RECONCILE_SAFE, Set.of()))
+                    .as(some.toString())
+                    .isEqualTo(all);
         }
         Statistics.label("harmless")
                 .collect(isHarmless && !all.steps().isEmpty())
@@ -159,7 +161,8 @@ class ConfigRiskProperties {
                 effects.addAll(KafkaLog.effects(from, to));
                 if (overrides.keySet().stream()
                         .filter(key -> !after.containsKey(key))
-                        .anyMatch(key -> !from.values().get(key).equals(to.values().get(key)))) {
+                        .anyMatch(key ->
+                                !from.values().get(key).equals(to.values().get(key)))) {
                     effects.add(Risk.UNKNOWN_OWNER);
                 }
             }

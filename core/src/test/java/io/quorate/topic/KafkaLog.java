@@ -19,8 +19,7 @@ final class KafkaLog {
     static Map<String, String> described(Map<String, String> properties) {
         Map<String, String> all = new HashMap<>();
         LogConfig defaults = new LogConfig(Map.of());
-        ServerTopicConfigSynonyms.TOPIC_CONFIG_SYNONYMS.forEach(
-                (key, name) -> all.put(name, value(defaults, key)));
+        ServerTopicConfigSynonyms.TOPIC_CONFIG_SYNONYMS.forEach((key, name) -> all.put(name, value(defaults, key)));
         all.remove("log.retention.ms");
         all.put("log.retention.hours", "168");
         all.putAll(properties);

@@ -66,7 +66,8 @@ class RiskByEffectTest {
         Map<String, ConfigValue> compacted =
                 Map.of("cleanup.policy", Seen.set("compact"), "retention.ms", Seen.inherited(-1));
         TopicReport report = TopicValidationTest.report(
-                new Seen().topic("a", 1, compacted).state(), TopicPolicy.named("a").config("retention.ms", "1000"));
+                new Seen().topic("a", 1, compacted).state(),
+                TopicPolicy.named("a").config("retention.ms", "1000"));
 
         TopicStep step = report.plan(Mode.RECONCILE_SAFE, Set.of()).steps().get(0);
 

@@ -63,8 +63,7 @@ final class Seen {
         if (!brokerConfigs.isEmpty()) {
             state.brokerConfigs(Observed.present(brokerConfigs));
         }
-        return state
-                .brokers(Observed.present(brokers))
+        return state.brokers(Observed.present(brokers))
                 .topics(Observed.of(topics, topicGaps))
                 .topicConfigs(Observed.of(configs, configGaps))
                 .build();

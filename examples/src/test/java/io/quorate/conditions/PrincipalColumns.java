@@ -63,7 +63,8 @@ final class PrincipalColumns {
             if (Set.of("observe", "health", "monitor", "backup", "export", "sample-traffic")
                     .contains(row.id)) {
                 column.partial(cause, row.id);
-            } else if (Set.of("apply-topics", "apply-access", "apply-policy", "durability").contains(row.id)) {
+            } else if (Set.of("apply-topics", "apply-access", "apply-policy", "durability")
+                    .contains(row.id)) {
                 column.fails(cause, row.id);
             } else {
                 column.refuses(cause, row.id);

@@ -136,7 +136,16 @@ final class TopicRows {
                 .needs(Acl.Scope.TOPICS, DESCRIBE, DESCRIBE_CONFIGS, CREATE, ALTER_CONFIGS)
                 .needs(Acl.Scope.CLUSTER, DESCRIBE, ALTER_CONFIGS, ALTER)
                 .with(Operation.Trait.JOB, Operation.Trait.MUTATES_PARTITIONS)
-                .onlyIn("least-privilege", "denied", "hidden", "quota", "dead", "moving", "concurrent", "killed", "zookeeper")
+                .onlyIn(
+                        "least-privilege",
+                        "denied",
+                        "hidden",
+                        "quota",
+                        "dead",
+                        "moving",
+                        "concurrent",
+                        "killed",
+                        "zookeeper")
                 .given(f -> f.finallyDo(() -> f.oracle.quota(f.names.application(), RATE, null)))
                 .calls(user -> {
                     Names names = user.names;

@@ -26,7 +26,8 @@ final class BrokerConfigRisk {
      */
     static Optional<String> objection(String key, String value, Optional<String> now) {
         // -2 stands for the retention of the whole log, which may be more or less.
-        Optional<String> known = now.filter(found -> !key.startsWith("log.local.") || !(found.equals("-2") || value.equals("-2")));
+        Optional<String> known =
+                now.filter(found -> !key.startsWith("log.local.") || !(found.equals("-2") || value.equals("-2")));
         if (known.isPresent() && isLower(known.get(), value)) {
             return Optional.of("it would be lowered");
         }

@@ -164,7 +164,13 @@ final class ConfigRestoreRules {
             return Optional.empty();
         }
         if (key.equals("cleanup.policy")) {
-            return Optional.of("from " + seen.get() + ", that may delete records that are kept today, or end compaction");
+            return Optional.of(
+                    "from " + seen.get() + ", that may delete records that are kept today, or end compaction");
+        }
+        if (key.equals("remote.storage.enable")
+                && effective != null
+                && effective.value("cleanup.policy").filter(String::isBlank).isPresent()) {
+            return Optional.of("with an empty cleanup.policy, tiered storage decides whether records expire");
         }
         // Judged as if every limit applied, because only this config is compared again when the plan is applied.
         ConfigRisk risk = ConfigRisk.of(topic, key, seen.get(), value);

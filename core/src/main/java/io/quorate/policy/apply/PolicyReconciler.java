@@ -2,8 +2,6 @@
 package io.quorate.policy.apply;
 
 import io.quorate.access.AccessChanges;
-import java.util.Map;
-import io.quorate.topic.PlanReport;
 import io.quorate.access.Caller;
 import io.quorate.access.apply.AccessReconciler;
 import io.quorate.access.apply.AccessResult;
@@ -14,12 +12,14 @@ import io.quorate.policy.PolicyConsents;
 import io.quorate.policy.PolicyReport;
 import io.quorate.result.OperationResult;
 import io.quorate.topic.Mode;
+import io.quorate.topic.PlanReport;
 import io.quorate.topic.TopicConsent;
 import io.quorate.topic.apply.ReconcileResult;
 import io.quorate.topic.apply.StepResult;
 import io.quorate.topic.apply.TopicReconciler;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 
 /**

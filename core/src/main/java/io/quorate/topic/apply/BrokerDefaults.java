@@ -41,7 +41,9 @@ final class BrokerDefaults {
     /** Whether the step removes an override and was judged by the default that follows. */
     static boolean arePremiseOf(TopicStep step) {
         return step instanceof TopicStep.AlterConfigs alteration
-                && alteration.removed().stream().map(InheritedConfigs::defaultOf).anyMatch(alteration.before()::containsKey);
+                && alteration.removed().stream()
+                        .map(InheritedConfigs::defaultOf)
+                        .anyMatch(alteration.before()::containsKey);
     }
 
     /** The present values of the defaults that the step was judged by. */

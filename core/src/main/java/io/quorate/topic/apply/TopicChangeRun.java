@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.topic.apply;
 
-import io.quorate.internal.admin.WriteMode;
 import io.quorate.availability.ElrImpact;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.ConfigSet;
@@ -12,6 +11,7 @@ import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.ConfigCalls;
 import io.quorate.internal.admin.Recheck;
+import io.quorate.internal.admin.WriteMode;
 import io.quorate.internal.poll.Poller;
 import io.quorate.observe.ClusterObservationException;
 import io.quorate.time.Time;
@@ -58,7 +58,9 @@ final class TopicChangeRun {
 
     private static ClusterState read(TopicReads reads, List<TopicStep> steps) {
         ClusterState state = reads.state(steps);
-        return steps.stream().anyMatch(BrokerDefaults::arePremiseOf) ? BrokerDefaults.addTo(state, reads.calls()) : state;
+        return steps.stream().anyMatch(BrokerDefaults::arePremiseOf)
+                ? BrokerDefaults.addTo(state, reads.calls())
+                : state;
     }
 
     void change() {

@@ -38,7 +38,10 @@ final class TopicCreation {
         try {
             if (!open.isEmpty() && defaults.equals(Defaults.UNKNOWN)) {
                 defaults = new DefaultsReader(calls, state)
-                        .read(open.stream().map(Create::topic).limit(mode == WriteMode.APPLY ? open.size() : PREVIEWS_TO_VALIDATE).toList());
+                        .read(open.stream()
+                                .map(Create::topic)
+                                .limit(mode == WriteMode.APPLY ? open.size() : PREVIEWS_TO_VALIDATE)
+                                .toList());
             }
         } catch (KafkaException e) {
             open.forEach(step -> failures.put(step, e));

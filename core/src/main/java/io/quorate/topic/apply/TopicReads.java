@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.topic.apply;
 
-import io.quorate.topic.ConfigRisk;
-import io.quorate.topic.Mode;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.OngoingReassignment;
@@ -14,6 +12,8 @@ import io.quorate.internal.poll.Poller;
 import io.quorate.observe.ClusterObserver;
 import io.quorate.observe.Section;
 import io.quorate.time.Time;
+import io.quorate.topic.ConfigRisk;
+import io.quorate.topic.Mode;
 import io.quorate.topic.TopicDrift;
 import io.quorate.topic.TopicPolicies;
 import io.quorate.topic.TopicReport;

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.topic.apply;
 
-import io.quorate.topic.PlanReport;
 import io.quorate.cluster.Gap;
 import io.quorate.internal.Durations;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.result.OperationResult;
 import io.quorate.time.Time;
 import io.quorate.topic.Mode;
+import io.quorate.topic.PlanReport;
 import io.quorate.topic.TopicChanges;
 import io.quorate.topic.TopicConsent;
 import io.quorate.topic.TopicPolicies;
@@ -139,7 +139,8 @@ public final class TopicReconciler {
     }
 
     private ValidatedPlan validated(TopicReport report, Mode mode, Set<TopicConsent> consents) {
-        return ValidatedPlan.of(calls(), report, replicas.possible(report, report.plan(mode, consents), Occasion.ANY_TIME));
+        return ValidatedPlan.of(
+                calls(), report, replicas.possible(report, report.plan(mode, consents), Occasion.ANY_TIME));
     }
 
     /**

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.topic.apply;
 
-import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.Rejections;
 import io.quorate.internal.admin.AdminCalls;
+import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.WriteMode;
 import io.quorate.topic.PlanReport;
 import io.quorate.topic.TopicChanges;
@@ -95,9 +95,7 @@ final class ValidatedPlan {
         bySample.forEach((sample, alike) -> {
             KafkaException error = errors.get(sample);
             if (error == null) {
-                alike.stream()
-                        .filter(step -> !step.equals(sample))
-                        .forEach(step -> unconfirmed.put(step, SAMPLED));
+                alike.stream().filter(step -> !step.equals(sample)).forEach(step -> unconfirmed.put(step, SAMPLED));
             } else if (isRejection(error)) {
                 open.addAll(alike);
             } else {
@@ -169,6 +167,8 @@ final class ValidatedPlan {
                     || drift instanceof TopicDrift.Inherited
                     || drift instanceof TopicDrift.UndeclaredOverride;
         }
-        return step instanceof Create ? drift instanceof TopicDrift.Missing : drift instanceof TopicDrift.TooFewPartitions;
+        return step instanceof Create
+                ? drift instanceof TopicDrift.Missing
+                : drift instanceof TopicDrift.TooFewPartitions;
     }
 }

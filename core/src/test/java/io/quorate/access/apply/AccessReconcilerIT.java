@@ -3,7 +3,6 @@ package io.quorate.access.apply;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.policy.apply.PoliciesOnBrokers;
 import io.quorate.Quorate;
 import io.quorate.access.AccessChanges;
 import io.quorate.access.AccessConsent;
@@ -22,6 +21,7 @@ import io.quorate.backup.QuotaBackup;
 import io.quorate.observe.ClusterObserver;
 import io.quorate.policy.ClusterPolicy;
 import io.quorate.policy.PolicyConsents;
+import io.quorate.policy.apply.PoliciesOnBrokers;
 import io.quorate.policy.apply.PolicyReconciler;
 import io.quorate.policy.apply.PolicyResult;
 import io.quorate.testkit.cluster.TestCluster;

@@ -81,12 +81,16 @@ class KafkaTrapsIT {
             var topics = Quorate.using(admin).topics();
             long before = requests(cluster, "CreateTopics");
 
-            assertThat(topics.check(topics.observe(declared("frugal", 20, 3)), Mode.CREATE_MISSING).describe())
+            assertThat(topics.check(topics.observe(declared("frugal", 20, 3)), Mode.CREATE_MISSING)
+                            .describe())
                     .contains("20 to change", "to spare a possible mutation quota");
 
             assertThat(requests(cluster, "CreateTopics") - before).isLessThanOrEqualTo(2);
-            CreateTopicsOptions once = new CreateTopicsOptions().validateOnly(true).retryOnQuotaViolation(false);
-            admin.createTopics(List.of(new NewTopic("frugal", 1, (short) 1)), once).all().get();
+            CreateTopicsOptions once =
+                    new CreateTopicsOptions().validateOnly(true).retryOnQuotaViolation(false);
+            admin.createTopics(List.of(new NewTopic("frugal", 1, (short) 1)), once)
+                    .all()
+                    .get();
         }
     }
 

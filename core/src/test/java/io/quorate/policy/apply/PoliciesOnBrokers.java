@@ -53,8 +53,7 @@ public final class PoliciesOnBrokers {
 
     public void aPlanLeavesOutWhatBrokersWouldReject() {
         create(List.of(new NewTopic("checked.old", 1, (short) 1)));
-        ClusterPolicy invalid = file(
-                """
+        ClusterPolicy invalid = file("""
                 checked.a: {configs: {cleanup.policy: compacted}}, checked.b: {configs: {retention.mss: 1}},
                 checked.c: {configs: {segment.bytes: 1000}}, checked.d: {replicationFactor: 3},
                 checked.old: {configs: {segment.bytes: 1000}}""");
@@ -64,7 +63,9 @@ public final class PoliciesOnBrokers {
             PolicyReconciler readOnly = Quorate.using(reader).policy();
             for (PolicyReconciler planner : List.of(policy, readOnly)) {
                 PlanReport plan = check(planner, invalid);
-                assertThat(plan.count(PlanReport.Status.FAILED)).as(plan.describe()).isEqualTo(5);
+                assertThat(plan.count(PlanReport.Status.FAILED))
+                        .as(plan.describe())
+                        .isEqualTo(5);
                 assertThat(plan.exitCode()).isEqualTo(1);
                 assertThat(planner.plan(invalid, Mode.RECONCILE_SAFE, PolicyConsents.none())
                                 .isEmpty())
@@ -74,7 +75,8 @@ public final class PoliciesOnBrokers {
                     .contains("will create topic checked.tiered", "not validated by brokers", "CREATE");
         }
         assertThat(check(policy, onlyBrokersKnow).describe()).contains("would reject", "Tiered Storage");
-        assertThat(check(policy, file("checked.fine: {}, checked.old: {retention: 30d}")).describe())
+        assertThat(check(policy, file("checked.fine: {}, checked.old: {retention: 30d}"))
+                        .describe())
                 .contains("2 to change.")
                 .doesNotContain("validated");
         assertThat(Live.get(admin.listTopics().names())).doesNotContain("checked.fine");
@@ -94,7 +96,10 @@ public final class PoliciesOnBrokers {
                 .isEqualTo("topic kept.hour: remove retention.ms (3600000 -> 604800000)"));
         assertThat(changes.describe()).contains("no consent to DATA_LOSS", "default 604800000 applies");
         try (Admin reader = readerOf("kept.")) {
-            assertThat(Quorate.using(reader).policy().plan(exact, Mode.RECONCILE, consents).describe())
+            assertThat(Quorate.using(reader)
+                            .policy()
+                            .plan(exact, Mode.RECONCILE, consents)
+                            .describe())
                     .contains("is unknown")
                     .doesNotContain("will topic");
         }
@@ -113,19 +118,27 @@ public final class PoliciesOnBrokers {
         RandomCluster random = RandomCluster.of(new Random(seed), "original", 8);
         create(random.topics());
         Live.get(admin.createAcls(random.acls()).all());
-        Live.get(admin.alterClientQuotas(random.quotas().stream().map(PoliciesOnBrokers::alteration).toList())
+        Live.get(admin.alterClientQuotas(random.quotas().stream()
+                        .map(PoliciesOnBrokers::alteration)
+                        .toList())
                 .all());
-        Live.until(() -> Live.get(admin.describeAcls(AclBindingFilter.ANY).values()), acls -> acls.containsAll(random.acls()));
         Live.until(
-                () -> Live.get(admin.describeClientQuotas(ClientQuotaFilter.all()).entities()),
-                quotas -> random.quotas().stream().allMatch(quota -> quota.limits().equals(quotas.get(quota.kafkaEntity()))));
+                () -> Live.get(admin.describeAcls(AclBindingFilter.ANY).values()),
+                acls -> acls.containsAll(random.acls()));
+        Live.until(
+                () -> Live.get(
+                        admin.describeClientQuotas(ClientQuotaFilter.all()).entities()),
+                quotas -> random.quotas().stream()
+                        .allMatch(quota -> quota.limits().equals(quotas.get(quota.kafkaEntity()))));
         String exported = ClusterPolicyFile.format(new ClusterPolicy(
                 ExistingTopics.of(Quorate.using(admin).observe()).policies(),
-                ExistingAccess.of(AccessReconciler.using(admin).observe().access()).policy()));
+                ExistingAccess.of(AccessReconciler.using(admin).observe().access())
+                        .policy()));
 
         for (String text : List.of(exported, exported.replace("original", "copy"))) {
             ClusterPolicy declared = ClusterPolicyFile.parse(text, "cluster.yaml");
-            PolicyResult result = policy.apply(declared, Mode.RECONCILE, RandomCluster.allConsents(policy.observe(declared)));
+            PolicyResult result =
+                    policy.apply(declared, Mode.RECONCILE, RandomCluster.allConsents(policy.observe(declared)));
 
             assertThat(result.topics().results()).hasSize(text.equals(exported) ? 0 : 8);
             Live.until(() -> check(policy, declared).describe(), plan -> plan.endsWith("everything is as declared."));
@@ -146,11 +159,14 @@ public final class PoliciesOnBrokers {
     private void defaultRetention(AlterConfigOp.OpType operation, String expected) {
         ConfigResource everyBroker = new ConfigResource(ConfigResource.Type.BROKER, "");
         AlterConfigOp change = new AlterConfigOp(new ConfigEntry("log.retention.ms", expected), operation);
-        Live.get(admin.incrementalAlterConfigs(Map.of(everyBroker, List.of(change))).all());
+        Live.get(admin.incrementalAlterConfigs(Map.of(everyBroker, List.of(change)))
+                .all());
         ConfigResource broker = new ConfigResource(ConfigResource.Type.BROKER, "1");
         Live.until(
-                () -> Live.get(admin.describeConfigs(List.of(broker)).values().get(broker)).get("log.retention.ms"),
-                entry -> operation == AlterConfigOp.OpType.SET ? expected.equals(entry.value()) : entry.value() == null);
+                () -> Live.get(admin.describeConfigs(List.of(broker)).values().get(broker))
+                        .get("log.retention.ms"),
+                entry ->
+                        operation == AlterConfigOp.OpType.SET ? expected.equals(entry.value()) : entry.value() == null);
     }
 
     private Admin readerOf(String prefix) {
