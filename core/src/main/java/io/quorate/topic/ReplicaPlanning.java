@@ -51,6 +51,9 @@ final class ReplicaPlanning {
     /** Why a change waits until replicas are there that are planned, too; nothing if it need not. */
     static Optional<String> waitsForReplicas(TopicDrift drift, Map<String, TopicStep.ChangeReplicationFactor> planned) {
         TopicStep.ChangeReplicationFactor change = planned.get(drift.topic());
+        if (change != null && change.from().lastKey() > change.to() && mayLeaveNoSpare(drift, change.to())) {
+            return Optional.of("its risk depends on the replicas that remain: apply again when they are dropped");
+        }
         return change != null
                         && change.from().firstKey() < change.to()
                         && drift instanceof TopicDrift.Config config
@@ -58,5 +61,14 @@ final class ReplicaPlanning {
                         && config.risk() == Risk.AVAILABILITY
                 ? Optional.of("it is safe once the replicas are copied: apply again then")
                 : Optional.empty();
+    }
+
+    private static boolean mayLeaveNoSpare(TopicDrift drift, int replicas) {
+        return ConfigEdit.of(drift)
+                .filter(edit -> edit.key().equals(MIN_ISR))
+                .filter(edit -> edit.value()
+                        .map(value -> Long.parseLong(value.trim()) > most(replicas))
+                        .orElse(true))
+                .isPresent();
     }
 }

@@ -99,6 +99,21 @@ class RiskByEffectTest {
     }
 
     @Test
+    void minIsrIsNotJudgedByReplicasThatTheSamePlanDrops() {
+        Seen seen = new Seen()
+                .topic("a", 1, Map.of("min.insync.replicas", Seen.set(1)))
+                .brokerConfigs(Map.of("min.insync.replicas", "2"), Seen.ALL);
+        TopicReport report = TopicValidationTest.report(
+                seen.state(), TopicPolicy.named("a").replicationFactor(2).exact());
+
+        TopicChanges changes = report.plan(
+                Mode.REASSIGN,
+                Set.of(new TopicConsent("a", Risk.DURABILITY), new TopicConsent("a", Risk.UNKNOWN_OWNER)));
+
+        assertThat(changes.steps()).singleElement().isInstanceOf(TopicStep.ChangeReplicationFactor.class);
+    }
+
+    @Test
     void aStepThatBrokersWouldRejectFailsTheCheck() {
         TopicReport report = TopicValidationTest.report(
                 new Seen().state(), TopicPolicy.named("a").partitions(1));
