@@ -24,6 +24,7 @@ import io.quorate.internal.poll.Poller;
 import io.quorate.observe.ClusterObserver;
 import io.quorate.policy.ClusterPolicy;
 import io.quorate.policy.PolicyConsents;
+import io.quorate.policy.apply.PoliciesOnBrokers;
 import io.quorate.policy.apply.PolicyReconciler;
 import io.quorate.policy.apply.PolicyResult;
 import io.quorate.testkit.cluster.TestCluster;
@@ -179,6 +180,24 @@ class AccessReconcilerIT {
         assertThat(access.apply(new AccessChanges(changes.clusterId(), ofShop, List.of())))
                 .extracting(AccessStepResult::outcome)
                 .containsOnly(Outcome.DONE_BY_ANOTHER);
+    }
+
+    @Test
+    @Order(20)
+    void aPlanLeavesOutWhatBrokersWouldReject() {
+        new PoliciesOnBrokers(cluster).aPlanLeavesOutWhatBrokersWouldReject();
+    }
+
+    @Test
+    @Order(21)
+    void anOverrideIsJudgedByTheDefaultThatFollowsIt() {
+        new PoliciesOnBrokers(cluster).anOverrideIsJudgedByTheDefaultThatFollowsIt();
+    }
+
+    @Test
+    @Order(22)
+    void exportApplyAndPlanEndWithAnEmptyPlan() {
+        new PoliciesOnBrokers(cluster).exportApplyAndPlanEndWithAnEmptyPlan(20_261_226);
     }
 
     @Test
