@@ -54,7 +54,7 @@ class ConfigRiskProperties {
     @Property(tries = 600)
     void noBrokerSeesAnEffectWithoutConsent(@ForAll Random random) {
         Case some = new Case(random, random.nextInt(3) > 0);
-        Mode mode = Mode.values()[Math.min(random.nextInt(6), Mode.REASSIGN.ordinal())];
+        Mode mode = random.nextBoolean() ? Mode.RECONCILE : Mode.values()[random.nextInt(Mode.values().length)];
         Set<Risk> given = RISKS.stream().filter(risk -> random.nextBoolean()).collect(Collectors.toSet());
 
         TopicChanges changes = some.plan(mode, given);
@@ -161,8 +161,7 @@ class ConfigRiskProperties {
                 effects.addAll(KafkaLog.effects(from, to));
                 if (overrides.keySet().stream()
                         .filter(key -> !after.containsKey(key))
-                        .anyMatch(key ->
-                                !from.values().get(key).equals(to.values().get(key)))) {
+                        .anyMatch(key -> !KafkaLog.value(from, key).equals(KafkaLog.value(to, key)))) {
                     effects.add(Risk.UNKNOWN_OWNER);
                 }
             }

@@ -25,6 +25,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.acl.AccessControlEntry;
@@ -163,8 +164,7 @@ public final class PoliciesOnBrokers {
                 .all());
         ConfigResource broker = new ConfigResource(ConfigResource.Type.BROKER, "1");
         Live.until(
-                () -> Live.get(admin.describeConfigs(List.of(broker)).values().get(broker))
-                        .get("log.retention.ms"),
+                () -> describe(broker).get("log.retention.ms"),
                 entry ->
                         operation == AlterConfigOp.OpType.SET ? expected.equals(entry.value()) : entry.value() == null);
     }
@@ -189,10 +189,17 @@ public final class PoliciesOnBrokers {
 
     private Map<String, String> overrides(String topic) {
         ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
-        return Live.get(admin.describeConfigs(List.of(resource)).values().get(resource)).entries().stream()
+        return describe(resource).entries().stream()
                 .filter(entry -> entry.source() == ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG)
                 .collect(Collectors.toMap(
                         ConfigEntry::name, entry -> entry.value().replace("delete,compact", "compact,delete")));
+    }
+
+    private Config describe(ConfigResource resource) {
+        return Live.get(admin.describeConfigs(List.of(resource)).all())
+                .values()
+                .iterator()
+                .next();
     }
 
     private static PlanReport check(PolicyReconciler planner, ClusterPolicy declared) {
