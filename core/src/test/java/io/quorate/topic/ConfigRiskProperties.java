@@ -20,6 +20,7 @@ import org.apache.kafka.storage.internals.log.LogConfig;
 
 /** Plans for random brokers, topics, files, modes and consents, judged by {@link KafkaLog}. */
 class ConfigRiskProperties {
+    private static final List<Mode> MODES = List.of(Mode.values());
     private static final List<Risk> RISKS =
             List.of(Risk.DATA_LOSS, Risk.DURABILITY, Risk.AVAILABILITY, Risk.PRODUCER_BREAK, Risk.UNKNOWN_OWNER);
     private static final List<String> POLICIES = List.of("delete", "compact", "compact,delete", "");
@@ -54,7 +55,7 @@ class ConfigRiskProperties {
     @Property(tries = 600)
     void noBrokerSeesAnEffectWithoutConsent(@ForAll Random random) {
         Case some = new Case(random, random.nextInt(3) > 0);
-        Mode mode = random.nextBoolean() ? Mode.RECONCILE : Mode.values()[random.nextInt(Mode.values().length)];
+        Mode mode = random.nextBoolean() ? Mode.RECONCILE : MODES.get(random.nextInt(MODES.size()));
         Set<Risk> given = RISKS.stream().filter(risk -> random.nextBoolean()).collect(Collectors.toSet());
 
         TopicChanges changes = some.plan(mode, given);
