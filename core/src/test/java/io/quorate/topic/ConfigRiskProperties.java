@@ -20,6 +20,7 @@ import org.apache.kafka.storage.internals.log.LogConfig;
 
 /** Plans for random brokers, topics, files, modes and consents, judged by {@link KafkaLog}. */
 class ConfigRiskProperties {
+    private static final List<Mode> MODES = List.of(Mode.values());
     private static final List<Risk> RISKS =
             List.of(Risk.DATA_LOSS, Risk.DURABILITY, Risk.AVAILABILITY, Risk.PRODUCER_BREAK, Risk.UNKNOWN_OWNER);
     private static final List<String> POLICIES = List.of("delete", "compact", "compact,delete", "");
@@ -54,7 +55,7 @@ class ConfigRiskProperties {
     @Property(tries = 600)
     void noBrokerSeesAnEffectWithoutConsent(@ForAll Random random) {
         Case some = new Case(random, random.nextInt(3) > 0);
-        Mode mode = Mode.values()[Math.min(random.nextInt(6), Mode.REASSIGN.ordinal())];
+        Mode mode = random.nextBoolean() ? Mode.RECONCILE : MODES.get(random.nextInt(MODES.size()));
         Set<Risk> given = RISKS.stream().filter(risk -> random.nextBoolean()).collect(Collectors.toSet());
 
         TopicChanges changes = some.plan(mode, given);
@@ -161,8 +162,7 @@ class ConfigRiskProperties {
                 effects.addAll(KafkaLog.effects(from, to));
                 if (overrides.keySet().stream()
                         .filter(key -> !after.containsKey(key))
-                        .anyMatch(key ->
-                                !from.values().get(key).equals(to.values().get(key)))) {
+                        .anyMatch(key -> !KafkaLog.value(from, key).equals(KafkaLog.value(to, key)))) {
                     effects.add(Risk.UNKNOWN_OWNER);
                 }
             }
