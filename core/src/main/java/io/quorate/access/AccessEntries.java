@@ -20,8 +20,13 @@ final class AccessEntries {
         Set<AccessStep> steps = new HashSet<>(changes.steps());
         List<Entry> entries = new ArrayList<>();
         for (AccessChanges.LeftOut left : changes.leftOut()) {
-            boolean isKnown = left.drift().kind() != AccessDrift.Kind.NOT_READABLE;
-            entries.add(entry(left.drift(), new Decision(isKnown ? Status.LEFT_OUT : Status.UNKNOWN, left.reason())));
+            Status status =
+                    switch (left.drift().kind()) {
+                        case NOT_READABLE -> Status.UNKNOWN;
+                        case INVALID_LIMIT -> Status.FAILED;
+                        default -> Status.LEFT_OUT;
+                    };
+            entries.add(entry(left.drift(), new Decision(status, left.reason())));
         }
         for (AccessDrift drift : report.violations()) {
             for (AccessStep step : drift.steps()) {
