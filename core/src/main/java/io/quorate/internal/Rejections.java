@@ -11,6 +11,10 @@ public final class Rejections {
         return PREFIX + cause;
     }
 
+    public static String unvalidated(String cause) {
+        return "not validated by brokers: " + cause;
+    }
+
     public static boolean isRejection(String reason) {
         return reason.startsWith(PREFIX);
     }

@@ -24,6 +24,7 @@ import io.quorate.observe.Section;
 import io.quorate.result.OperationResult;
 import io.quorate.time.Time;
 import io.quorate.topic.Mode;
+import io.quorate.topic.PlanReport;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -147,6 +148,20 @@ public final class AccessReconciler {
      */
     public AccessChanges plan(AccessPolicy policy, Mode mode, Set<AccessConsent> consents) {
         return observe(policy).plan(mode, consents, caller);
+    }
+
+    /**
+     * Explains a plan, as the check of a pull request. Brokers validate its quotas if the principal may change them; otherwise the
+     * step says so. Changes nothing in the cluster.
+     *
+     * @param report what {@link #observe(AccessPolicy)} returned
+     * @param mode how much may be changed
+     * @param consents the accepted risks
+     * @return an entry for each difference, which is {@code FAILED} if brokers would reject its step
+     */
+    public List<PlanReport.Entry> check(AccessReport report, Mode mode, Set<AccessConsent> consents) {
+        AccessChanges changes = report.plan(mode, consents, caller);
+        return changes.explain(report, new AccessWrites(new AdminCalls(admin, callTimeout)).validate(changes.steps()));
     }
 
     /**

@@ -9,10 +9,13 @@ import io.quorate.access.apply.AccessStepResult.Outcome;
 import io.quorate.backup.QuotaBackup;
 import io.quorate.backup.observe.SeenAccess;
 import io.quorate.cluster.Gap;
+import io.quorate.internal.Rejections;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.Recheck;
 import io.quorate.internal.admin.WriteMode;
+import io.quorate.topic.PlanReport.Decision;
+import io.quorate.topic.PlanReport.Status;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -56,6 +59,18 @@ final class AccessWrites {
         return results;
     }
 
+    /** Lets brokers validate the quota steps, and returns what a plan must say about them. Kafka cannot validate ACLs. */
+    Map<AccessStep, Decision> validate(List<AccessStep> steps) {
+        Map<AccessStep, Decision> notes = new HashMap<>();
+        alter(only(ChangeLimit.class, steps), WriteMode.VALIDATE_ONLY)
+                .forEach((step, error) -> notes.put(
+                        step,
+                        AdminErrors.isRejection(error)
+                                ? new Decision(Status.FAILED, Rejections.reason(AdminErrors.reason(error)))
+                                : new Decision(Status.PLANNED, Rejections.unvalidated(AdminErrors.reason(error)))));
+        return notes;
+    }
+
     static Outcome outcome(Gap gap) {
         return switch (gap.kind()) {
             case DENIED -> Outcome.DENIED;
@@ -72,7 +87,7 @@ final class AccessWrites {
                 created,
                 CreateAcl::acl,
                 calls.access().createAcls(created.stream().map(CreateAcl::acl).toList())));
-        failures.putAll(alter(only(ChangeLimit.class, steps)));
+        failures.putAll(alter(only(ChangeLimit.class, steps), WriteMode.APPLY));
         failures.putAll(AdminCalls.byKey(
                 removed,
                 RemoveAcl::acl,
@@ -85,13 +100,13 @@ final class AccessWrites {
     }
 
     /** The brokers take all limits of an entity or none, so they travel together. */
-    private Map<ChangeLimit, KafkaException> alter(List<ChangeLimit> steps) {
+    private Map<ChangeLimit, KafkaException> alter(List<ChangeLimit> steps, WriteMode mode) {
         Function<ChangeLimit, ClientQuotaEntity> entity =
                 step -> new QuotaBackup(step.entity(), Map.of()).kafkaEntity();
         var changes = steps.stream()
                 .collect(Collectors.groupingBy(
                         entity, Collectors.mapping(AccessWrites::operation, Collectors.toList())));
-        return AdminCalls.byKey(steps, entity, calls.access().alterQuotas(changes, WriteMode.APPLY));
+        return AdminCalls.byKey(steps, entity, calls.access().alterQuotas(changes, mode));
     }
 
     @SuppressWarnings("NullAway") // null removes the limit

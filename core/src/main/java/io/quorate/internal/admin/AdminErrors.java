@@ -105,6 +105,11 @@ public final class AdminErrors {
         return isTransient(error) && throttleTime(error).isEmpty();
     }
 
+    /** Whether the error is about the requested change, not about the caller or the moment. */
+    public static boolean isRejection(Throwable error) {
+        return classify(error) == Kind.REJECTED && !isUnknownServerError(error);
+    }
+
     /** Whether the error says that the cluster has no authorizer. */
     public static boolean isSecurityDisabled(Throwable error) {
         return error instanceof SecurityDisabledException;

@@ -109,7 +109,7 @@ public final class PolicyReconciler {
 
     /**
      * Explains what {@link #plan(PolicyReport, Mode, PolicyConsents)} plans, as the check of a pull request. Brokers validate the steps
-     * for topics if the principal may make them. Otherwise Apache Kafka's rules are checked locally, and the step says so. Changes nothing in the
+     * for topics and quotas if the principal may make them. Otherwise Apache Kafka's rules are checked locally, and the step says so. Changes nothing in the
      * cluster.
      *
      * @param report what {@link #observe} returned
@@ -118,9 +118,8 @@ public final class PolicyReconciler {
      * @return the plan for people and for pipelines; its exit code is 1 if brokers would reject a step
      */
     public PlanReport check(PolicyReport report, Mode mode, PolicyConsents consents) {
-        AccessChanges ofAccess = report.access().plan(mode, consents.access(), access.caller());
         return topics.check(report.topics(), mode, consents.topics().toArray(TopicConsent[]::new))
-                .with("access", ofAccess.explain(report.access(), Map.of()));
+                .with("access", access.check(report.access(), mode, consents.access()));
     }
 
     /**

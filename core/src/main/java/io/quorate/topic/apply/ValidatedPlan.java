@@ -96,7 +96,7 @@ final class ValidatedPlan {
             KafkaException error = errors.get(sample);
             if (error == null) {
                 alike.stream().filter(step -> !step.equals(sample)).forEach(step -> unconfirmed.put(step, SAMPLED));
-            } else if (isRejection(error)) {
+            } else if (AdminErrors.isRejection(error)) {
                 open.addAll(alike);
             } else {
                 alike.forEach(step -> failed(step, error));
@@ -107,19 +107,14 @@ final class ValidatedPlan {
 
     /** The brokers' answer counts. Apache Kafka's rules decide only without one, because a managed service may accept more. */
     private void failed(TopicStep step, KafkaException error) {
-        if (isRejection(error)) {
+        if (AdminErrors.isRejection(error)) {
             rejections.put(step, AdminErrors.reason(error));
         } else {
             report.rejection(step)
                     .ifPresentOrElse(
                             cause -> rejections.put(step, cause),
-                            () -> unconfirmed.put(step, "not validated by brokers: " + AdminErrors.reason(error)));
+                            () -> unconfirmed.put(step, Rejections.unvalidated(AdminErrors.reason(error))));
         }
-    }
-
-    /** Whether the error is about the step, not about the caller or the moment. */
-    private static boolean isRejection(KafkaException error) {
-        return AdminErrors.classify(error) == AdminErrors.Kind.REJECTED && !AdminErrors.isUnknownServerError(error);
     }
 
     /** The plan, with a warning in the log if brokers have not confirmed a step. */

@@ -186,6 +186,7 @@ class AccessReconcilerIT {
     @Order(20)
     void aPlanLeavesOutWhatBrokersWouldReject() {
         new PoliciesOnBrokers(cluster).aPlanLeavesOutWhatBrokersWouldReject();
+        new PoliciesOnBrokers(cluster).brokersValidateQuotas();
     }
 
     @Test

@@ -12,6 +12,7 @@ import io.quorate.observe.Live;
 import io.quorate.policy.ClusterPolicy;
 import io.quorate.policy.PolicyChanges;
 import io.quorate.policy.PolicyConsents;
+import io.quorate.policy.PolicyReport;
 import io.quorate.policy.RandomCluster;
 import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.topic.ExistingTopics;
@@ -82,6 +83,37 @@ public final class PoliciesOnBrokers {
                 .doesNotContain("validated");
         assertThat(Live.get(admin.listTopics().names())).doesNotContain("checked.fine");
         assertThat(overrides("checked.old")).isEmpty();
+    }
+
+    public void brokersValidateQuotas() {
+        // Only brokers see that this is no IPv6 address.
+        ClusterPolicy file = ClusterPolicyFile.parse("""
+                verbatim: ["1:2:3"]
+                quotas:
+                  - {ip: "1:2:3", connectionCreationRate: 5}
+                  - {user: validated, producerByteRate: 1 MB}
+                  - {user: zero, producerByteRate: 0}
+                """, "test");
+        PolicyReport report = policy.observe(file);
+        PolicyConsents consents = PolicyConsents.parse(report.access().violations().stream()
+                .map(drift -> drift.subject() + "=AVAILABILITY")
+                .toList());
+
+        PlanReport plan = policy.check(report, Mode.RECONCILE, consents);
+
+        assertThat(plan.count(PlanReport.Status.FAILED)).as(plan.describe()).isEqualTo(2);
+        assertThat(plan.count(PlanReport.Status.PLANNED)).isOne();
+        assertThat(plan.describe()).doesNotContain("not validated");
+        assertThat(Live.get(admin.describeClientQuotas(ClientQuotaFilter.all()).entities())
+                        .toString())
+                .doesNotContain("validated");
+        try (Admin reader = readerOf("quota.")) {
+            assertThat(Quorate.using(reader)
+                            .policy()
+                            .check(report, Mode.RECONCILE, consents)
+                            .describe())
+                    .contains("not validated by brokers", "ALTER_CONFIGS");
+        }
     }
 
     public void anOverrideIsJudgedByTheDefaultThatFollowsIt() {
