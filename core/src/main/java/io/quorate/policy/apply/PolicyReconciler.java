@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.policy.apply;
 
-import io.quorate.access.AccessChanges;
 import io.quorate.access.Caller;
 import io.quorate.access.apply.AccessReconciler;
 import io.quorate.access.apply.AccessResult;
@@ -19,7 +18,6 @@ import io.quorate.topic.apply.StepResult;
 import io.quorate.topic.apply.TopicReconciler;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Stream;
 
 /**
