@@ -44,11 +44,8 @@ final class DriftRisks {
         if (risks.isEmpty() || drift instanceof TopicDrift.Config) {
             risks.add(drift.risk());
         }
-        if (drift instanceof TopicDrift.TooFewPartitions && drift.isFixableOnline()) {
-            risks.add(Risk.ORDERING);
-            if (hasUnreadableConfigs(drift.topic())) {
-                risks.add(Risk.DATA_LOSS);
-            }
+        if (drift instanceof TopicDrift.TooFewPartitions && drift.isFixableOnline() && hasUnreadableConfigs(drift.topic())) {
+            risks.add(Risk.DATA_LOSS);
         }
         return inOrder(risks);
     }

@@ -189,7 +189,7 @@ public sealed interface TopicDrift {
                     "do not grow a topic of Kafka Streams: reset the application, which creates it again";
                 case DATA_LOSS ->
                     "its records have keys, and those of one key would be in two partitions: create a new topic with "
-                            + declared.minimum() + " partitions and copy, or consent to DATA_LOSS and ORDERING";
+                            + declared.minimum() + " partitions and copy, or consent to DATA_LOSS";
                 default -> "add " + (declared.minimum() - seen) + " partitions, with consent to ORDERING";
             };
         }

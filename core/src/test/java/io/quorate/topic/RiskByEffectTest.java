@@ -86,16 +86,24 @@ class RiskByEffectTest {
     }
 
     @Test
-    void growingATopicThatIsOrMayBeCompactedNeedsBothConsents() {
+    void growingACompactedTopicHasOneRisk() {
         Seen compacted = new Seen().topic("a", 1, Map.of("cleanup.policy", Seen.set("compact")));
-        for (Seen seen : List.of(compacted, retaining(-1).unreadableConfigs("a", Gap.Kind.DENIED))) {
-            TopicReport report = TopicValidationTest.report(
-                    seen.state(), TopicPolicy.named("a").partitions(2));
+        TopicReport report = TopicValidationTest.report(
+                compacted.state(), TopicPolicy.named("a").partitions(2));
 
-            assertThat(plan(report, Risk.DATA_LOSS).steps()).isEmpty();
-            assertThat(plan(report, Risk.ORDERING).steps()).isEmpty();
-            assertThat(plan(report, Risk.DATA_LOSS, Risk.ORDERING).steps()).hasSize(1);
-        }
+        assertThat(plan(report, Risk.ORDERING).steps()).isEmpty();
+        assertThat(plan(report, Risk.DATA_LOSS).steps()).hasSize(1);
+    }
+
+    @Test
+    void growingATopicThatMayBeCompactedNeedsBothConsents() {
+        TopicReport report = TopicValidationTest.report(
+                retaining(-1).unreadableConfigs("a", Gap.Kind.DENIED).state(),
+                TopicPolicy.named("a").partitions(2));
+
+        assertThat(plan(report, Risk.DATA_LOSS).steps()).isEmpty();
+        assertThat(plan(report, Risk.ORDERING).steps()).isEmpty();
+        assertThat(plan(report, Risk.DATA_LOSS, Risk.ORDERING).steps()).hasSize(1);
     }
 
     @Test
