@@ -3,6 +3,7 @@ package io.quorate.internal;
 
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.ConfigSet;
+import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.Topic;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -10,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
@@ -28,14 +30,12 @@ public final class InheritedConfigs {
     private static final Set<String> OFF_UNLESS_SET =
             Set.of("remote.storage.enable", "remote.log.copy.disable", "remote.log.delete.on.disable");
 
-    private final Set<Integer> brokers;
+    private final Map<Integer, Map<String, String>> brokers = new TreeMap<>();
     private final List<Map<String, String>> distinct;
 
     public InheritedConfigs(ClusterState state) {
-        Map<Integer, ConfigSet> configs = state.brokerConfigs().orElse(Map.of());
-        this.brokers = configs.keySet();
-        this.distinct =
-                configs.values().stream().map(InheritedConfigs::of).distinct().toList();
+        state.brokerConfigs().orElse(Map.of()).forEach((broker, configs) -> brokers.put(broker, of(configs)));
+        this.distinct = brokers.values().stream().distinct().toList();
     }
 
     private static Map<String, List<String>> synonyms() {
@@ -105,10 +105,47 @@ public final class InheritedConfigs {
     /** The different sets of defaults. An empty one stands for the brokers of the topic whose configs were not read. */
     public List<Map<String, String>> alternatives(Topic topic) {
         List<Map<String, String>> all = new ArrayList<>(distinct);
-        if (all.isEmpty() || topic.partitions().stream().anyMatch(one -> !brokers.containsAll(one.replicas()))) {
+        if (all.isEmpty() || !unread(topic).isEmpty()) {
             all.add(Map.of());
         }
         return all;
+    }
+
+    /** The brokers of the topic whose configs were not read. */
+    public List<Integer> unread(Topic topic) {
+        return topic.partitions().stream()
+                .flatMap(partition -> partition.replicas().stream())
+                .filter(broker -> !brokers.containsKey(broker))
+                .distinct()
+                .sorted()
+                .toList();
+    }
+
+    /** Whether defaults could be read, but from no replica of some partition. */
+    public boolean missesPartitionOf(Topic topic) {
+        return !brokers.isEmpty()
+                && topic.partitions().stream()
+                        .anyMatch(one -> !one.replicas().isEmpty()
+                                && one.replicas().stream().noneMatch(brokers::containsKey));
+    }
+
+    /** Each default of a config that was read, with the brokers that have it. */
+    public Map<String, List<Integer>> known(String key) {
+        Map<String, List<Integer>> values = new TreeMap<>();
+        brokers.forEach((broker, defaults) -> Optional.ofNullable(defaults.get(key))
+                .ifPresent(value ->
+                        values.computeIfAbsent(value, none -> new ArrayList<>()).add(broker)));
+        return values;
+    }
+
+    /** Whether the topic is compacted, on any broker as far as is known. */
+    public boolean compacts(ConfigSet topic) {
+        String key = "cleanup.policy";
+        ConfigValue own = topic.values().get(key);
+        return own != null
+                && (own.value().contains("compact")
+                        || (own.source() != ConfigValue.Source.DYNAMIC_TOPIC
+                                && known(key).keySet().stream().anyMatch(value -> value.contains("compact"))));
     }
 
     /** The value of a config without its override, given one of the {@link #alternatives}. */

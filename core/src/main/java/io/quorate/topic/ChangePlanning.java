@@ -3,6 +3,8 @@ package io.quorate.topic;
 
 import io.quorate.availability.ElrImpact;
 import io.quorate.cluster.Topic;
+import io.quorate.internal.PlannedSteps;
+import io.quorate.internal.Rejections;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +25,8 @@ final class ChangePlanning {
     private final DriftRisks risks;
     private final List<TopicDrift> configs = new ArrayList<>();
     private final Map<String, TopicStep.ChangeReplicationFactor> reassigned = new TreeMap<>();
+    private final Set<String> uncompacted = new TreeSet<>();
+    private final Contradictions contradictions;
     private final Set<String> recreated;
     private final Set<String> colliding;
     private final Set<String> breakingRules;
@@ -32,6 +36,7 @@ final class ChangePlanning {
         this.mode = mode;
         this.consents = Set.copyOf(consents);
         this.risks = new DriftRisks(report.state(), report.drifts());
+        this.contradictions = new Contradictions(report.drifts());
         this.recreated = topicsWith(TopicDrift.Recreated.class);
         this.colliding = topicsWith(TopicDrift.NameCollision.class);
         this.breakingRules = topicsWith(TopicDrift.RuleBroken.class);
@@ -52,12 +57,14 @@ final class ChangePlanning {
             if (reason.isEmpty()) {
                 planning.add(drift);
             } else if (drift.severity() == TopicDrift.Severity.VIOLATION) {
-                planning.leftOut.add(new TopicChanges.LeftOut(drift, reason.get()));
+                planning.leftOut.add(new TopicChanges.LeftOut(
+                        drift, planning.rejection(drift).orElse(reason.get())));
             }
         }
         planning.risks.editsByTopic(planning.configs).forEach(planning::addConfigs);
         planning.steps.addAll(planning.reassigned.values());
-        return new TopicChanges(report.state().clusterId(), planning.steps, planning.leftOut);
+        return new TopicChanges(
+                report.state().clusterId(), PlannedSteps.of(planning.steps, planning.uncompacted), planning.leftOut);
     }
 
     /** Comes first, because other changes of the same topics may have to wait for it. */
@@ -81,11 +88,12 @@ final class ChangePlanning {
         if (recreated.contains(drift.topic())) {
             return Optional.of("it is not the topic that was declared");
         }
+        Optional<String> contradiction = contradictions.about(drift);
+        if (contradiction.isPresent()) {
+            return contradiction;
+        }
         if (drift instanceof TopicDrift.ReplicationFactor replicas) {
-            TopicStep.ChangeReplicationFactor other = reassigned.get(drift.topic());
-            return other == null || other.to() == replicas.declared()
-                    ? ReplicaPlanning.refusal(replicas, report, consents)
-                    : Optional.of("another policy declares " + other.to() + " for it: declare one of the two");
+            return ReplicaPlanning.refusal(replicas, report, consents);
         }
         Optional<String> waits = ReplicaPlanning.waitsForReplicas(drift, reassigned);
         if (waits.isPresent()) {
@@ -107,6 +115,18 @@ final class ChangePlanning {
             }
         }
         return missingConsent(drift, risks.of(drift));
+    }
+
+    /** A segment size below Kafka's minimum is also a risk, but consent to it would not help. */
+    private Optional<String> rejection(TopicDrift drift) {
+        if (mode.compareTo(Mode.RECONCILE_SAFE) < 0
+                || !(drift instanceof TopicDrift.Config config)
+                || !config.key().startsWith("segment.")) {
+            return Optional.empty();
+        }
+        return new KafkaLimits(report.state())
+                .range(config.key(), config.declared().trim())
+                .map(Rejections::reason);
     }
 
     private Optional<String> missingConsent(TopicDrift drift, List<Risk> all) {
@@ -151,6 +171,9 @@ final class ChangePlanning {
             Topic topic = seen(drift.topic());
             steps.add(new TopicStep.GrowPartitions(
                     topic.name(), topic.id(), few.seen(), few.declared().minimum()));
+            if (!isAccepted(topic.name(), Risk.DATA_LOSS)) {
+                uncompacted.add(topic.name());
+            }
         } else {
             configs.add(drift);
         }

@@ -9,11 +9,14 @@ import io.quorate.internal.InheritedConfigs;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /** Works out the effective configs of one topic before and after some edits, on each broker, and has the difference judged. */
 final class ConfigEffects {
@@ -48,17 +51,63 @@ final class ConfigEffects {
     Map<String, String> premises(List<ConfigEdit> edits) {
         Map<String, String> values = new TreeMap<>();
         for (ConfigEdit edit : edits) {
-            values.put(edit.key(), value(edit.key()));
+            addPremise(edit.key(), values);
             if (edit.value().isEmpty()) {
                 inherited
                         .describe(topic, edit.key())
                         .ifPresent(value -> values.put(InheritedConfigs.defaultOf(edit.key()), value));
             }
-            if (!risks(edit, edits, Set.of()).equals(risks(edit, edits, ConfigRisk.contextKeys()))) {
-                ConfigRisk.contextKeys().stream().filter(seen::containsKey).forEach(key -> values.put(key, value(key)));
+            for (Set<String> context : List.of(ConfigRisk.contextKeys(), Set.of(EffectiveConfigs.MAX_MESSAGE_BYTES))) {
+                if (!risks(edit, edits, Set.of()).equals(risks(edit, edits, context))) {
+                    context.stream().filter(seen::containsKey).forEach(key -> addPremise(key, values));
+                }
             }
         }
         return values;
+    }
+
+    private void addPremise(String key, Map<String, String> values) {
+        values.put(key, value(key));
+        Set<String> defaults = inherited.known(key).keySet();
+        if (!isOverride(key) && !defaults.isEmpty()) {
+            values.put(InheritedConfigs.defaultOf(key), String.join(" or ", defaults));
+        }
+    }
+
+    private boolean isOverride(String key) {
+        ConfigValue value = seen.get(key);
+        return value != null && value.source() == ConfigValue.Source.DYNAMIC_TOPIC;
+    }
+
+    /** Names the brokers whose defaults differ or were not read; empty text, or a clause that begins with a semicolon. */
+    String describeDefaults(ConfigEdit edit) {
+        if (inherited.alternatives(topic).size() == 1) {
+            return "";
+        }
+        StringBuilder text = new StringBuilder();
+        Set<String> keys = new LinkedHashSet<>(List.of(edit.key()));
+        keys.addAll(new TreeSet<>(premises(List.of(edit)).keySet()));
+        boolean inherits = false;
+        for (String key : keys) {
+            Map<String, List<Integer>> known = inherited.known(key);
+            boolean applies =
+                    !isOverride(key) || (key.equals(edit.key()) && edit.value().isEmpty());
+            inherits |= !isOverride(key) && !known.isEmpty();
+            if (applies && known.size() > 1) {
+                text.append("; the default of ").append(key).append(" is ");
+                text.append(known.entrySet().stream()
+                        .map(entry -> entry.getKey() + " on brokers " + entry.getValue())
+                        .collect(Collectors.joining(" and ")));
+            }
+        }
+        if (inherits && edit.value().isPresent() && !inherited.unread(topic).isEmpty()) {
+            text.append("; the defaults of brokers ").append(inherited.unread(topic));
+            text.append(
+                    inherited.missesPartitionOf(topic)
+                            ? " could not be read, and count as the worst values"
+                            : " could not be read, and are assumed to be those of the others");
+        }
+        return text.toString();
     }
 
     private String value(String key) {
@@ -74,6 +123,13 @@ final class ConfigEffects {
             // The topic was described by one broker; another may give it other defaults.
             for (Map<String, String> before : List.of(effective(Map.of()), effective(defaults))) {
                 before.keySet().removeIf(key -> ignored.contains(key) && !key.equals(edit.key()));
+                if (defaults.isEmpty() && inherited.missesPartitionOf(topic)) {
+                    // No running replica shows what such a partition retains or accepts today.
+                    before.keySet()
+                            .removeIf(key -> !isOverride(key)
+                                    && InheritedConfigs.afterRemoval(defaults, key)
+                                            .isEmpty());
+                }
                 Map<String, String> after = new HashMap<>(before);
                 all.forEach(other -> apply(other, defaults, after));
                 apply(edit, defaults, after); // two patterns may declare different values

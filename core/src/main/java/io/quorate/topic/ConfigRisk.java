@@ -15,7 +15,8 @@ import java.util.Set;
 public record ConfigRisk(Risk risk, String reason) {
 
     /**
-     * Judges a change without knowing the topic's other configs. Pure.
+     * Judges a change without knowing the topic's other configs. A segment is expected to hold 1 MiB, the default
+     * {@code max.request.size} of producers. Pure.
      *
      * @param topic the topic as it was seen
      * @param key the config, spelled as Kafka spells it
@@ -24,7 +25,10 @@ public record ConfigRisk(Risk risk, String reason) {
      * @return the gravest risk; data loss for configs that Quorate does not know
      */
     public static ConfigRisk of(Topic topic, String key, String seen, String declared) {
-        return between(topic, key, Map.of(key, seen), Map.of(key, declared)).get(0);
+        Map<String, String> after = key.equals("segment.bytes")
+                ? Map.of(key, declared, EffectiveConfigs.MAX_MESSAGE_BYTES, "1048576")
+                : Map.of(key, declared);
+        return between(topic, key, Map.of(key, seen), after).get(0);
     }
 
     /**

@@ -19,7 +19,6 @@ import java.util.Set;
  */
 record ConfigRules(Topic topic, EffectiveConfigs before, EffectiveConfigs after) {
     private static final Set<String> HARMLESS = Set.of(
-            "compression.type",
             "compression.gzip.level",
             "compression.lz4.level",
             "compression.zstd.level",
@@ -31,12 +30,13 @@ record ConfigRules(Topic topic, EffectiveConfigs before, EffectiveConfigs after)
             "message.downconversion.enable",
             "min.cleanable.dirty.ratio",
             "preallocate",
-            "segment.bytes",
-            "segment.index.bytes",
             "segment.jitter.ms",
             "segment.ms",
             "leader.replication.throttled.replicas",
             "follower.replication.throttled.replicas");
+
+    /** Below 12 bytes the time index holds no entry, and writes fail. A little more makes a segment, with its open files, of every few batches. */
+    private static final long MIN_INDEX_BYTES = 1024;
 
     /** Returns either one {@link Risk#SAFE} entry, or the risks, gravest first. */
     List<ConfigRisk> of(String key) {
@@ -59,6 +59,23 @@ record ConfigRules(Topic topic, EffectiveConfigs before, EffectiveConfigs after)
             case "delete.retention.ms" -> compaction(key, "tombstones are deleted before slow consumers read them");
             case "min.compaction.lag.ms" -> compaction(key, "compaction removes records that are kept today");
             case "max.message.bytes" -> acceptance(key);
+            case "compression.type" -> compression(key);
+            case "segment.bytes" ->
+                mayBeLower(key)
+                                && after.limit(key).orElse(0)
+                                        < after.limit(EffectiveConfigs.MAX_MESSAGE_BYTES)
+                                                .orElse(EffectiveConfigs.UNLIMITED)
+                        ? risk(
+                                Risk.PRODUCER_BREAK,
+                                "a batch that is larger than a segment is refused, even if max.message.bytes allows it")
+                        : safe("every batch that is accepted today fits into a segment");
+            case "segment.index.bytes" ->
+                mayBeLower(key) && after.limit(key).orElse(0) < MIN_INDEX_BYTES
+                        ? risk(
+                                Risk.PRODUCER_BREAK,
+                                "with an index below " + MIN_INDEX_BYTES
+                                        + " bytes, segments roll all the time or writes fail")
+                        : safe("takes effect on segments from now on");
             case "message.timestamp.difference.max.ms",
                     "message.timestamp.before.max.ms",
                     "message.timestamp.after.max.ms" ->
@@ -93,6 +110,18 @@ record ConfigRules(Topic topic, EffectiveConfigs before, EffectiveConfigs after)
         return mayBeLower(key)
                 ? risk(Risk.PRODUCER_BREAK, "records that are accepted today would be refused")
                 : safe("more records are accepted than today");
+    }
+
+    /** Brokers check max.message.bytes on the batch as it was sent, and again after they have recompressed it. */
+    private List<ConfigRisk> compression(String key) {
+        if (after.is(key, "producer") || before.is(key, "uncompressed")) {
+            return safe("batches are stored as they are sent, or compressed more than today");
+        }
+        boolean weaker = (before.mayBe(key, "gzip") || before.mayBe(key, "zstd"))
+                && (after.mayBe(key, "lz4") || after.mayBe(key, "snappy"));
+        return weaker || after.mayBe(key, "uncompressed")
+                ? risk(Risk.PRODUCER_BREAK, "batches grow on the broker, and are refused beyond max.message.bytes")
+                : safe("brokers recompress batches; only one that exceeds max.message.bytes uncompressed may not fit");
     }
 
     private List<ConfigRisk> cleanupPolicy() {

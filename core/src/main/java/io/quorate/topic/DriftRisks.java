@@ -2,6 +2,7 @@
 package io.quorate.topic;
 
 import io.quorate.cluster.ClusterState;
+import io.quorate.cluster.ConfigSet;
 import io.quorate.internal.InheritedConfigs;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -46,11 +47,16 @@ final class DriftRisks {
         }
         if (drift instanceof TopicDrift.TooFewPartitions && drift.isFixableOnline()) {
             risks.add(Risk.ORDERING);
-            if (hasUnreadableConfigs(drift.topic())) {
+            if (hasUnreadableConfigs(drift.topic()) || isCompacted(drift.topic())) {
                 risks.add(Risk.DATA_LOSS);
             }
         }
         return inOrder(risks);
+    }
+
+    private boolean isCompacted(String topic) {
+        ConfigSet configs = state.topicConfigs().orElse(Map.of()).get(topic);
+        return configs != null && inherited.compacts(configs);
     }
 
     private boolean hasUnreadableConfigs(String topic) {
@@ -82,6 +88,20 @@ final class DriftRisks {
 
     /** What the drift's own description lacks to explain its risks; empty text, or a clause that begins with a semicolon. */
     String detail(TopicDrift drift) {
+        return ownDetail(drift)
+                + ConfigEdit.of(drift)
+                        .filter(edit -> ofConfigs.containsKey(drift))
+                        .map(edit -> effects(drift.topic()).describeDefaults(edit))
+                        .orElse("");
+    }
+
+    private String ownDetail(TopicDrift drift) {
+        if (drift instanceof TopicDrift.TooFewPartitions
+                && drift.risk() == Risk.ORDERING
+                && isCompacted(drift.topic())) {
+            return "; the default of cleanup.policy, with its brokers, is "
+                    + inherited.known(EffectiveConfigs.CLEANUP_POLICY);
+        }
         if (drift instanceof TopicDrift.TooFewPartitions && hasUnreadableConfigs(drift.topic())) {
             return "; its cleanup.policy could not be read, so it may be compacted";
         }

@@ -13,6 +13,7 @@ record EffectiveConfigs(Map<String, String> values) {
     static final String CLEANUP_POLICY = "cleanup.policy";
     static final String REMOTE_STORAGE = "remote.storage.enable";
     static final String TIMESTAMP_TYPE = "message.timestamp.type";
+    static final String MAX_MESSAGE_BYTES = "max.message.bytes";
     static final long UNLIMITED = Long.MAX_VALUE;
 
     private static final String LOCAL = "local.";

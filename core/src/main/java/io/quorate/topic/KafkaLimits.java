@@ -18,6 +18,9 @@ final class KafkaLimits {
     /** The first {@code metadata.version} of Kafka 4.1. */
     private static final int KAFKA_4_1 = 26;
 
+    /** {@code QuorumController.MAX_RECORDS_PER_USER_OP}; each new partition is one record. */
+    private static final int MAX_RECORDS_PER_OPERATION = 10_000;
+
     private static final Set<String> GONE_BY_4_1 =
             Set.of("message.downconversion.enable", "message.format.version", "message.timestamp.difference.max.ms");
     private static final Map<String, List<String>> WORDS = Map.of(
@@ -42,7 +45,12 @@ final class KafkaLimits {
         if (step instanceof TopicStep.Create creation) {
             replicas(creation.replicationFactor()).ifPresent(problems::add);
             problems.addAll(configs(creation.configs(), creation.configs()));
-        } else if (step instanceof TopicStep.GrowPartitions) {
+        } else if (step instanceof TopicStep.GrowPartitions growth) {
+            int added = growth.to() - growth.from();
+            if (added > MAX_RECORDS_PER_OPERATION) {
+                problems.add("the controller adds at most " + MAX_RECORDS_PER_OPERATION
+                        + " partitions in one operation, not " + added);
+            }
             state.topic(step.topic())
                     .map(KafkaLimits::replicationFactor)
                     .flatMap(this::replicas)
@@ -134,7 +142,7 @@ final class KafkaLimits {
                 : Optional.of(key + " must be one of " + words + ", not '" + value + "'");
     }
 
-    private Optional<String> range(String key, String value) {
+    Optional<String> range(String key, String value) {
         if (ConfigType.of(key) == ConfigType.DECIMAL) {
             double ratio = Double.parseDouble(value);
             return ratio < 0 || ratio > 1 ? Optional.of(key + " must be from 0 to 1, not " + value) : Optional.empty();

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.topic;
 
+import io.quorate.internal.PlannedSteps;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -21,7 +22,7 @@ public record TopicChanges(String clusterId, List<TopicStep> steps, List<LeftOut
      * @param leftOut the violations that stay
      */
     public TopicChanges {
-        steps = List.copyOf(steps);
+        steps = PlannedSteps.of(steps, PlannedSteps.uncompacted(steps));
         leftOut = List.copyOf(leftOut);
     }
 

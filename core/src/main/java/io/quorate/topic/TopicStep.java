@@ -117,7 +117,7 @@ public sealed interface TopicStep {
      * @param set what is set
      * @param removed which keys go back to the brokers' default
      * @param before the effective values of these keys when it was planned, those of other configs on which the risk depends, and
-     *     under {@code default of KEY} what a removed key will inherit, if that is known
+     *     under {@code default of KEY} the brokers' defaults of a key that is inherited or removed, if they are known
      */
     record AlterConfigs(String topic, Uuid id, Map<String, String> set, Set<String> removed, Map<String, String> before)
             implements TopicStep {

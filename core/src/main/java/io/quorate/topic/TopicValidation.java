@@ -91,6 +91,7 @@ final class TopicValidation {
     private void patterns(Topic topic) {
         List<TopicPolicy> applying = policies.applyingTo(topic.name());
         applying.forEach(policy -> compare(policy, topic));
+        drifts.addAll(Contradictions.find(topic.name(), applying));
         if (applying.isEmpty()
                 && policies.owned().owns(topic.name())
                 && !topic.name().startsWith(KAFKAS_OWN)) {

@@ -188,8 +188,8 @@ class ChangePlanningTest {
                 state,
                 TopicPolicy.matching("a").replicationFactor(3),
                 TopicPolicy.matching("a.*").replicationFactor(2));
-        assertThat(twice.steps()).hasSize(1);
-        assertThat(twice.describe()).contains("another policy declares");
+        assertThat(twice.steps()).isEmpty();
+        assertThat(twice.describe()).contains("/a/ declares 3, and /a.*/ declares 2");
     }
 
     private static TopicChanges plan(ClusterState state, TopicPolicy.Builder... policies) {

@@ -92,6 +92,10 @@ class KafkaLimitsTest {
                 .contains("replication factor 4 needs 4 brokers, found 3");
         assertThat(rejection(old, new TopicStep.GrowPartitions("tiered", Uuid.ZERO_UUID, 1, 2)))
                 .isEmpty();
+        assertThat(rejection(old, new TopicStep.GrowPartitions("tiered", Uuid.ZERO_UUID, 1, 10_001)))
+                .isEmpty();
+        assertThat(rejection(old, new TopicStep.GrowPartitions("tiered", Uuid.ZERO_UUID, 1, 10_002)))
+                .isPresent();
         assertThat(alter(Map.of("cleanup.policy", "compact"), Set.of())).isPresent();
         assertThat(alter(Map.of(), Set.of("remote.storage.enable"))).isPresent();
         assertThat(alter(Map.of("remote.log.delete.on.disable", "true"), Set.of("remote.storage.enable")))

@@ -58,6 +58,7 @@ final class KafkaLog {
         }
         if (beginsToCompact
                 || after.maxMessageSize() < before.maxMessageSize()
+                || after.segmentSize() < Math.min(before.segmentSize(), after.maxMessageSize())
                 || after.messageTimestampType != before.messageTimestampType
                 || (after.messageTimestampType == TimestampType.CREATE_TIME
                         && after.messageTimestampBeforeMaxMs < before.messageTimestampBeforeMaxMs)) {

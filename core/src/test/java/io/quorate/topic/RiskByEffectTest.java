@@ -3,8 +3,10 @@ package io.quorate.topic;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.cluster.Clusters;
 import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.Gap;
+import io.quorate.cluster.Topic;
 import io.quorate.internal.Rejections;
 import java.util.List;
 import java.util.Map;
@@ -139,6 +141,78 @@ class RiskByEffectTest {
         assertThat(policies.validate(new Seen().topic("a", 1, found).state()).violations())
                 .hasSize(1)
                 .noneMatch(policies::isHarmful);
+    }
+
+    @Test
+    void aPlanNamesTheBrokerWhoseDefaultMakesTheRisk() {
+        TopicReport report = tenDays(new Seen()
+                .topic("a", 1, inheritsWeek())
+                .brokerConfigs(WEEK, List.of(1, 3))
+                .brokerConfigs(Map.of("log.retention.ms", "-1"), List.of(2)));
+
+        assertThat(plan(report).steps()).isEmpty();
+        assertThat(plan(report).explain(report).describe()).contains("is -1 on brokers [2] and 604800000 on");
+    }
+
+    @Test
+    void aStoppedBrokerCountsAsTheWorstOnlyWhereNoOtherHasThePartition() {
+        TopicReport shared = tenDays(new Seen().topic("a", 1, inheritsWeek()).brokerConfigs(WEEK, List.of(1, 2)));
+        Topic single = Topic.builder("a")
+                .partition(Clusters.partition(0, List.of(3), List.of(3)))
+                .build();
+        TopicReport alone = tenDays(new Seen().topic(single, inheritsWeek()).brokerConfigs(WEEK, List.of(1, 2)));
+
+        assertThat(plan(shared).explain(shared).describe()).contains("[SAFE]", "brokers [3] could not be read");
+        assertThat(plan(alone).describe()).contains("no consent to DATA_LOSS", "count as the worst");
+    }
+
+    @Test
+    void aSegmentBelowTheLargestBatchNeedsConsentAndDoesNotStopAnApplication() {
+        TopicPolicies policies = TopicPolicies.builder()
+                .topic(TopicPolicy.named("a")
+                        .config("segment.bytes", "2000000")
+                        .exact()
+                        .build())
+                .build();
+        Map<String, ConfigValue> found =
+                Map.of("segment.bytes", Seen.inherited(1 << 30), "max.message.bytes", Seen.inherited(3_000_000));
+
+        assertThat(policies.validate(new Seen().topic("a", 1, found).state()).violations())
+                .noneMatch(policies::isHarmful)
+                .extracting(TopicDrift::risk)
+                .containsExactly(Risk.PRODUCER_BREAK);
+    }
+
+    @Test
+    void whatPatternsContradictEachOtherInIsNotChanged() {
+        TopicReport report = TopicValidationTest.report(
+                retaining(10).state(),
+                TopicPolicy.matching("a.*").config("retention.ms", "30").partitions(2),
+                TopicPolicy.matching("a").config("retention.ms", "10").partitions(1));
+
+        TopicChanges changes = plan(report, Risk.DATA_LOSS, Risk.ORDERING);
+
+        assertThat(changes.steps()).isEmpty();
+        assertThat(changes.describe()).contains("in retention.ms: /a.*/ declares 30, and /a/ declares 10");
+    }
+
+    @Test
+    void aSegmentSizeThatKafkaRejectsFailsTheCheckWithoutAskingForConsent() {
+        TopicReport report = TopicValidationTest.report(
+                new Seen()
+                        .topic("a", 1, Map.of("segment.bytes", Seen.inherited(1 << 30)))
+                        .state(),
+                TopicPolicy.named("a").config("segment.bytes", "10"));
+
+        assertThat(plan(report).explain(report).exitCode()).isOne();
+    }
+
+    private static Map<String, ConfigValue> inheritsWeek() {
+        return Map.of("retention.ms", Seen.inherited(604_800_000), "cleanup.policy", Seen.inherited("delete"));
+    }
+
+    private static TopicReport tenDays(Seen seen) {
+        return TopicValidationTest.report(seen.state(), TopicPolicy.named("a").config("retention.ms", "864000000"));
     }
 
     private static Seen retaining(long millis) {

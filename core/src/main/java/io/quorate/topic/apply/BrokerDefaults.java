@@ -38,26 +38,11 @@ final class BrokerDefaults {
         return new ConfigSet(values);
     }
 
-    /** Whether the step removes an override and was judged by the default that follows. */
+    /** Whether the step was judged by the defaults of all brokers. */
     static boolean arePremiseOf(TopicStep step) {
         return step instanceof TopicStep.AlterConfigs alteration
-                && alteration.removed().stream()
+                && alteration.before().keySet().stream()
                         .map(InheritedConfigs::defaultOf)
                         .anyMatch(alteration.before()::containsKey);
-    }
-
-    /** The present values of the defaults that the step was judged by. */
-    static Map<String, String> premises(TopicStep.AlterConfigs step, ClusterState state) {
-        Map<String, String> values = new HashMap<>();
-        for (String key : step.removed()) {
-            if (step.before().containsKey(InheritedConfigs.defaultOf(key))) {
-                values.put(
-                        InheritedConfigs.defaultOf(key),
-                        state.topic(step.topic())
-                                .flatMap(topic -> new InheritedConfigs(state).describe(topic, key))
-                                .orElse("unknown (reading it needs DESCRIBE_CONFIGS on the cluster)"));
-            }
-        }
-        return values;
     }
 }

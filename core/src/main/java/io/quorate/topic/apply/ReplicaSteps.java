@@ -3,6 +3,7 @@ package io.quorate.topic.apply;
 
 import io.quorate.error.KafkaOperationException;
 import io.quorate.error.OperationInterruptedException;
+import io.quorate.internal.PlannedSteps;
 import io.quorate.topic.TopicChanges;
 import io.quorate.topic.TopicDrift;
 import io.quorate.topic.TopicReport;
@@ -65,9 +66,11 @@ final class ReplicaSteps {
                 .forEach(leftOut::add);
         return new TopicChanges(
                 changes.clusterId(),
-                changes.steps().stream()
-                        .filter(step -> !replicas.contains(step))
-                        .toList(),
+                PlannedSteps.of(
+                        changes.steps().stream()
+                                .filter(step -> !replicas.contains(step))
+                                .toList(),
+                        PlannedSteps.uncompacted(changes.steps())),
                 leftOut);
     }
 

@@ -16,7 +16,7 @@ public record StepResult(TopicStep step, Outcome outcome, String detail) impleme
     public enum Outcome {
         /** Done, and the topic is usable. */
         DONE,
-        /** Another client created the topic first. If it differs from the plan, the detail says how, and the step is no success. */
+        /** Another client made the change first. If a topic that it created differs from the plan, the detail says how, and the step is no success. */
         DONE_BY_ANOTHER,
         /** Done, and the topic has no leader yet, or fewer in-sync replicas than writes need. */
         NOT_USABLE_YET,

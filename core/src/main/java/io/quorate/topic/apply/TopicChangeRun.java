@@ -7,6 +7,7 @@ import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.Topic;
+import io.quorate.internal.PlannedSteps;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.ConfigCalls;
@@ -42,6 +43,7 @@ final class TopicChangeRun {
     private final TopicReads reads;
     private final TopicChanges changes;
     private final ClusterState now;
+    private final Set<String> uncompacted;
     private final Map<TopicStep, StepResult> results = new HashMap<>();
     private final List<TopicStep.ChangeReplicationFactor> toReassign = new ArrayList<>();
 
@@ -49,21 +51,29 @@ final class TopicChangeRun {
     TopicChangeRun(TopicReads reads, TopicChanges changes) {
         this.reads = reads;
         this.changes = changes;
-        this.now = read(reads, changes.steps());
+        this.uncompacted = PlannedSteps.uncompacted(changes.steps());
+        this.now = read(changes.steps());
         if (!now.clusterId().equals(changes.clusterId())) {
             throw new IllegalArgumentException("Did not change topics: the changes were planned for cluster "
                     + changes.clusterId() + ", and this is cluster " + now.clusterId() + ". Check bootstrap.servers.");
         }
     }
 
-    private static ClusterState read(TopicReads reads, List<TopicStep> steps) {
+    private ClusterState read(List<TopicStep> steps) {
         ClusterState state = reads.state(steps);
-        return steps.stream().anyMatch(BrokerDefaults::arePremiseOf)
+        return steps.stream()
+                        .anyMatch(step -> BrokerDefaults.arePremiseOf(step)
+                                || (needsNoCompaction(step) && reads.asksAllBrokers()))
                 ? BrokerDefaults.addTo(state, reads.calls())
                 : state;
     }
 
+    private boolean needsNoCompaction(TopicStep step) {
+        return step instanceof TopicStep.GrowPartitions && uncompacted.contains(step.topic());
+    }
+
     void change() {
+        Premises premises = new Premises(now);
         List<TopicStep> fresh = new ArrayList<>();
         for (TopicStep step : changes.steps()) {
             Optional<Gap> unread = unread(step, now);
@@ -71,7 +81,11 @@ final class TopicChangeRun {
                 end(step, outcome(unread.get()), unread.get().describe());
                 continue;
             }
-            Optional<String> stale = stale(step, now).or(() -> growthObjection(step));
+            if (isDoneByAnother(step)) {
+                end(step, Outcome.DONE_BY_ANOTHER, "");
+                continue;
+            }
+            Optional<String> stale = stale(step, now, premises).or(() -> growthObjection(step));
             stale.ifPresent(reason -> end(step, Outcome.REFUSED_STALE, reason));
             if (stale.isEmpty() && step instanceof TopicStep.ChangeReplicationFactor replicas) {
                 toReassign.add(replicas);
@@ -80,6 +94,13 @@ final class TopicChangeRun {
             }
         }
         write(keepElr(fresh));
+    }
+
+    private boolean isDoneByAnother(TopicStep step) {
+        Optional<Uuid> planned = step instanceof TopicStep.GrowPartitions growth
+                ? Optional.of(growth.id())
+                : step instanceof TopicStep.AlterConfigs alteration ? Optional.of(alteration.id()) : Optional.empty();
+        return planned.isPresent() && planned.equals(now.topic(step.topic()).map(Topic::id)) && isApplied(step, now);
     }
 
     private Optional<String> growthObjection(TopicStep step) {
@@ -170,8 +191,8 @@ final class TopicChangeRun {
     }
 
     /** What has changed since a step was planned; another topic, other values or another number of partitions. */
-    private static Optional<String> stale(TopicStep step, ClusterState now) {
-        Optional<Topic> topic = now.topic(step.topic());
+    private Optional<String> stale(TopicStep step, ClusterState state, Premises premises) {
+        Optional<Topic> topic = state.topic(step.topic());
         if (step instanceof TopicStep.Create) {
             return Optional.empty();
         }
@@ -181,7 +202,7 @@ final class TopicChangeRun {
         if (step instanceof TopicStep.GrowPartitions growth) {
             return growth.id().equals(topic.get().id())
                             && growth.from() == topic.get().partitionCount()
-                    ? Optional.empty()
+                    ? (needsNoCompaction(step) ? premises.compaction(step.topic()) : Optional.empty())
                     : Optional.of("the topic has id " + topic.get().id() + " and "
                             + topic.get().partitionCount() + " partitions now; plan again");
         }
@@ -192,15 +213,9 @@ final class TopicChangeRun {
             return Optional.of(
                     "the topic was created again, its id is " + topic.get().id() + " now; plan again");
         }
-        if (!(step instanceof TopicStep.AlterConfigs alteration)) {
-            return Optional.empty();
-        }
-        Map<String, String> values =
-                values(now, step.topic(), alteration.before().keySet());
-        values.putAll(BrokerDefaults.premises(alteration, now));
-        return values.equals(alteration.before())
-                ? Optional.empty()
-                : Optional.of("planned from " + alteration.before() + ", seen now " + values + "; plan again");
+        return step instanceof TopicStep.AlterConfigs alteration
+                ? premises.changed(alteration, topic.get())
+                : Optional.empty();
     }
 
     /** Leaves out what would cost a partition its eligible leader replicas; a broker may have gone since the plan was made. */
@@ -262,11 +277,12 @@ final class TopicChangeRun {
         TopicCreation creation = new TopicCreation(calls, now, WriteMode.APPLY);
         Map<TopicStep, KafkaException> failures =
                 AdminCalls.writeAndRecheck(steps, some -> TopicWrites.write(calls, creation, some), unsure -> {
-                    ClusterState state = read(reads, unsure);
+                    ClusterState state = read(unsure);
+                    Premises premises = new Premises(state);
                     return step -> Recheck.of(
                             isApplied(step, state),
                             unread(step, state).isEmpty()
-                                    && stale(step, state).isEmpty()
+                                    && stale(step, state, premises).isEmpty()
                                     && elrObjection(step, state).isEmpty());
                 });
         for (TopicStep step : steps) {

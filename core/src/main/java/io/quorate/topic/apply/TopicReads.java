@@ -81,6 +81,11 @@ final class TopicReads {
                 Optional.of(limit));
     }
 
+    /** A start-up check does not, so that a frozen broker cannot hold it up. */
+    boolean asksAllBrokers() {
+        return !declaredOnly;
+    }
+
     AdminCalls calls() {
         return remaining().map(calls::within).orElse(calls);
     }
@@ -116,6 +121,7 @@ final class TopicReads {
             return drift instanceof TopicDrift.UndeclaredOverride && mode.compareTo(Mode.RECONCILE) >= 0;
         }
         return drift instanceof TopicDrift.UndeclaredOverride
+                || drift instanceof TopicDrift.TooFewPartitions
                 || drift instanceof TopicDrift.Inherited
                 || drift instanceof TopicDrift.Config;
     }
@@ -225,7 +231,7 @@ final class TopicReads {
                     ? creation.configs().keySet()
                     : step instanceof TopicStep.AlterConfigs alteration
                             ? alteration.before().keySet()
-                            : Set.of();
+                            : step instanceof TopicStep.GrowPartitions ? Set.of("cleanup.policy") : Set.of();
             keys.addAll(own);
             if (!own.isEmpty() || !declaredOnly) {
                 withConfigs.add(step.topic());

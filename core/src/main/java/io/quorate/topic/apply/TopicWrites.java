@@ -6,6 +6,7 @@ import io.quorate.cluster.ConfigValue;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.ConfigCalls;
 import io.quorate.internal.admin.WriteMode;
+import io.quorate.topic.ConfigRisk;
 import io.quorate.topic.TopicStep;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -56,7 +57,11 @@ final class TopicWrites {
                     .map(ConfigValue::value);
             return operation.opType() == AlterConfigOp.OpType.DELETE
                     ? own.isEmpty()
-                    : own.equals(Optional.of(operation.configEntry().value()));
+                    : own.filter(value -> ConfigRisk.isSame(
+                                    operation.configEntry().name(),
+                                    value,
+                                    operation.configEntry().value()))
+                            .isPresent();
         });
     }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.topic.apply;
 
+import io.quorate.internal.PlannedSteps;
 import io.quorate.internal.Rejections;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.AdminErrors;
@@ -153,7 +154,8 @@ final class ValidatedPlan {
                         .forEach(drift -> leftOut.add(new TopicChanges.LeftOut(drift, Rejections.reason(reason))));
             }
         }
-        return new TopicChanges(planned.clusterId(), steps, leftOut);
+        return new TopicChanges(
+                planned.clusterId(), PlannedSteps.of(steps, PlannedSteps.uncompacted(planned.steps())), leftOut);
     }
 
     private static boolean removes(TopicStep step, TopicDrift drift) {

@@ -31,8 +31,11 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.config.ConfigResource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -226,6 +229,46 @@ class TopicReconcilerIT {
                 .as(result.describe())
                 .isEqualTo(StepResult.Outcome.REFUSED_STALE));
         assertThat(operations.configs("stale.a").value("segment.ms")).contains("700000");
+    }
+
+    @Test
+    void whatAColleagueDoesAfterThePlanIsJudgedByItsEffect() {
+        List<String> names = List.of("late.compacted", "late.default", "late.same");
+        names.forEach(name -> live.topic(name, List.of(List.of(1, 2)), Map.of()));
+        TopicChanges planned = reconciler.plan(
+                policies(
+                        TopicPolicy.named("late.compacted").partitions(2),
+                        TopicPolicy.named("late.default").config("retention.ms", "864000000"),
+                        TopicPolicy.named("late.same").config("segment.ms", "800000")),
+                Mode.RECONCILE,
+                new TopicConsent("late.compacted", Risk.ORDERING));
+        TopicOperations operations = TopicOperations.using(live.admin(), Live.CALL.multipliedBy(4));
+        operations.setConfigs("late.compacted", Map.of("cleanup.policy", "compact"));
+        operations.setConfigs("late.same", Map.of("segment.ms", "800000"));
+        live.awaitEverywhere(state -> segmentMs(state, "late.same").isPresent() ? List.of() : List.of("not set"));
+        try {
+            retentionOfBroker2(AlterConfigOp.OpType.SET);
+
+            assertThat(reconciler.apply(planned))
+                    .extracting(result -> result.step().topic() + " " + result.outcome())
+                    .containsExactly(
+                            "late.compacted REFUSED_STALE", "late.default REFUSED_STALE", "late.same DONE_BY_ANOTHER");
+        } finally {
+            retentionOfBroker2(AlterConfigOp.OpType.DELETE);
+        }
+    }
+
+    private void retentionOfBroker2(AlterConfigOp.OpType operation) {
+        ConfigResource broker = new ConfigResource(ConfigResource.Type.BROKER, "2");
+        AlterConfigOp change = new AlterConfigOp(new ConfigEntry("log.retention.ms", "-1"), operation);
+        Live.get(live.admin()
+                .incrementalAlterConfigs(Map.of(broker, List.of(change)))
+                .all());
+        Live.until(
+                () -> Live.get(live.admin().describeConfigs(List.of(broker)).all()).values().stream()
+                        .anyMatch(config ->
+                                "-1".equals(config.get("log.retention.ms").value())),
+                isSet -> isSet == (operation == AlterConfigOp.OpType.SET));
     }
 
     @Test
