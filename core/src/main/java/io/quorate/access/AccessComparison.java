@@ -19,13 +19,14 @@ final class AccessComparison {
         this.policy = policy;
     }
 
-    static AccessReport compare(AccessPolicy policy, AccessState state) {
+    static AccessReport compare(AccessPolicy policy, AccessState state, HostRanges ranges) {
         AccessComparison comparison = new AccessComparison(policy);
         boolean owns = !policy.owned().names().isEmpty();
         comparison.with(
                 state.access().acls(),
                 owns || !policy.grants().isEmpty(),
-                acls -> comparison.drifts.addAll(new AclComparison(policy, acls, state.withoutAcls()).drifts()));
+                acls -> comparison.drifts.addAll(
+                        new AclComparison(policy, acls, state.withoutAcls(), ranges).drifts()));
         comparison.with(
                 state.access().quotas(),
                 owns || !policy.quotas().isEmpty(),

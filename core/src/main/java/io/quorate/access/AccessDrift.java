@@ -53,7 +53,9 @@ public record AccessDrift(Kind kind, String subject, String seen, String remedy,
         /** As {@link #UNDECLARED_LIMIT}, and without it a tighter limit applies. Needs consent to {@link Risk#AVAILABILITY}, too. */
         UNDECLARED_HIGHER_LIMIT(Risk.UNKNOWN_OWNER),
         /** Brokers would reject a declared limit. */
-        INVALID_LIMIT(Risk.IMPOSSIBLE);
+        INVALID_LIMIT(Risk.IMPOSSIBLE),
+        /** The host of an ACL is a CIDR range, and the cluster is not known to support that. Its step is never planned. */
+        UNSUPPORTED_HOST(Risk.IMPOSSIBLE);
 
         private final Risk risk;
 

@@ -26,7 +26,13 @@ final class AccessPlanning {
         }
         List<AclBinding> seen = report.state().access().acls().orElse(List.of());
         Set<AccessConsent> given = mode.compareTo(Mode.RECONCILE) < 0 ? Set.of() : Set.copyOf(consents);
-        PlanBasis basis = new PlanBasis(AclGuard.after(seen, steps(report.violations())), given::contains);
+        List<AccessDrift> unsupported = report.violations().stream()
+                .filter(AccessPlanning::isUnsupported)
+                .toList();
+        PlanBasis basis = new PlanBasis(
+                AclGuard.after(seen, steps(report.violations())),
+                AclGuard.after(List.of(), steps(unsupported)),
+                given::contains);
         Set<AccessStep> steps;
         LockOut lockOut;
         AclGuard guard;
@@ -69,7 +75,7 @@ final class AccessPlanning {
     }
 
     private static Optional<String> refusal(AccessDrift drift, Mode mode, Set<AccessConsent> consents) {
-        if (drift.steps().isEmpty()) {
+        if (drift.steps().isEmpty() || isUnsupported(drift)) {
             return Optional.of(drift.remedy());
         }
         Mode needed = neededMode(drift);
@@ -86,6 +92,10 @@ final class AccessPlanning {
         return lacking.isEmpty()
                 ? Optional.empty()
                 : Optional.of("there is no consent to " + lacking + " for " + drift.subject());
+    }
+
+    private static boolean isUnsupported(AccessDrift drift) {
+        return drift.kind() == AccessDrift.Kind.UNSUPPORTED_HOST;
     }
 
     private static Mode neededMode(AccessDrift drift) {

@@ -2,6 +2,8 @@
 package io.quorate.access;
 
 import io.quorate.backup.QuotaBackup;
+import io.quorate.cluster.ClusterFeatures;
+import io.quorate.cluster.Observed;
 import io.quorate.topic.Ownership;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -78,13 +80,26 @@ public final class AccessPolicy {
     }
 
     /**
-     * Compares what is declared with what was seen. Decides only: nothing is asked of the cluster, nothing is changed.
+     * Compares what is declared with what was seen. Decides only: nothing is asked of the cluster, nothing is changed. An ACL
+     * whose host is a CIDR range counts as unsupported; see {@link #validate(AccessState, Observed)}.
      *
      * @param state what was seen
      * @return every drift at once; what could not be read is one, too
      */
     public AccessReport validate(AccessState state) {
-        return AccessComparison.compare(this, state);
+        return AccessComparison.compare(this, state, HostRanges.NOT_KNOWN_TO_WORK);
+    }
+
+    /**
+     * Like {@link #validate(AccessState)}, for a cluster whose features were read: from {@code metadata.version} 4.4-IV1 on, the host of
+     * an ACL may be a CIDR range.
+     *
+     * @param state what was seen
+     * @param features the finalized features of the same cluster
+     * @return every drift at once; what could not be read is one, too
+     */
+    public AccessReport validate(AccessState state, Observed<ClusterFeatures> features) {
+        return AccessComparison.compare(this, state, HostRanges.of(features));
     }
 
     /** Builds an {@link AccessPolicy}. Not thread-safe. */

@@ -9,6 +9,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -33,12 +34,15 @@ final class AclComparison {
     /** As {@link #ofAnybody}, once all that is declared is there and nothing else that is owned. */
     private final AclIndex ofAnybodyAfter;
 
+    private final HostRanges ranges;
+    private final NeededDenials neededDenials;
     private final boolean mayBeOpen;
     private final Map<AclBinding, String> beaten = new LinkedHashMap<>();
     private final List<AccessDrift> drifts = new ArrayList<>();
 
-    AclComparison(AccessPolicy policy, Collection<AclBinding> acls, WithoutAcls withoutAcls) {
+    AclComparison(AccessPolicy policy, Collection<AclBinding> acls, WithoutAcls withoutAcls, HostRanges ranges) {
         this.policy = policy;
+        this.ranges = ranges;
         this.seen = new HashSet<>(acls);
         policy.grants().forEach(grant -> {
             principals.add(grant.principal());
@@ -55,6 +59,8 @@ final class AclComparison {
                 new AclIndex(acls.stream().filter(acl -> !going.contains(acl)).toList());
         this.denials = new AclIndex(
                 others.stream().filter(acl -> !AclRules.allows(acl)).toList());
+        this.neededDenials = new NeededDenials(
+                others.stream().filter(acl -> !going.contains(acl)).toList(), declared, ranges);
         // Where resources without ACLs are closed anyway, nobody asks which is the first one.
         this.mayBeOpen = withoutAcls == WithoutAcls.PERHAPS_ALLOWED;
         this.ofAnybody = AclIndex.ignoringPrincipals(mayBeOpen ? acls : List.of());
@@ -82,6 +88,8 @@ final class AclComparison {
         for (AclBinding acl : grant.rawAcls()) {
             if (AclRules.allows(acl)) {
                 right(grant, AclText.of(acl), List.of(acl), withoutAcls);
+            } else if (ranges.mayIgnore(acl)) {
+                drifts.add(HostRanges.drift(acl));
             } else if (!seen.contains(acl)) {
                 drifts.add(new AccessDrift(
                         Kind.MISSING_DENIAL,
@@ -100,8 +108,9 @@ final class AclComparison {
     }
 
     private void right(AccessGrant grant, String what, List<AclBinding> needed, WithoutAcls withoutAcls) {
+        needed.stream().filter(ranges::mayIgnore).map(HostRanges::drift).forEach(drifts::add);
         List<AclBinding> missing = needed.stream()
-                .filter(acl -> !seen.contains(acl) && !isProvided(acl))
+                .filter(acl -> !ranges.mayIgnore(acl) && !seen.contains(acl) && !isProvided(acl))
                 .toList();
         if (!missing.isEmpty()) {
             String firstOn = withoutAcls == WithoutAcls.DENIED ? "" : withoutAcl(missing, ofAnybody);
@@ -153,12 +162,21 @@ final class AclComparison {
         String principal = acl.entry().principal();
         if (isOwned(acl)) {
             boolean isRight = AclRules.allows(acl);
+            Optional<AclBinding> restricted = isRight ? Optional.empty() : neededDenials.restrictedBy(acl);
             drifts.add(new AccessDrift(
                     isRight ? Kind.UNDECLARED_RIGHT : Kind.UNDECLARED_DENIAL,
                     principal,
                     "nobody declared: " + AclText.of(acl) + (victim == null ? "" : ", which takes " + victim),
-                    "declare it, or remove it with consent" + opened(acl),
-                    List.of(new AccessStep.RemoveAcl(acl))));
+                    restricted
+                            .map(
+                                    allow ->
+                                            "its removal waits, because it restricts an ALLOW ACL that is not owned here: "
+                                                    + AclText.of(allow)
+                                                    + "; declare the DENY ACL to keep it, or declare the right that it denies to remove it")
+                            .orElseGet(() -> "declare it, or remove it with consent" + opened(acl)),
+                    restricted.isPresent() ? List.of() : List.of(new AccessStep.RemoveAcl(acl))));
+        } else if (victim != null && ranges.mayIgnore(acl)) {
+            drifts.add(HostRanges.drift(acl));
         } else if (victim != null) {
             drifts.add(new AccessDrift(
                     Kind.DENIED_RIGHT,

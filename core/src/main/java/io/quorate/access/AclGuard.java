@@ -20,18 +20,21 @@ import org.apache.kafka.common.resource.ResourcePattern;
 final class AclGuard {
     private final AclIndex missing;
     private final AclIndex unwanted;
+    private final Set<AclBinding> ignored;
     private final Optional<Open> open;
 
     /** For brokers that may allow everything on a resource without ACLs. The indexes ignore principals. */
-    private record Open(AclIndex staying, AclIndex missing, Predicate<AccessConsent> isGiven) {}
+    private record Open(AclIndex current, AclIndex staying, AclIndex missing, Predicate<AccessConsent> isGiven) {}
 
     /**
      * @param current the ACLs that exist
      * @param steps all steps of the plan: a removal whose request failed may still have happened
      */
     AclGuard(Set<AclBinding> current, Collection<AccessStep> steps, PlanBasis basis, AccessState.WithoutAcls without) {
-        List<AclBinding> absent =
-                basis.target().stream().filter(acl -> !current.contains(acl)).toList();
+        List<AclBinding> absent = basis.target().stream()
+                .filter(acl -> !current.contains(acl) || basis.ignored().contains(acl))
+                .toList();
+        this.ignored = basis.ignored();
         this.missing = new AclIndex(absent);
         this.unwanted = new AclIndex(
                 current.stream().filter(acl -> !basis.target().contains(acl)).toList());
@@ -41,7 +44,10 @@ final class AclGuard {
             Set<AclBinding> staying = after(
                     current, steps.stream().filter(RemoveAcl.class::isInstance).toList());
             this.open = Optional.of(new Open(
-                    AclIndex.ignoringPrincipals(staying), AclIndex.ignoringPrincipals(absent), basis.isGiven()));
+                    AclIndex.ignoringPrincipals(current),
+                    AclIndex.ignoringPrincipals(staying),
+                    AclIndex.ignoringPrincipals(absent),
+                    basis.isGiven()));
         }
     }
 
@@ -65,8 +71,12 @@ final class AclGuard {
 
     /** Why the step must wait; empty if it may be applied. */
     Optional<String> objection(AccessStep step) {
-        if (step instanceof CreateAcl created && AclRules.allows(created.acl())) {
-            return waitsFor("the DENY ACL that restricts it", missing, created.acl(), false);
+        if (step instanceof CreateAcl created) {
+            AclBinding acl = created.acl();
+            Optional<String> reason = AclRules.allows(acl)
+                    ? waitsFor("the DENY ACL that restricts it", missing, acl, false)
+                    : Optional.empty();
+            return reason.or(() -> open.flatMap(brokers -> closes(acl, brokers)));
         }
         if (step instanceof RemoveAcl removed) {
             AclBinding acl = removed.acl();
@@ -79,11 +89,26 @@ final class AclGuard {
         return Optional.empty();
     }
 
-    private static Optional<String> waitsFor(String what, AclIndex others, AclBinding acl, boolean allows) {
+    private Optional<String> waitsFor(String what, AclIndex others, AclBinding acl, boolean allows) {
         return others.overlapping(acl)
                 .filter(other -> AclRules.allows(other) == allows)
                 .findFirst()
-                .map(other -> "it waits for " + what + ": " + AclText.of(other));
+                .map(other -> "it waits for " + what + ": " + AclText.of(other)
+                        + (ignored.contains(other) ? ", whose CIDR range brokers may never match" : ""));
+    }
+
+    private static Optional<String> closes(AclBinding acl, Open brokers) {
+        AccessConsent consent = new AccessConsent(acl.entry().principal(), Risk.AVAILABILITY);
+        if (brokers.isGiven().test(consent)
+                || brokers.current()
+                        .covering(AclIndex.ANYBODY, acl.pattern())
+                        .findAny()
+                        .isPresent()) {
+            return Optional.empty();
+        }
+        return Optional.of("it would now be the first ACL on " + AclText.describe(acl.pattern())
+                + ", which may lock out everybody else (allow.everyone.if.no.acl.found), and there is no consent to "
+                + consent.risk() + " for " + consent.subject());
     }
 
     private static Optional<String> opens(ResourcePattern pattern, Open brokers) {

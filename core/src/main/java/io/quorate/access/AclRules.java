@@ -36,10 +36,13 @@ final class AclRules {
 
     /** Whether the first gives all that the second gives, apart from principal and resource. */
     static boolean implies(AclBinding one, AclBinding other) {
-        return allows(one)
-                && implies(one.entry().operation(), other.entry().operation())
-                && (one.entry().host().equals(ANYWHERE)
-                        || one.entry().host().equals(other.entry().host()));
+        return allows(one) && implies(one.entry().operation(), other.entry().operation()) && coversHost(one, other);
+    }
+
+    /** Whether the first is certain to match every address that the second matches. */
+    static boolean coversHost(AclBinding one, AclBinding other) {
+        return one.entry().host().equals(ANYWHERE)
+                || one.entry().host().equals(other.entry().host());
     }
 
     /**
@@ -57,17 +60,17 @@ final class AclRules {
                 && isSameHost(one.entry().host(), other.entry().host());
     }
 
-    private static boolean matches(AclBinding acl, AclOperation operation) {
+    static boolean matches(AclBinding acl, AclOperation operation) {
         AclOperation named = acl.entry().operation();
         return allows(acl) ? implies(named, operation) : named == operation || named == ALL;
     }
 
     /** Newer brokers know ranges of addresses; what is in them is theirs to say, so they may be the same. */
-    private static boolean isSameHost(String one, String other) {
+    static boolean isSameHost(String one, String other) {
         return one.equals(ANYWHERE)
                 || other.equals(ANYWHERE)
                 || one.equals(other)
-                || one.contains("/")
-                || other.contains("/");
+                || HostRanges.isRange(one)
+                || HostRanges.isRange(other);
     }
 }

@@ -8,9 +8,11 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.resource.ResourceType;
@@ -47,7 +49,9 @@ public record LockOut(Set<AccessStep> steps, String reason) {
         }
         Set<AclBinding> before = new HashSet<>(state.access().acls().orElse(List.of()));
         before.removeIf(acl -> !isOfCluster(acl));
-        Control control = new Control(before, caller, state.withoutAcls());
+        Control named = new Control(before, caller, state.withoutAcls());
+        Optional<String> doubt = named.doubt();
+        Control control = doubt.isEmpty() ? named : new Control(before, Caller.unknown(), state.withoutAcls());
         if (control.staysAfter(ofCluster) && control.staysAfter(firstWritten(ofCluster))) {
             return NONE;
         }
@@ -57,12 +61,11 @@ public record LockOut(Set<AccessStep> steps, String reason) {
                 ofCluster.stream().filter(step -> !taking.contains(step)).toList();
         return new LockOut(
                 new HashSet<>(control.staysAfter(giving) ? taking : ofCluster),
-                caller.principal()
-                        .map(name -> "it would take the control of the cluster from " + name
-                                + ", who is applying it; declare 'operate' for it first, or let a super user apply it")
-                        .orElse(
-                                "it may take the control of the cluster from whoever applies it, and nobody has said who"
-                                        + " that is; say it, and plan again"));
+                doubt.map(why -> "it may take the control of the cluster from whoever applies it, and " + why)
+                        .orElseGet(
+                                () -> "it would take the control of the cluster from "
+                                        + caller.principal().orElseThrow()
+                                        + ", who is applying it; declare 'operate' for it first, or let a super user apply it"));
     }
 
     /** An ALLOW ACL is created only after the DENY ACLs that restrict it, and the caller must be able to do that. */
@@ -91,6 +94,25 @@ public record LockOut(Set<AccessStep> steps, String reason) {
 
     /** Whoever the caller may be, wherever it may call from: what it may do now, it must be able to do afterwards. */
     private record Control(Set<AclBinding> before, Caller caller, WithoutAcls withoutAcls) {
+        /** Why the caller's name cannot be relied on. A misspelled name has nothing to lose, so it would pass every check. */
+        Optional<String> doubt() {
+            if (caller.principal().isEmpty()) {
+                return Optional.of("nobody has said who that is; say it, and plan again");
+            }
+            String name = caller.principal().orElseThrow();
+            if (!name.contains(":")) {
+                return Optional.of("the caller '" + name + "' has no principal type; write User:" + name);
+            }
+            boolean hasControl = Stream.concat(Stream.of(ANY), before.stream().map(acl -> acl.entry()
+                            .host()))
+                    .anyMatch(host -> may(before, name, host, AclOperation.ALTER));
+            return hasControl
+                    ? Optional.empty()
+                    : Optional.of(
+                            "no ACL lets the caller " + name + " alter the cluster; correct the name, or name a super"
+                                    + " user with Caller.superUser() or --as super-user");
+        }
+
         boolean staysAfter(List<AccessStep> steps) {
             Set<AclBinding> after = AclGuard.after(before, steps);
             Set<AclBinding> all = new HashSet<>(before);
@@ -128,10 +150,17 @@ public record LockOut(Set<AccessStep> steps, String reason) {
             return allowed;
         }
 
-        private static boolean concerns(AclBinding acl, String who, String host) {
+        private boolean concerns(AclBinding acl, String who, String host) {
             String principal = acl.entry().principal();
+            // A new DENY ACL may match an address through a CIDR range.
+            boolean mayDeny = !AclRules.allows(acl)
+                    && !before.contains(acl)
+                    && !host.equals(ANY)
+                    && AclRules.isSameHost(acl.entry().host(), host);
             return (principal.equals(who) || principal.equals(ANYBODY))
-                    && (acl.entry().host().equals(host) || acl.entry().host().equals(ANY));
+                    && (mayDeny
+                            || acl.entry().host().equals(host)
+                            || acl.entry().host().equals(ANY));
         }
     }
 }

@@ -12,14 +12,15 @@ import org.apache.kafka.common.acl.AclBinding;
  * What a plan assumes beyond its steps, so that applying it can notice what others have changed in the meantime.
  *
  * @param target the ACLs that the cluster would have had with every drift removed
+ * @param ignored those of the target that brokers may never match, so they count as missing even if they exist
  * @param isGiven whether the plan was made with a consent
  */
-record PlanBasis(Set<AclBinding> target, Predicate<AccessConsent> isGiven) {
+record PlanBasis(Set<AclBinding> target, Set<AclBinding> ignored, Predicate<AccessConsent> isGiven) {
     /** Steps that the caller has put together have no other target than their own result, and count as consented to. */
     static PlanBasis of(List<AccessStep> steps, List<AclBinding> current) {
         return steps instanceof Steps planned
                 ? planned.basis
-                : new PlanBasis(AclGuard.after(current, steps), consent -> true);
+                : new PlanBasis(AclGuard.after(current, steps), Set.of(), consent -> true);
     }
 
     /** An immutable list of steps that keeps its basis. {@link AccessChanges} is a released record and cannot get a component. */

@@ -8,12 +8,17 @@ import static org.apache.kafka.common.acl.AclOperation.WRITE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.access.AccessStep.CreateAcl;
+import io.quorate.access.apply.AccessResult;
+import io.quorate.cluster.ClusterFeatures;
+import io.quorate.cluster.Observed;
 import io.quorate.policy.PolicyConsents;
 import io.quorate.topic.Mode;
 import io.quorate.topic.Ownership;
 import io.quorate.topic.Risk;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclBinding;
@@ -138,7 +143,77 @@ class AclGuardTest {
         assertThat(changes.steps()).isEmpty();
     }
 
+    @Test
+    void aRangeProtectsNothingUnlessTheClusterIsKnownToSupportIt() {
+        AclBinding range = Seen.from("127.0.0.0/8", EXCEPTION);
+        AccessPolicy policy = policy(WIDE, range).build();
+        Set<AccessConsent> consent = Set.of(new AccessConsent("User:shop", Risk.AVAILABILITY));
+
+        for (AccessReport report : List.of(
+                policy.validate(Seen.acls(List.of())),
+                policy.validate(Seen.acls(List.of()), metadataVersion(31)),
+                policy.validate(Seen.acls(List.of(range)), metadataVersion(31)),
+                declare(List.of(range), WIDE))) {
+            AccessChanges changes = report.plan(Mode.RECONCILE, consent, Caller.superUser());
+            assertThat(report.violations()).extracting(AccessDrift::risk).contains(Risk.IMPOSSIBLE);
+            assertThat(changes.steps()).isEmpty();
+            assertThat(changes.describe()).contains("needs metadata.version 4.4-IV1", "it waits for the DENY ACL");
+        }
+        assertThat(policy.validate(Seen.acls(List.of()), metadataVersion(32))
+                        .plan(Mode.RECONCILE, consent, Caller.superUser())
+                        .steps())
+                .containsExactlyInAnyOrder(new CreateAcl(WIDE), new CreateAcl(range));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"User:shop, shop.*", "User:shop, *", "User:*, shop.*", "User:*, *"})
+    void aDenyThatRestrictsAnAllowOfAnotherOwnerStaysUntilTheFileDecides(String principal, String topics) {
+        AclBinding foreign = allow(principal, WRITE, topics);
+        Function<AccessPolicy.Builder, AccessChanges> plan = policy -> policy.owned(Ownership.of("shop.audit"))
+                .build()
+                .validate(Seen.acls(List.of(foreign, EXCEPTION)))
+                .plan(Mode.RECONCILE, Set.of(SHOP_OWNER), Caller.superUser());
+
+        assertThat(plan.apply(policy()).steps()).isEmpty();
+        assertThat(plan.apply(policy()).describe()).contains(AclText.of(foreign), "declare the DENY ACL");
+        assertThat(plan.apply(policy(EXCEPTION)).describe()).isEqualTo("Nothing to change.");
+        assertThat(plan.apply(policy(allow("User:shop", WRITE, "shop.audit"))).steps())
+                .contains(new AccessStep.RemoveAcl(EXCEPTION));
+    }
+
+    @Test
+    void aGrantThatHasBecomeTheFirstAclNeedsConsent() {
+        AccessState before = Seen.state(
+                List.of(allow("User:old", READ, "shop.*")), List.of(), AccessState.WithoutAcls.PERHAPS_ALLOWED);
+        AccessState now = Seen.state(List.of(), List.of(), AccessState.WithoutAcls.PERHAPS_ALLOWED);
+        AccessReport report = policy(WIDE).build().validate(before);
+        AccessChanges safe = report.plan(Mode.CREATE_MISSING, Set.of(), Caller.superUser());
+        AccessChanges consented = report.plan(
+                Mode.RECONCILE, Set.of(new AccessConsent("User:shop", Risk.AVAILABILITY)), Caller.superUser());
+
+        assertThat(safe.waiting(before, List.of())).isEmpty();
+        assertThat(safe.waiting(now, List.of()).get(new CreateAcl(WIDE))).contains("first ACL", "AVAILABILITY");
+        assertThat(consented.waiting(now, List.of())).isEmpty();
+    }
+
+    @Test
+    void theResultOfAnApplySaysWhyAGrantWaits() {
+        AccessReport report = declare(List.of(), WIDE, EXCEPTION);
+        AccessChanges changes = report.plan(Mode.CREATE_MISSING, Set.of(), Caller.superUser());
+
+        assertThat(new AccessResult(report, changes, List.of(), report).describe())
+                .contains("it waits for the DENY ACL");
+    }
+
+    private static Observed<ClusterFeatures> metadataVersion(int level) {
+        return Observed.present(new ClusterFeatures(Map.of("metadata.version", level)));
+    }
+
     private static AccessReport declare(List<AclBinding> existing, AclBinding... declared) {
+        return policy(declared).build().validate(Seen.acls(existing));
+    }
+
+    private static AccessPolicy.Builder policy(AclBinding... declared) {
         AccessPolicy.Builder policy = AccessPolicy.builder();
         Stream.of(declared)
                 .collect(Collectors.groupingBy(acl -> acl.entry().principal()))
@@ -147,6 +222,6 @@ class AclGuardTest {
                     acls.forEach(acl -> grant.acl(acl.pattern(), acl.entry()));
                     policy.grant(grant.build());
                 });
-        return policy.build().validate(Seen.acls(existing));
+        return policy;
     }
 }

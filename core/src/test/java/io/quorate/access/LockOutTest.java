@@ -14,6 +14,8 @@ import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.resource.Resource;
 import org.apache.kafka.common.resource.ResourceType;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class LockOutTest {
     private static final AclBinding OURS = onCluster("User:deployer", AclOperation.ALTER);
@@ -39,9 +41,28 @@ class LockOutTest {
     @Test
     void noAclStopsASuperUser() {
         assertThat(refused(Caller.superUser(), new RemoveAcl(OURS))).isFalse();
-        // Who sees ACLs without one that lets them is a super user, too.
-        assertThat(refused(Caller.of("User:root"), new CreateAcl(denial("User:*"))))
+    }
+
+    @ParameterizedTest
+    @CsvSource({"deployer, write User:deployer", "User:deployr, --as super-user", "user:deployer, correct the name"})
+    void aNameThatMayBeMisspelledCountsAsUnknown(String name, String advice) {
+        RemoveAcl removal = new RemoveAcl(OURS);
+        LockOut lockOut = LockOut.of(Seen.acls(List.of(OURS, THEIRS)), List.of(removal), Caller.of(name));
+
+        assertThat(lockOut.steps()).containsExactly(removal);
+        assertThat(lockOut.reason()).contains(advice);
+        assertThat(refused(Caller.of(name), new CreateAcl(onCluster("User:new", AclOperation.ALL))))
                 .isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"10.0.0.7, 10.0.0.0/8", "10.0.0.0/8, 10.0.0.7", "10.0.0.0/8, 10.1.0.0/16"})
+    void aDenyMayMatchTheCallerThroughARange(String allowed, String denied) {
+        CreateAcl step = new CreateAcl(Seen.from(denied, denial("User:deployer")));
+
+        assertThat(LockOut.of(Seen.acls(List.of(Seen.from(allowed, OURS))), List.of(step), DEPLOYER)
+                        .steps())
+                .containsExactly(step);
     }
 
     @Test

@@ -50,6 +50,13 @@ final class Seen {
                 AclText.pattern(type, name), new AccessControlEntry(principal, "*", operation, permission));
     }
 
+    static AclBinding from(String host, AclBinding acl) {
+        AccessControlEntry entry = acl.entry();
+        return new AclBinding(
+                acl.pattern(),
+                new AccessControlEntry(entry.principal(), host, entry.operation(), entry.permissionType()));
+    }
+
     static QuotaBackup quota(String user, double produced) {
         return new QuotaBackup(Map.of("user", Optional.of(user)), Map.of("producer_byte_rate", produced));
     }

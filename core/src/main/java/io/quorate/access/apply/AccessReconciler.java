@@ -32,7 +32,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.Admin;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -104,22 +103,25 @@ public final class AccessReconciler {
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
     public AccessState observe() {
-        return state(EnumSet.of(Section.BROKER_CONFIGS), () -> SeenAccess.observe(admin, callTimeout));
+        return state(cluster(EnumSet.of(Section.BROKER_CONFIGS)), SeenAccess.observe(admin, callTimeout));
     }
 
-    private AccessState state(Set<Section> sections, Supplier<AccessBackup> access) {
-        ClusterState cluster = ClusterObserver.builder(admin)
+    private ClusterState cluster(Set<Section> sections) {
+        return ClusterObserver.builder(admin)
                 .callTimeout(callTimeout)
                 .sections(sections)
                 .build()
                 .observe();
+    }
+
+    private static AccessState state(ClusterState cluster, AccessBackup access) {
         Observed<Map<Integer, ConfigSet>> configs = cluster.brokerConfigs();
         // Brokers tell nobody the value of this property, but they tell that somebody has set it.
         boolean isClosed = configs.isComplete()
                 && configs.orElse(Map.of()).values().stream()
                         .noneMatch(config -> config.values().containsKey(OPEN_WITHOUT_ACLS));
         return new AccessState(
-                cluster.clusterId(), access.get(), isClosed ? WithoutAcls.DENIED : WithoutAcls.PERHAPS_ALLOWED);
+                cluster.clusterId(), access, isClosed ? WithoutAcls.DENIED : WithoutAcls.PERHAPS_ALLOWED);
     }
 
     /**
@@ -132,8 +134,11 @@ public final class AccessReconciler {
      */
     public AccessReport observe(AccessPolicy policy) {
         // Who declares nothing about access may not be one who may see it.
-        return policy.validate(
-                policy.isEmpty() ? state(EnumSet.noneOf(Section.class), AccessBackup::notAsked) : observe());
+        if (policy.isEmpty()) {
+            return policy.validate(state(cluster(EnumSet.noneOf(Section.class)), AccessBackup.notAsked()));
+        }
+        ClusterState cluster = cluster(EnumSet.of(Section.BROKER_CONFIGS, Section.FEATURES));
+        return policy.validate(state(cluster, SeenAccess.observe(admin, callTimeout)), cluster.features());
     }
 
     /**

@@ -70,7 +70,14 @@ public record AccessResult(
         String done = results.isEmpty()
                 ? "No access was changed."
                 : results.stream().map(AccessStepResult::describe).collect(Collectors.joining("\n"));
-        return done + "\n" + after.describe();
+        // The report below has each remedy, and the caller knows the mode.
+        String held = changes.leftOut().stream()
+                .filter(left -> !left.reason().equals(left.drift().remedy())
+                        && !left.reason().startsWith("mode "))
+                .map(left -> "\nNot changed for " + left.drift().subject() + ": "
+                        + left.drift().describe() + " (" + left.reason() + ")")
+                .collect(Collectors.joining());
+        return done + held + "\n" + after.describe();
     }
 
     @Override

@@ -271,6 +271,23 @@ class AccessReconcilerIT {
         awaitAcls(acls -> acls.containsAll(List.of(wide, exception)));
     }
 
+    @Test
+    @Order(7)
+    void aRangeIsPlannedWhereBrokersSupportIt() {
+        AclBinding range = new AclBinding(
+                AclText.pattern(ResourceType.TOPIC, "range"),
+                new AccessControlEntry("User:*", "127.0.0.0/8", AclOperation.WRITE, AclPermissionType.DENY));
+        AccessPolicy policy = AccessPolicy.builder()
+                .grant(AccessGrant.to("User:*")
+                        .acl(range.pattern(), range.entry())
+                        .build())
+                .build();
+
+        assertThat(AccessReconciler.using(cluster.admin()).observe(policy).violations())
+                .extracting(AccessDrift::kind)
+                .containsExactly(AccessDrift.Kind.MISSING_DENIAL);
+    }
+
     private static AclBinding acl(AclPermissionType permission, String topic) {
         return new AclBinding(
                 AclText.pattern(ResourceType.TOPIC, topic),

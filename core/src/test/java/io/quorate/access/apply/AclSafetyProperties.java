@@ -51,7 +51,7 @@ class AclSafetyProperties {
         KafkaAuthorizer brokers = random.isOpen ? open : closed;
         BitSet permitted = brokers.allowed(acls);
         // Without consent, a file that leaves a resource without ACLs does not allow everybody to use it.
-        permitted.or((mayOpen ? brokers : closed).allowed(random.ofFile()));
+        permitted.or((mayOpen ? brokers : closed).allowed(random.grantedByFile()));
 
         var writer = writer(random, acls, random.oneOf(List.of(0.0, 0.1, 0.4)), () -> {
             BitSet excess = brokers.allowed(acls);
@@ -77,7 +77,12 @@ class AclSafetyProperties {
                 .allMatch(result -> result.outcome() == Outcome.DONE);
 
         KafkaAuthorizer brokers = random.isOpen ? open : closed;
-        assertThat(brokers.allowed(acls)).isEqualTo(brokers.allowed(random.ofFile()));
+        Set<AclBinding> expected = random.ofFile();
+        // A DENY ACL may stay if it restricts a foreign ALLOW ACL.
+        acls.stream()
+                .filter(acl -> random.foreign().stream().anyMatch(foreign -> restricts(acl, foreign)))
+                .forEach(expected::add);
+        assertThat(brokers.allowed(acls)).isEqualTo(brokers.allowed(expected));
         assertThat(random.policy().validate(random.state(acls)).violations())
                 .allMatch(drift -> drift.steps().isEmpty());
     }
@@ -92,6 +97,12 @@ class AclSafetyProperties {
 
         assertThat(new AccessRun(writer(random, acls, 0, () -> {}), random.state(acls), plan).apply(caller))
                 .allMatch(result -> result.outcome() == Outcome.DONE);
+    }
+
+    private boolean restricts(AclBinding denial, AclBinding allow) {
+        BitSet lost = closed.allowed(List.of(allow));
+        lost.andNot(closed.allowed(Set.copyOf(List.of(allow, denial))));
+        return !lost.isEmpty();
     }
 
     @Provide

@@ -82,10 +82,28 @@ final class RandomAcls {
     /** What the file says: its own ACLs, and those of the cluster on names that it does not own. */
     Set<AclBinding> ofFile() {
         Set<AclBinding> acls = new HashSet<>(declared);
+        acls.addAll(foreign());
+        return acls;
+    }
+
+    /** The ACLs of the cluster on names that the file does not own. */
+    List<AclBinding> foreign() {
         String prefix = owns.replace("*", "");
-        existing.stream()
+        return existing.stream()
                 .filter(acl -> !acl.pattern().name().startsWith(prefix))
-                .forEach(acls::add);
+                .toList();
+    }
+
+    /** What the file itself allows. A foreign ALLOW ACL grants nothing here, but its resource still has an ACL. */
+    Set<AclBinding> grantedByFile() {
+        Set<AclBinding> acls = new HashSet<>(declared);
+        AccessControlEntry nobody =
+                new AccessControlEntry("User:nobody", "*", AclOperation.READ, AclPermissionType.ALLOW);
+        foreign()
+                .forEach(acl -> acls.add(
+                        acl.entry().permissionType() == AclPermissionType.DENY
+                                ? acl
+                                : new AclBinding(acl.pattern(), nobody)));
         return acls;
     }
 
