@@ -179,11 +179,15 @@ final class AccessSections {
                 number(value, word).ifPresent(limit -> limits.put(key, limit));
             }
         });
-        if (entity.isEmpty() || limits.isEmpty()) {
+        if (entity.isEmpty() || LIMITS.keySet().stream().noneMatch(entries::containsKey)) {
             values.problem(
                     at,
                     "an entry of quotas needs one of " + new TreeSet<>(ENTITIES.keySet()) + ", and one of "
                             + new TreeSet<>(LIMITS.keySet()));
+            return;
+        }
+        if (limits.isEmpty()) {
+            // Each of them has been refused.
             return;
         }
         QuotaBackup quota = new QuotaBackup(entity, limits);
@@ -197,7 +201,7 @@ final class AccessSections {
         Optional<String> text = values.text(value, word).map(t -> t.equals(".inf") ? "Infinity" : t);
         try {
             return text.map(t ->
-                    Double.valueOf(word.endsWith("ByteRate") ? Sizes.bytes(t).orElse(t) : t));
+                    Double.valueOf(word.endsWith("ByteRate") ? Sizes.bytes(t.replaceFirst("/s$", "")).orElse(t) : t));
         } catch (NumberFormatException e) {
             values.problem(
                     value,

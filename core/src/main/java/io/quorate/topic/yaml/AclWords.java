@@ -26,6 +26,15 @@ final class AclWords {
 
     private static final Set<String> NO = Set.of("false", "no", "n", "off", "0", "none", "null", "~", "");
 
+    /** Kafka's {@code AclEntry.supportedOperations}, and DELETE on the cluster, which the controller checks to delete topics. */
+    private static final Map<String, List<String>> CHECKED = Map.of(
+            "topic", List.of("READ", "WRITE", "CREATE", "DELETE", "ALTER", "DESCRIBE", "DESCRIBE_CONFIGS", "ALTER_CONFIGS"),
+            "group", List.of("READ", "DELETE", "DESCRIBE", "DESCRIBE_CONFIGS", "ALTER_CONFIGS"),
+            "transactionalId", List.of("WRITE", "DESCRIBE", "TWO_PHASE_COMMIT"),
+            "cluster", List.of("CREATE", "DELETE", "ALTER", "DESCRIBE", "CLUSTER_ACTION", "DESCRIBE_CONFIGS", "ALTER_CONFIGS", "IDEMPOTENT_WRITE"),
+            "delegationToken", List.of("DESCRIBE"),
+            "userName", List.of("CREATE_TOKENS", "DESCRIBE_TOKENS"));
+
     private final DeclarationReader values;
 
     AclWords(DeclarationReader values) {
@@ -86,6 +95,9 @@ final class AclWords {
                         "an operation is one of Kafka's, for example READ or ALTER_CONFIGS, not '"
                                 + word.text().orElse("") + "'; write several as [READ, WRITE]");
             } else {
+                if (denied != null) {
+                    doubtDenial(word, operation, type);
+                }
                 patterns.forEach(pattern -> from.forEach(host -> acls.add(
                         new AclBinding(pattern, new AccessControlEntry(principal, host, operation, permission)))));
             }
@@ -93,16 +105,29 @@ final class AclWords {
         return acls;
     }
 
+    private void doubtDenial(Declared at, AclOperation operation, String type) {
+        List<String> checked = CHECKED.getOrDefault(type, List.of());
+        if (operation != AclOperation.ALL && !checked.contains(operation.name())) {
+            values.verbatim()
+                    .doubt(
+                            at,
+                            "deny",
+                            operation.name() + " on " + type,
+                            "denies nothing, because brokers check only " + checked + " there; deny one of these"
+                                    + (type.equals("cluster") ? ", or write topic: '*' for all topics" : ""));
+        }
+    }
+
     private static Optional<String> slip(String word, String name, String kind) {
         ResourceType type = RESOURCES.getOrDefault(word, ResourceType.UNKNOWN);
         if (type == ResourceType.CLUSTER || type == ResourceType.USER) {
-            return Optional.empty();
+            return Slips.anyName(name);
         }
         if (kind.equals("prefixed")) {
             return Slips.prefix(type, name);
         }
         // 'pattern: literal' is how a file says that a name really ends with a star.
-        return kind.equals("literal") && name.endsWith("*") ? Optional.empty() : Slips.name(type, name);
+        return kind.equals("literal") && name.endsWith("*") ? Slips.anyName(name) : Slips.name(type, name);
     }
 
     private static ResourcePattern pattern(String word, String name, String kind) {

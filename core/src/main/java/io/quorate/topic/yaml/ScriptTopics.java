@@ -6,6 +6,7 @@ import io.quorate.topic.yaml.ShellText.Word;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -35,8 +36,9 @@ final class ScriptTopics {
     private final List<Declared> topics = new ArrayList<>();
     private final Set<List<List<String>>> declarations = new HashSet<>();
     private final Set<String> names = new HashSet<>();
-    private ShellConditions conditions = new ShellConditions();
+    private ShellConditions conditions = new ShellConditions(Optional.empty(), this::command);
     private int depth;
+    private boolean hasCaret;
 
     ScriptTopics(DeclarationReader values, Mentions mentions) {
         this.values = values;
@@ -49,14 +51,12 @@ final class ScriptTopics {
 
     /** Reads a script that begins in a line of the file. */
     void script(String text, int line) {
-        conditions = new ShellConditions();
         script(new Word(text, mentions.before(line)));
     }
 
     /** Reads a command that is split into words already, as that of a container. */
     void arguments(List<Word> words) {
-        conditions = new ShellConditions();
-        command(new Command(words, List.of(), false, false));
+        command(new Command(words, List.of(), ShellText.Link.NONE, false), words);
     }
 
     private void script(Word script) {
@@ -68,15 +68,23 @@ final class ScriptTopics {
             problem(script, "the script has more than " + LARGEST + " characters");
         } else if (depth > DEEPEST) {
             needsShell(script, "scripts are nested more than " + DEEPEST + " deep");
-        } else if (!ShellText.split(script, this::command)
-                && CHANGES.matcher(script.text()).find()) {
+        } else if (!follow(script) && CHANGES.matcher(script.text()).find()) {
             problem(script, "the script with this line has a quote or a substitution that is not closed");
         }
         depth--;
     }
 
-    private void command(Command command) {
-        List<Word> words = conditions.enter(command);
+    /** A nested script has its own functions, and its exit ends only itself. */
+    private boolean follow(Word script) {
+        ShellConditions outer = conditions;
+        conditions = new ShellConditions(outer.doubt(), this::command);
+        boolean isClosed = ShellText.split(script, conditions::next);
+        conditions.end();
+        conditions = outer;
+        return isClosed;
+    }
+
+    private void command(Command command, List<Word> words) {
         List<String> texts = words.stream().map(Word::text).toList();
         if (words.isEmpty()) {
             command.documents().forEach(this::hidden);
@@ -106,6 +114,7 @@ final class ScriptTopics {
 
     private void other(List<Word> words, List<String> texts, List<Word> documents) {
         if (texts.get(0).startsWith("--")
+                && !hasCaret
                 && texts.stream().anyMatch(OPTION.asMatchPredicate())
                 && !texts.contains("--create")
                 && !topics.isEmpty()) {
@@ -167,7 +176,11 @@ final class ScriptTopics {
         if (Stream.of("list", "describe", "help", "version").anyMatch(command::has)) {
             return;
         }
-        if (command.has("alter")) {
+        if (Stream.concat(command.others().stream(), command.options().values().stream().flatMap(List::stream))
+                .anyMatch(word -> word.endsWith("^"))) {
+            hasCaret = true;
+            problem(at, "the ^ of a Windows batch file does not continue a line here; write the command on one line");
+        } else if (command.has("alter")) {
             problem(
                     at,
                     "kafka-topics --alter changes a topic after its creation; move the change to --create, or "
@@ -194,8 +207,8 @@ final class ScriptTopics {
         if (before.stream()
                 .anyMatch(word -> word.equals("xargs") || word.equals("parallel") || PRINTS.contains(word))) {
             needsShell(at, "its arguments or its text pass through another command");
-        } else if (conditions.isConditional()) {
-            needsShell(at, "it runs only under a condition");
+        } else if (conditions.doubt().isPresent()) {
+            needsShell(at, conditions.doubt().get());
         } else if (command.problem().isPresent()) {
             problem(at, command.problem().get());
         } else if (declarations.add(command.declaration())) {

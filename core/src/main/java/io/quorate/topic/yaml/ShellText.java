@@ -10,14 +10,22 @@ final class ShellText {
     /** A word without its quotes, and how many {@link Mentions} precede it in the file. */
     record Word(String text, int mentions) {}
 
+    /** What precedes a command: {@code &&}, {@code ||}, {@code |}, {@code ;;} or none of them. */
+    enum Link {
+        AND,
+        OR,
+        PIPE,
+        BRANCH,
+        NONE
+    }
+
     /**
-     * A simple command.
+     * A simple command. A parenthesis is a command of its own, and {@code name()} becomes {@code function name}.
      *
      * @param documents its here-documents
-     * @param isChained whether it follows {@code &&} or {@code ||}
      * @param isCaptured whether its output goes to a pipe or a file
      */
-    record Command(List<Word> words, List<Word> documents, boolean isChained, boolean isCaptured) {}
+    record Command(List<Word> words, List<Word> documents, Link link, boolean isCaptured) {}
 
     private record HereDocument(String end, List<Word> owner) {}
 
@@ -31,7 +39,7 @@ final class ShellText {
     private final List<HereDocument> awaited = new ArrayList<>();
     private List<Word> words = new ArrayList<>();
     private List<Word> documents = new ArrayList<>();
-    private boolean isChained;
+    private Link link = Link.NONE;
     private boolean isCaptured;
     private boolean isClosed = true;
     private int at;
@@ -64,7 +72,12 @@ final class ShellText {
             endLine();
         } else if (skip("&&") || skip("||")) {
             endCommand();
-            isChained = true;
+            link = next == '&' ? Link.AND : Link.OR;
+        } else if (skip(";;")) {
+            endCommand();
+            link = Link.BRANCH;
+        } else if (next == '(' || next == ')') {
+            parenthesis();
         } else if (skip("<<-") || skip("<<")) {
             awaited.add(new HereDocument(word().text(), documents));
         } else if (next == '<' || next == '>' || text.startsWith("&>", at)) {
@@ -73,12 +86,33 @@ final class ShellText {
             at++;
             isCaptured |= next == '|';
             endCommand();
+            link = next == '|' ? Link.PIPE : link;
         } else {
             Word word = word();
             boolean isDescriptor = word.text().matches("\\d") && text.startsWith(">", at);
             if (!isDescriptor) {
                 words.add(word);
             }
+        }
+    }
+
+    private void parenthesis() {
+        int start = at;
+        int before = mentionsBefore(start);
+        if (text.startsWith("((", at)) {
+            at++;
+            close('(', ')');
+            words.add(new Word("((", before));
+            words.add(new Word(text.substring(start, at), before));
+        } else if (skip("()") || skip("( )")) {
+            if (words.size() == 1 && !words.get(0).text().endsWith("=")) {
+                words.add(0, new Word("function", before));
+            }
+            endCommand();
+        } else {
+            endCommand();
+            words.add(new Word(text.substring(start, ++at), before));
+            endCommand();
         }
     }
 
@@ -97,10 +131,10 @@ final class ShellText {
 
     private void endCommand() {
         if (!words.isEmpty()) {
-            line.add(new Command(words, documents, isChained, isCaptured));
+            line.add(new Command(words, documents, link, isCaptured));
             words = new ArrayList<>();
             documents = new ArrayList<>();
-            isChained = false;
+            link = Link.NONE;
         }
         isCaptured = false;
         // A command waits only for its here-document, which begins in the next line.

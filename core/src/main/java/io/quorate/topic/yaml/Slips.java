@@ -17,8 +17,30 @@ final class Slips {
     private static final Pattern PRINCIPAL = Pattern.compile("(?is)(user|group):.*");
     private static final Pattern SPACED_DN = Pattern.compile("(?<!\\\\), +[A-Za-z]+=");
     private static final Pattern GLOB = Pattern.compile("[\\w.-]*[\\w-]\\*");
+    private static final Pattern DEFAULT = Pattern.compile("(?i)<?default>?");
+    private static final Pattern ALMOST_USER = Pattern.compile("(?i)users?|usr|uesr|usre|user[_-]?name");
+    /** Not {@code $Default} or {@code $ConnectionString}, which Event Hubs has. */
+    private static final Pattern TEMPLATE = Pattern.compile("\\$[{(]|\\{\\{|\\$[A-Z][A-Z0-9_]+\\b");
+
+    private static final Pattern INVISIBLE = Pattern.compile("[\\p{Cc}\\p{Cf}\\p{Z}&&[^ ]]");
 
     private Slips() {}
+
+    /** What no kind of name is meant to have. */
+    static Optional<String> anyName(String name) {
+        if (TEMPLATE.matcher(name).find()) {
+            return Optional.of("is taken literally, because variables are not expanded; render the template first");
+        }
+        return INVISIBLE
+                .matcher(name)
+                .results()
+                .findFirst()
+                .map(found -> String.format(
+                        Locale.ROOT,
+                        "has the invisible character U+%04X at position %d; remove it",
+                        name.codePointAt(found.start()),
+                        found.start() + 1));
+    }
 
     /** A resource name in which a final {@code *} stands for a prefix. */
     static Optional<String> name(ResourceType type, String name) {
@@ -42,6 +64,9 @@ final class Slips {
     }
 
     private static Optional<String> exact(ResourceType type, String stem, String name) {
+        if (anyName(stem).isPresent()) {
+            return anyName(stem);
+        }
         if (stem.contains(",")) {
             return Optional.of("is one name with a comma in it; for several, write [" + name + "]");
         }
@@ -61,10 +86,10 @@ final class Slips {
         int colon = principal.indexOf(':');
         String type = principal.substring(0, Math.max(0, colon));
         String name = principal.substring(colon + 1);
-        if (!type.equals("User") && type.strip().equalsIgnoreCase("User")) {
+        if (!type.equals("User") && ALMOST_USER.matcher(type.strip()).matches()) {
             return Optional.of("matches nobody, because the type is spelled 'User'; write 'User:" + name.strip() + "'");
         }
-        return aclUser(name);
+        return anyName(principal).or(() -> aclUser(name));
     }
 
     /** The user of an ACL, where {@code *} is everybody. */
@@ -74,10 +99,14 @@ final class Slips {
 
     /** The user of a quota. */
     static Optional<String> quotaUser(String name) {
-        return name.equals("*") ? clientId(name) : user(name);
+        return name.equals("*") || DEFAULT.matcher(name).matches() ? clientId(name) : user(name);
     }
 
     static Optional<String> user(String name) {
+        if (name.equals(AccessSections.DEFAULT)) {
+            return Optional.of("is taken for a name, because only quotas have a default; name the user, or write '*'"
+                    + " for everybody in access");
+        }
         if (PRINCIPAL.matcher(name).matches()) {
             return Optional.of("is a principal where a user name is expected; write '"
                     + name.substring(name.indexOf(':') + 1).strip() + "', or use the key 'principal' in access");
@@ -101,6 +130,10 @@ final class Slips {
     }
 
     static Optional<String> clientId(String id) {
+        if (DEFAULT.matcher(id).matches() && !id.equals(AccessSections.DEFAULT)) {
+            return Optional.of("is taken for a name; write " + AccessSections.DEFAULT
+                    + " for all that have no quota of their own");
+        }
         if (id.contains("*") || id.contains(",")) {
             return Optional.of("is taken literally, because a quota has no wildcards or lists; write an entry for"
                     + " each name, or " + AccessSections.DEFAULT + " for all that have no quota of their own");
@@ -127,7 +160,7 @@ final class Slips {
             return Optional.of("is empty; write a name");
         }
         return name.equals(name.strip())
-                ? Optional.empty()
+                ? anyName(name)
                 : Optional.of("begins or ends with a space; write '" + name.strip() + "'");
     }
 }

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Translates Strimzi's {@code KafkaTopic} resources into the topics of a policy document. */
 final class StrimziTopics {
@@ -28,6 +29,9 @@ final class StrimziTopics {
 
     void read(Declared resource) {
         sameCluster(resource);
+        misplaced(resource);
+        notApplied(resource, "strimzi.io/managed", "false");
+        notApplied(resource, "strimzi.io/pause-reconciliation", "true");
         Map<String, Declared> spec = new LinkedHashMap<>(present(resource.at("spec"))
                 .map(found -> values.mapping(found, "the spec of a KafkaTopic", SPEC))
                 .orElse(Map.of()));
@@ -46,6 +50,26 @@ final class StrimziTopics {
         Optional.ofNullable(spec.get("config"))
                 .ifPresent(config -> words.add(Translated.member("configs", configs(config))));
         topics.add(Translated.mapping(resource.place(), words));
+    }
+
+    /** A wrong indentation puts a key of the spec beside it, or into the metadata. */
+    private void misplaced(Declared resource) {
+        Stream.concat(Stream.of(resource), resource.at("metadata").stream())
+                .flatMap(parent -> parent.members().orElse(List.of()).stream())
+                .map(Declared.Member::key)
+                .forEach(key -> key.text()
+                        .filter(SPEC::contains)
+                        .ifPresent(word -> values.problem(
+                                key, "'" + word + "' has no effect outside the spec; indent it under 'spec'")));
+    }
+
+    private void notApplied(Declared resource, String annotation, String value) {
+        resource.at("metadata", "annotations", annotation)
+                .filter(found -> found.text().filter(value::equalsIgnoreCase).isPresent())
+                .ifPresent(found -> values.problem(
+                        found,
+                        "Strimzi does not apply a KafkaTopic with " + annotation + ": " + value
+                                + "; remove the annotation to declare the topic, or remove the resource from this file"));
     }
 
     private void sameCluster(Declared resource) {

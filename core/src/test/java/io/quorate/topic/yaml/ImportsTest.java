@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -65,11 +67,15 @@ class ImportsTest {
             {name: orders}   | {}                     | f.yaml:1: a KafkaTopic needs metadata.name
             kafka.strimzi.io | platform.confluent.com | f.yaml:1: found a KafkaTopic of apiVersion 'platform.confluent.com/v1'
             kafka.strimzi.io | kafka.jikkou.io        | f.yaml:1: this looks like a file of Jikkou
+            {name: orders}   | {name: a}~config: {}   | f.yaml:4: 'config' has no effect outside the spec
+            {name: orders}   | {name: a, replicas: 1} | f.yaml:3: 'replicas' has no effect outside the spec
+            {name: orders}   | {name: a, annotations: {strimzi.io/managed: 'false'}} | f.yaml:3: Strimzi does not apply
+            {name: orders}   | {name: a, annotations: {strimzi.io/pause-reconciliation: 'true'}} | f.yaml:3: Strimzi does not apply
             kind: KafkaTopic | kind: KafkaTopc        | f.yaml:1: found a KafkaTopc
             kind: KafkaTopic | {{- if .Values.on }}   | f.yaml:2: this is a template
             """)
     void aResourceThatCannotBeReadIsRefused(String place, String replacement, String problem) {
-        assertThat(problems(TOPIC.replace(place, replacement), "f.yaml"))
+        assertThat(problems(TOPIC.replace(place, replacement.replace('~', '\n')), "f.yaml"))
                 .singleElement()
                 .asString()
                 .startsWith(problem);
@@ -96,6 +102,14 @@ class ImportsTest {
                 "\uFEFF#!/bin/sh\r\n# it's kafka-topics --create --topic old\r\nCREATE \\\r\n  --if-not-exists\r\n",
                 "docker exec \"$NAME\" $HOME/bin/CREATE --bootstrap-server \"${B:-a:1}\" >/dev/null 2>&1 || true",
                 "docker exec kafka-topics bash -ec -a 'cub ready $(host \"a)\") && CREATE'",
+                "until nc -z k 9092; do [ $((i++)) -gt 9 ] && exit 1; sleep 1; done; CREATE || exit 1; exit 0",
+                "cd /opt || exit; [ -n \"$B\" ] || { echo no; exit 2; }; for ((i=0;i<3;i++)); do CREATE && break; done",
+                "if ! kafka-topics --list | grep -q orders; then CREATE; fi",
+                "kafka-topics --list | grep -q orders || CREATE",
+                "ALL=$(kafka-topics --list); if echo \"$ALL\" | grep -q orders; then exit 0; fi; CREATE",
+                "up() { nc -z k 1 && return 0; return 1; }\nfunction mk {\n CREATE\n}\nmain()\n{\n up && mk\n}\nmain \"$@\"",
+                "die() { echo $1; exit 1; }; usage() { exit 0; }; case $1 in -h|--help) usage;; *) die x;; esac; CREATE",
+                "(exit 0); sh -c 'kafka-topics --list; exit 0'; f() { [ -f x ] || return 0; f; }; f; CREATE",
                 "ssh host \"CREATE\"",
                 "docker exec -i k sh <<-'EOF'\n\tCREATE\n\tEOF\necho done",
                 "echo 'kafka-topics --create --topic hint'; cat <<EOF\nkafka-topics --create --topic usage\nEOF\nCREATE",
@@ -115,7 +129,7 @@ class ImportsTest {
     }
 
     @ParameterizedTest
-    @CsvSource(delimiter = '@', quoteCharacter = '^', textBlock = """
+    @CsvSource(delimiter = '@', quoteCharacter = '%', textBlock = """
             for t in a b; do kafka-topics --create --topic $t; done       @ needs a shell: it has $t
             kafka-topics --create --topic a --partitions $(nproc --all)   @ it has $(nproc --all)
             kafka-topics --create --topic `cat name`                      @ it has `cat name`
@@ -129,6 +143,20 @@ class ImportsTest {
             [ -n "$DEV" ] && kafka-topics --create --topic a              @ under a condition
             if test -f x; then :; else kafka-topics --create --topic a; fi @ under a condition
             case $1 in dev) kafka-topics --create --topic a;; esac        @ under a condition
+            [ "$ENV" = dev ] || exit 0; kafka-topics --create --topic a   @ an earlier 'exit 0' can skip it
+            [ -f x ] || { echo no; exit; }; kafka-topics --create --topic a @ an earlier 'exit' can skip it
+            skip() { exit 0; }; $CI && skip; kafka-topics --create --topic a @ an earlier 'exit 0' can skip it
+            exit 0; sh -c 'kafka-topics --create --topic a'               @ an earlier 'exit 0' can skip it
+            exit 1; kafka-topics --create --topic a                       @ an earlier 'exit 1' can skip it
+            if $PROD; then kafka-topics --create --topic a; fi            @ under a condition
+            if (( PROD )); then kafka-topics --create --topic a; fi       @ under a condition
+            if false; then kafka-topics --create --topic a; fi            @ under a condition
+            (( PROD )) && { :; kafka-topics --create --topic a; }         @ under a condition
+            [ -f x ] && ( :; kafka-topics --create --topic a )            @ under a condition
+            f() { kafka-topics --create --topic a; }; [ -f x ] && f       @ under a condition
+            f() { kafka-topics --create --topic a; }                      @ never called
+            kafka-topics $OPTS --create --topic a                         @ it has $OPTS
+            kafka-topics.bat --create --topic a ^~  --partitions 3        @ write the command on one line
             kafka-topics --create --topic a --replica-assignment 1:2      @ cannot place replicas
             kafka-topics --create --topic a --topic b                     @ needs one --topic
             kafka-topics --create --topic <name> --partitions 1           @ Did not declare topic ''
@@ -161,6 +189,13 @@ class ImportsTest {
                 .asString()
                 .contains("more than");
         assertThat(problems("sh <<A\n".repeat(5_000) + CREATE, "f.sh"))
+                .singleElement()
+                .asString()
+                .contains("nested");
+        String calls = IntStream.range(0, 5_000)
+                .mapToObj(index -> "f" + index + "() { f" + (index + 1) + "; f" + (index + 1) + "; }\n")
+                .collect(Collectors.joining());
+        assertThat(problems(calls + "f0; " + CREATE, "f.sh"))
                 .singleElement()
                 .asString()
                 .contains("nested");

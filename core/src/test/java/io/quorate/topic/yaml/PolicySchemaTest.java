@@ -125,7 +125,7 @@ class PolicySchemaTest {
                 "topics: [{name: a}]\n---\ndefaults: {keyed: true}\ntopics: [{name: b}]",
                 "verbatim: [localhost]\naccess: {shop: {read: a, hosts: localhost}}",
                 "owns: shop.*\naccess: {shop: {read: a, hosts: [10.0.0.1], operate: true}}",
-                "access: [{principal: 'User:CN=a', acls: {deny: [READ, ALL], cluster: true, host: '*'}, streams: s}]",
+                "access: [{principal: 'User:CN=a', acls: {deny: [ALTER, ALL], cluster: true, host: '*'}, streams: s}]",
                 "quotas: [{user: <default>, clientId: a, producerByteRate: 10 MB, requestPercentage: 12.5}]",
                 "quotas: {shop: {consumerByteRate: 1000}}\nusers: [a, b]",
                 "users: {a: , b: SCRAM-SHA-256, c: [SCRAM-SHA-512]}"

@@ -26,6 +26,7 @@ import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
+import org.apache.kafka.security.authorizer.AclEntry;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -81,6 +82,11 @@ class SlipsTest {
             "<<",
             "'",
             "::1",
+            "0.0.0.0",
+            "${A}",
+            "{{ a }}",
+            "a\u200B",
+            "default",
             "localhost",
             "10.0.0.1");
 
@@ -119,6 +125,18 @@ class SlipsTest {
             quotas: [{user: '*', requestPercentage: 1}]               | <default>
             quotas: [{clientId: a-*, requestPercentage: 1}]           | no wildcards
             quotas: [{clientId: , requestPercentage: 1}]              | is empty
+            access: [{user: '${USER}', write: b}]                     | render the template
+            access: [{user: a, groups: '{{ g }}-*'}]                  | render the template
+            access: [{user: a, acls: {deny: ALL, topic: $TOPIC}}]     | render the template
+            quotas: [{clientId: '${ID}', requestPercentage: 1}]       | render the template
+            access: [{user: <default>, write: b}]                     | only quotas have a default
+            access: [{principal: 'Users:a', write: b}]                | write 'User:a'
+            access: [{user: a, write: b, hosts: [0.0.0.0]}]           | write '*'
+            access: [{user: a\u200Bb, write: b}]                      | U+200B at position 2
+            quotas: [{user: default, requestPercentage: 1}]           | write <default>
+            quotas: [{user: a, producerByteRate: fast}]               | must be a number
+            access: [{user: a, acls: {deny: WRITE, group: g}}]        | 'WRITE on group' denies nothing
+            access: [{user: a, acls: {deny: READ, cluster: true}}]    | topic: '*'
             users: a, b                                               | an entry for each user
             owns: a.*, b.*                                            | write [a.*, b.*]
             owns: '*.a'                                               | no wildcard
@@ -148,10 +166,29 @@ class SlipsTest {
                 "access: [{user: 'arn:aws:iam::1:role/a', acls: {allow: READ, group: a*, pattern: literal}}]",
                 "quotas: [{user: 'CN=a,OU=b', requestPercentage: 1}, {ip: <default>, connectionCreationRate: 1}]",
                 "topics: [{matching: 'a.*', retention: 6m}, {matching: '[a-z]{1,3}', retention: PT6M}, {name: b, retention: 6MS}]",
+                "quotas: [{user: <default>, producerByteRate: 10 MB/s}]",
+                "access: [{user: $ConnectionString, groups: $Default}]",
                 "access: [{user: a, write: '*.b', hosts: c}]\n---\nverbatim: ['*.b', c]"
             })
     void whatCanBeMeantIsRead(String yaml) {
         assertThat(ClusterPolicyFile.parse(yaml, "f")).isNotNull();
+    }
+
+    @Test
+    void whatKafkaChecksCanBeDenied() {
+        Map.of(
+                        ResourceType.TOPIC, "topic: a",
+                        ResourceType.GROUP, "group: a",
+                        ResourceType.TRANSACTIONAL_ID, "transactionalId: a",
+                        ResourceType.CLUSTER, "cluster: true",
+                        ResourceType.DELEGATION_TOKEN, "delegationToken: a",
+                        ResourceType.USER, "userName: a")
+                .forEach((type, resource) -> {
+                    Set<AclOperation> checked = AclEntry.supportedOperations(type);
+                    String yaml = "access: [{user: a, acls: {deny: " + checked + ", " + resource + "}}]";
+
+                    assertThat(acls(ClusterPolicyFile.parse(yaml, "f").access())).hasSameSizeAs(checked);
+                });
     }
 
     @Test

@@ -9,6 +9,8 @@ import io.quorate.examples.connection.VisibilityOption;
 import io.quorate.policy.ClusterPolicy;
 import io.quorate.topic.ExistingTopics;
 import io.quorate.topic.yaml.ClusterPolicyFile;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
@@ -37,6 +39,10 @@ import picocli.CommandLine.Option;
             "2:bad arguments"
         })
 public final class ExportTopics implements Callable<Integer> {
+    /** Without the reasons, whose text can differ between two exports of the same state. */
+    private static final String PARTIAL = "# PARTIAL EXPORT: the cluster may have topics, configs, ACLs, quotas or users that are not in this file.\n"
+            + "# export-topics printed what it left out, and why, on standard error.\n";
+
     @Mixin
     private Connection connection = new Connection();
 
@@ -77,17 +83,19 @@ public final class ExportTopics implements Callable<Integer> {
         }
     }
 
-    private int write(ExistingTopics topics, ExistingAccess access) {
+    private int write(ExistingTopics topics, ExistingAccess access) throws IOException {
         ClusterPolicy policy = new ClusterPolicy(topics.policies(), access.policy());
+        boolean isComplete = topics.leftOut().isEmpty() && access.leftOut().isEmpty();
+        String text = (isComplete ? "" : PARTIAL) + ClusterPolicyFile.format(policy);
         if (out == null) {
-            System.out.print(ClusterPolicyFile.format(policy));
+            System.out.print(text);
         } else {
-            ClusterPolicyFile.write(policy, out);
+            Files.writeString(out, text);
             System.out.println("Wrote " + topics.policies().policies().size() + " topics, and what "
                     + access.policy().grants().size() + " principals may do, to " + out);
         }
         topics.leftOut().forEach(System.err::println);
         access.leftOut().forEach(System.err::println);
-        return topics.leftOut().isEmpty() && access.leftOut().isEmpty() ? 0 : 1;
+        return isComplete ? 0 : 1;
     }
 }
