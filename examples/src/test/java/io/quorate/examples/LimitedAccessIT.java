@@ -255,6 +255,9 @@ class LimitedAccessIT {
                     "--bootstrap-servers=" + KAFKA.cluster().bootstrapServers(),
                     "--command-config=" + config));
             assertThat(Examples.call(arguments.toArray(String[]::new)).out()).contains("cannot verify");
+            if (command.equals("export-topics")) {
+                assertThat(directory.resolve(command)).content().startsWith("# PARTIAL EXPORT");
+            }
             arguments.add("--assume-all-topics-visible");
             assertThat(Examples.call(arguments.toArray(String[]::new)).out())
                     .contains(" topics, ")

@@ -200,8 +200,10 @@ final class AccessSections {
         // YAML's word for it, which is what an export has for an infinite limit.
         Optional<String> text = values.text(value, word).map(t -> t.equals(".inf") ? "Infinity" : t);
         try {
-            return text.map(t ->
-                    Double.valueOf(word.endsWith("ByteRate") ? Sizes.bytes(t.replaceFirst("/s$", "")).orElse(t) : t));
+            return text.map(t -> Double.valueOf(
+                    word.endsWith("ByteRate")
+                            ? Sizes.bytes(t.replaceFirst("/s$", "")).orElse(t)
+                            : t));
         } catch (NumberFormatException e) {
             values.problem(
                     value,

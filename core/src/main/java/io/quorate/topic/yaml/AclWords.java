@@ -28,10 +28,28 @@ final class AclWords {
 
     /** Kafka's {@code AclEntry.supportedOperations}, and DELETE on the cluster, which the controller checks to delete topics. */
     private static final Map<String, List<String>> CHECKED = Map.of(
-            "topic", List.of("READ", "WRITE", "CREATE", "DELETE", "ALTER", "DESCRIBE", "DESCRIBE_CONFIGS", "ALTER_CONFIGS"),
+            "topic",
+                    List.of(
+                            "READ",
+                            "WRITE",
+                            "CREATE",
+                            "DELETE",
+                            "ALTER",
+                            "DESCRIBE",
+                            "DESCRIBE_CONFIGS",
+                            "ALTER_CONFIGS"),
             "group", List.of("READ", "DELETE", "DESCRIBE", "DESCRIBE_CONFIGS", "ALTER_CONFIGS"),
             "transactionalId", List.of("WRITE", "DESCRIBE", "TWO_PHASE_COMMIT"),
-            "cluster", List.of("CREATE", "DELETE", "ALTER", "DESCRIBE", "CLUSTER_ACTION", "DESCRIBE_CONFIGS", "ALTER_CONFIGS", "IDEMPOTENT_WRITE"),
+            "cluster",
+                    List.of(
+                            "CREATE",
+                            "DELETE",
+                            "ALTER",
+                            "DESCRIBE",
+                            "CLUSTER_ACTION",
+                            "DESCRIBE_CONFIGS",
+                            "ALTER_CONFIGS",
+                            "IDEMPOTENT_WRITE"),
             "delegationToken", List.of("DESCRIBE"),
             "userName", List.of("CREATE_TOKENS", "DESCRIBE_TOKENS"));
 

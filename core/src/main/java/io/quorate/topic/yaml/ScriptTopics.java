@@ -21,7 +21,7 @@ final class ScriptTopics {
     private static final Pattern TOOL = Pattern.compile("[^\\s=]*kafka-topics(\\.sh|\\.bat)?");
     private static final Pattern SHELL = Pattern.compile("(\\S*/)?(ba|a|da|z)?sh|eval|ssh");
     private static final Pattern RUNS_NEXT = Pattern.compile("-[a-z]*c[a-z]*");
-    private static final Pattern ARGUMENT = Pattern.compile("\\s*[-$`{]");
+    private static final Pattern ARGUMENT = Pattern.compile("\\s*[-$`{^]");
     private static final Pattern CHANGES = Pattern.compile("--(create|alter)(?![\\w-])|\\btopic create\\b");
     private static final Pattern OPTION = Pattern.compile("--(topic|partitions?|replication-factor|config)(=.*)?");
     private static final Pattern NO_PROGRAM = Pattern.compile("\\w+\\+?=|\\$\\(|`");
@@ -176,7 +176,9 @@ final class ScriptTopics {
         if (Stream.of("list", "describe", "help", "version").anyMatch(command::has)) {
             return;
         }
-        if (Stream.concat(command.others().stream(), command.options().values().stream().flatMap(List::stream))
+        if (Stream.concat(
+                        command.others().stream(),
+                        command.options().values().stream().flatMap(List::stream))
                 .anyMatch(word -> word.endsWith("^"))) {
             hasCaret = true;
             problem(at, "the ^ of a Windows batch file does not continue a line here; write the command on one line");

@@ -19,7 +19,7 @@ import java.util.regex.Pattern;
 /** Follows the commands of a script in the order in which they run, and tells whether only a shell knows if the current one does. */
 final class ShellConditions {
     private static final Set<String> KEYWORDS =
-            Set.of("if", "elif", "then", "else", "do", "while", "until", "!", "{", "(", "time");
+            Set.of("if", "elif", "then", "else", "do", "while", "until", "!", "{", "(", "time", "function");
     private static final Map<String, String> OPENERS = Map.of("fi", "if", "esac", "case", "}", "{", ")", "(");
     private static final Pattern TESTS = Pattern.compile("\\[\\[?|\\(\\(|test|false|e?grep");
     private static final Pattern PROBES = Pattern.compile(
@@ -69,6 +69,7 @@ final class ShellConditions {
 
     private final Deque<Block> open = new ArrayDeque<>();
     private boolean isInCondition;
+    private boolean isDefining;
     private boolean isTooDeep;
     private Guard chain = Guard.NONE;
     private Guard last = Guard.NONE;
@@ -122,6 +123,8 @@ final class ShellConditions {
         int start = 0;
         for (; start < all.size() && KEYWORDS.contains(all.get(start).text()); start++) {
             keyword(all.get(start).text());
+            // Its name follows.
+            start += all.get(start).text().equals("function") && start + 1 < all.size() ? 1 : 0;
         }
         List<Word> words = all.subList(start, all.size());
         List<String> texts = words.stream().map(Word::text).toList();
@@ -151,8 +154,12 @@ final class ShellConditions {
 
     private void keyword(String keyword) {
         if (keyword.equals("if") || keyword.equals("{") || keyword.equals("(")) {
-            push(keyword);
+            Block block = push(keyword);
+            if (isDefining) {
+                block.doubt = "it is in a function that is defined inside another command";
+            }
         }
+        isDefining = keyword.equals("function");
         open.element().isHelp &= !keyword.equals("else") && !keyword.equals("elif");
         isInCondition = keyword.endsWith("if") || (isInCondition && !keyword.equals("then"));
     }

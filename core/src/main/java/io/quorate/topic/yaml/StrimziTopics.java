@@ -66,10 +66,11 @@ final class StrimziTopics {
     private void notApplied(Declared resource, String annotation, String value) {
         resource.at("metadata", "annotations", annotation)
                 .filter(found -> found.text().filter(value::equalsIgnoreCase).isPresent())
-                .ifPresent(found -> values.problem(
-                        found,
-                        "Strimzi does not apply a KafkaTopic with " + annotation + ": " + value
-                                + "; remove the annotation to declare the topic, or remove the resource from this file"));
+                .ifPresent(
+                        found -> values.problem(
+                                found,
+                                "Strimzi does not apply a KafkaTopic with " + annotation + ": " + value
+                                        + "; remove the annotation to declare the topic, or remove the resource from this file"));
     }
 
     private void sameCluster(Declared resource) {

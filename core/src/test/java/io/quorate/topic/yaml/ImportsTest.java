@@ -155,6 +155,7 @@ class ImportsTest {
             [ -f x ] && ( :; kafka-topics --create --topic a )            @ under a condition
             f() { kafka-topics --create --topic a; }; [ -f x ] && f       @ under a condition
             f() { kafka-topics --create --topic a; }                      @ never called
+            f() { g() { kafka-topics --create --topic a; }; }; f          @ defined inside another command
             kafka-topics $OPTS --create --topic a                         @ it has $OPTS
             kafka-topics.bat --create --topic a ^~  --partitions 3        @ write the command on one line
             kafka-topics --create --topic a --replica-assignment 1:2      @ cannot place replicas

@@ -127,7 +127,7 @@ class PolicySchemaTest {
                 "owns: shop.*\naccess: {shop: {read: a, hosts: [10.0.0.1], operate: true}}",
                 "access: [{principal: 'User:CN=a', acls: {deny: [ALTER, ALL], cluster: true, host: '*'}, streams: s}]",
                 "quotas: [{user: <default>, clientId: a, producerByteRate: 10 MB, requestPercentage: 12.5}]",
-                "quotas: {shop: {consumerByteRate: 1000}}\nusers: [a, b]",
+                "quotas: {shop: {consumerByteRate: 1000, producerByteRate: 10 MB/s}}\nusers: [a, b]",
                 "users: {a: , b: SCRAM-SHA-256, c: [SCRAM-SHA-512]}"
             })
     void whatIsRightIsRightForBoth(String text) {

@@ -187,7 +187,8 @@ class SlipsTest {
                     Set<AclOperation> checked = AclEntry.supportedOperations(type);
                     String yaml = "access: [{user: a, acls: {deny: " + checked + ", " + resource + "}}]";
 
-                    assertThat(acls(ClusterPolicyFile.parse(yaml, "f").access())).hasSameSizeAs(checked);
+                    assertThat(acls(ClusterPolicyFile.parse(yaml, "f").access()))
+                            .hasSameSizeAs(checked);
                 });
     }
 

@@ -10,6 +10,7 @@ import io.quorate.policy.ClusterPolicy;
 import io.quorate.topic.ExistingTopics;
 import io.quorate.topic.yaml.ClusterPolicyFile;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -40,8 +41,9 @@ import picocli.CommandLine.Option;
         })
 public final class ExportTopics implements Callable<Integer> {
     /** Without the reasons, whose text can differ between two exports of the same state. */
-    private static final String PARTIAL = "# PARTIAL EXPORT: the cluster may have topics, configs, ACLs, quotas or users that are not in this file.\n"
-            + "# export-topics printed what it left out, and why, on standard error.\n";
+    private static final String PARTIAL =
+            "# PARTIAL EXPORT: the cluster may have topics, configs, ACLs, quotas or users that are not in this file.\n"
+                    + "# export-topics printed what it left out, and why, on standard error.\n";
 
     @Mixin
     private Connection connection = new Connection();
@@ -83,14 +85,18 @@ public final class ExportTopics implements Callable<Integer> {
         }
     }
 
-    private int write(ExistingTopics topics, ExistingAccess access) throws IOException {
+    private int write(ExistingTopics topics, ExistingAccess access) {
         ClusterPolicy policy = new ClusterPolicy(topics.policies(), access.policy());
         boolean isComplete = topics.leftOut().isEmpty() && access.leftOut().isEmpty();
         String text = (isComplete ? "" : PARTIAL) + ClusterPolicyFile.format(policy);
         if (out == null) {
             System.out.print(text);
         } else {
-            Files.writeString(out, text);
+            try {
+                Files.writeString(out, text);
+            } catch (IOException e) {
+                throw new UncheckedIOException("Did not write " + out, e);
+            }
             System.out.println("Wrote " + topics.policies().policies().size() + " topics, and what "
                     + access.policy().grants().size() + " principals may do, to " + out);
         }
