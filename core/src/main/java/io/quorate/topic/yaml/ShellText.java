@@ -105,8 +105,10 @@ final class ShellText {
             words.add(new Word("((", before));
             words.add(new Word(text.substring(start, at), before));
         } else if (skip("()") || skip("( )")) {
-            if (words.size() == 1 && !words.get(0).text().endsWith("=")) {
-                words.add(0, new Word("function", before));
+            int name = words.size() - 1;
+            boolean hasKeyword = name > 0 && words.get(name - 1).text().equals("function");
+            if (name >= 0 && !hasKeyword && !words.get(name).text().endsWith("=")) {
+                words.add(name, new Word("function", before));
             }
             endCommand();
         } else {
