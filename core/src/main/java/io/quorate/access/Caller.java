@@ -17,7 +17,7 @@ public record Caller(Optional<String> principal, boolean isSuperUser) {
     }
 
     /**
-     * Returns one who needs ACLs. A name without a type, or one that no ACL lets alter the cluster, counts as {@link #unknown()}.
+     * Returns one who needs ACLs. A name without a type, or a likely typo of a principal in the cluster's ACLs, counts as {@link #unknown()}.
      *
      * @param principal for example {@code User:deployer}
      * @return the caller

@@ -4,6 +4,7 @@ package io.quorate.access;
 import io.quorate.access.AccessState.WithoutAcls;
 import io.quorate.access.AccessStep.CreateAcl;
 import io.quorate.access.AccessStep.RemoveAcl;
+import io.quorate.internal.NearestName;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -106,11 +107,13 @@ public record LockOut(Set<AccessStep> steps, String reason) {
             boolean hasControl = Stream.concat(Stream.of(ANY), before.stream().map(acl -> acl.entry()
                             .host()))
                     .anyMatch(host -> may(before, name, host, AclOperation.ALTER));
-            return hasControl
-                    ? Optional.empty()
-                    : Optional.of(
-                            "no ACL lets the caller " + name + " alter the cluster; correct the name, or name a super"
-                                    + " user with Caller.superUser() or --as super-user");
+            // Any other caller who can read ACLs without one of its own is a super user.
+            return NearestName.of(
+                            name,
+                            before.stream().map(acl -> acl.entry().principal()).toList())
+                    .filter(meant -> !hasControl)
+                    .map(meant -> "no ACL lets the caller " + name + " alter the cluster; correct the name (to " + meant
+                            + "?), or name a super user with Caller.superUser() or --as super-user");
         }
 
         boolean staysAfter(List<AccessStep> steps) {

@@ -45,7 +45,9 @@ final class DriftRisks {
         if (risks.isEmpty() || drift instanceof TopicDrift.Config) {
             risks.add(drift.risk());
         }
-        if (drift instanceof TopicDrift.TooFewPartitions && drift.isFixableOnline() && (hasUnreadableConfigs(drift.topic()) || isCompacted(drift.topic()))) {
+        if (drift instanceof TopicDrift.TooFewPartitions
+                && drift.isFixableOnline()
+                && (hasUnreadableConfigs(drift.topic()) || isCompacted(drift.topic()))) {
             risks.add(Risk.DATA_LOSS);
         }
         return inOrder(risks);

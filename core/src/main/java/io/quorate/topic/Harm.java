@@ -32,7 +32,7 @@ final class Harm {
 
     static boolean of(TopicDrift drift, List<TopicPolicy> policies) {
         // The differences that come with a contradiction are judged by themselves.
-        if (Contradictions.isOne(drift) || isRiskyTuning(drift)) {
+        if (Contradictions.isOne(drift)) {
             return false;
         }
         if (policies.stream().anyMatch(TopicPolicy::isExact)) {
@@ -53,13 +53,6 @@ final class Harm {
             return ofGap(unread.topic(), unread.gap());
         }
         return !(drift instanceof TopicDrift.TooManyPartitions);
-    }
-
-    /** The topic accepts more as it is than as it is declared, and a start-up check cannot repair that without consent. */
-    private static boolean isRiskyTuning(TopicDrift drift) {
-        return drift instanceof TopicDrift.Config config
-                && config.risk() == Risk.PRODUCER_BREAK
-                && TUNING.matcher(config.key()).matches();
     }
 
     /** Another cleanup policy than declared is a drift of its own. */

@@ -41,6 +41,9 @@ class LockOutTest {
     @Test
     void noAclStopsASuperUser() {
         assertThat(refused(Caller.superUser(), new RemoveAcl(OURS))).isFalse();
+        // Who sees ACLs without one that lets them is a super user, too.
+        assertThat(refused(Caller.of("User:root"), new CreateAcl(denial("User:*"))))
+                .isFalse();
     }
 
     @ParameterizedTest

@@ -177,10 +177,7 @@ class RiskByEffectTest {
     @Test
     void aSegmentBelowTheLargestBatchNeedsConsentAndDoesNotStopAnApplication() {
         TopicPolicies policies = TopicPolicies.builder()
-                .topic(TopicPolicy.named("a")
-                        .config("segment.bytes", "2000000")
-                        .exact()
-                        .build())
+                .topic(TopicPolicy.named("a").config("segment.bytes", "2000000").build())
                 .build();
         Map<String, ConfigValue> found =
                 Map.of("segment.bytes", Seen.inherited(1 << 30), "max.message.bytes", Seen.inherited(3_000_000));

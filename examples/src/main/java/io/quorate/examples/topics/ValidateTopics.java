@@ -75,7 +75,7 @@ public final class ValidateTopics implements Callable<Integer> {
             paramLabel = "PRINCIPAL",
             description =
                     "who the client logs in as, for example User:deployer, or super-user: no change takes the control of the"
-                            + " cluster from it (default, or if no ACL lets it alter the cluster: from nobody)")
+                            + " cluster from it (default: from nobody)")
     private @Nullable String principal;
 
     @Option(
