@@ -81,7 +81,9 @@ class ValidateTopicsIT {
                     "export-topics", "--backup", backup.toString(), "--out", saved.toString(), "--owner", "ord=shop");
             assertThat(fromBackup.exitCode()).as(fromBackup.out()).isZero();
             // A backup does not tell which rules the cluster keeps.
-            assertThat(Files.readString(exported)).startsWith("rules:").endsWith(Files.readString(saved));
+            assertThat(Files.readString(exported).replaceFirst("rules:\n( .*\n)+", ""))
+                    .isEqualTo(Files.readString(saved));
+            assertThat(exported).content().contains("rules:");
         }
     }
 
