@@ -36,7 +36,9 @@ class WireProperties {
     @Example
     void aDamagedCountTakesNoMoreMemoryThanThereIsToRead() {
         byte[] count = ByteBuffer.allocate(4).putInt(Integer.MAX_VALUE).array();
-        assertThatThrownBy(() -> Wire.readLongs(in(count))).isInstanceOf(EOFException.class);
+        assertThatThrownBy(() -> Wire.readLongs(in(count))).isInstanceOf(IOException.class);
+        byte[] plausible = ByteBuffer.allocate(4).putInt(1 << 20).array();
+        assertThatThrownBy(() -> Wire.readLongs(in(plausible))).isInstanceOf(EOFException.class);
         assertThatThrownBy(() -> Wire.readText(in(count))).hasMessageContaining("a text of 2147483647 bytes");
         byte[] negative = ByteBuffer.allocate(4).putInt(-1).array();
         assertThatThrownBy(() -> Wire.readLongs(in(negative))).hasMessageContaining("a count of -1");
