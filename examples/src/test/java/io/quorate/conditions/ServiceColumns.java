@@ -63,7 +63,7 @@ final class ServiceColumns {
                                 HealthSection.CLUSTER_DEFAULTS)
                         .partial("log dirs", "sample-traffic")
                         .refuses("(?i)unsupported", "throttled-move")
-                        .fails("mode reconcile would", "apply-access"),
+                        .fails("no consent to AVAILABILITY", "apply-access"),
                 service(
                                 "event-hubs",
                                 "Event Hubs, imitated: the same APIs are missing, and partitions have no replica lists.",
@@ -78,7 +78,7 @@ final class ServiceColumns {
                         .refuses("(?i)unsupported|replica", "throttled-move")
                         .partial("replica", "backup", "export")
                         .refuses("replica", "validate-topics", "cutover")
-                        .fails("mode reconcile would", "apply-access")
+                        .fails("no consent to AVAILABILITY", "apply-access")
                         .notCovered("start-up", "apply-topics"),
                 service(
                                 "redpanda",

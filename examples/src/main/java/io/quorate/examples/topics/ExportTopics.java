@@ -41,9 +41,10 @@ import picocli.CommandLine.Option;
         })
 public final class ExportTopics implements Callable<Integer> {
     /** Without the reasons, whose text can differ between two exports of the same state. */
-    private static final String PARTIAL =
-            "# PARTIAL EXPORT: the cluster may have topics, configs, ACLs, quotas or users that are not in this file.\n"
-                    + "# export-topics printed what it left out, and why, on standard error.\n";
+    private static final String PARTIAL = """
+            # PARTIAL EXPORT: the cluster may have topics, configs, ACLs, quotas or users that are not in this file.
+            # export-topics printed what it left out, and why, on standard error.
+            """;
 
     @Mixin
     private Connection connection = new Connection();
