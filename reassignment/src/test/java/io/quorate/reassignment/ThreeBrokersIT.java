@@ -5,6 +5,7 @@ import io.quorate.reassignment.execute.DurabilityRefusalCases;
 import io.quorate.reassignment.journal.TopicJournalCases;
 import io.quorate.reassignment.json.KafkaReassignPartitionsCases;
 import io.quorate.reassignment.observe.TrafficSamplerCases;
+import io.quorate.reassignment.throttle.LaggingBrokerCases;
 import io.quorate.reassignment.throttle.ReleasedRunCases;
 import io.quorate.reassignment.throttle.ThrottleLeaseCases;
 import io.quorate.testkit.cluster.Quorum;
@@ -67,6 +68,15 @@ class ThreeBrokersIT {
     @Nested
     @Order(4)
     class Throttle extends ThrottleLeaseCases {
+        @Override
+        protected TestCluster cluster() {
+            return KAFKA.cluster();
+        }
+    }
+
+    @Nested
+    @Order(4)
+    class LaggingBroker extends LaggingBrokerCases {
         @Override
         protected TestCluster cluster() {
             return KAFKA.cluster();

@@ -4,7 +4,7 @@ package io.quorate.reassignment.throttle;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.ConfigCalls;
-import io.quorate.internal.admin.WriteMode;
+import io.quorate.internal.admin.VisibleConfigWrites;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -68,7 +68,7 @@ final class AdminThrottleGateway implements ThrottleGateway {
         changes.entrySet().stream()
                 .sorted(Comparator.comparing(entry -> entry.getKey().type() == ConfigResource.Type.BROKER))
                 .forEachOrdered(entry -> request.put(entry.getKey(), ops(entry.getValue())));
-        Map<ConfigResource, KafkaException> failed = configs.alter(request, WriteMode.APPLY);
+        Map<ConfigResource, KafkaException> failed = VisibleConfigWrites.alter(configs, request);
         if (!failed.isEmpty()
                 && failed.size() == changes.size()
                 && failed.values().stream()

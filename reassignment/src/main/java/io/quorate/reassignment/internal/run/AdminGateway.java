@@ -9,7 +9,7 @@ import io.quorate.internal.ClientFeature;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.ConfigCalls;
-import io.quorate.internal.admin.WriteMode;
+import io.quorate.internal.admin.VisibleConfigWrites;
 import io.quorate.observe.ClusterObserver;
 import io.quorate.observe.Section;
 import io.quorate.reassignment.durability.DurabilityStep;
@@ -161,7 +161,7 @@ public final class AdminGateway implements ClusterGateway {
         Map<ConfigResource, Collection<AlterConfigOp>> ops = new HashMap<>();
         values.forEach((resource, value) ->
                 ops.put(resource, List.of(new AlterConfigOp(new ConfigEntry(key, value.toString()), type))));
-        AdminErrors.throwFirst(calls.configs().alter(ops, WriteMode.APPLY));
+        AdminErrors.throwFirst(VisibleConfigWrites.alter(calls.configs(), ops));
     }
 
     @Override

@@ -1,0 +1,111 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.reassignment.throttle;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.reassignment.Everywhere;
+import io.quorate.reassignment.journal.JournalSession;
+import io.quorate.reassignment.journal.MemoryJournal;
+import io.quorate.testkit.cluster.TestCluster;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.AlterConfigsOptions;
+import org.apache.kafka.clients.admin.AlterConfigsResult;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.DescribeConfigsOptions;
+import org.apache.kafka.clients.admin.DescribeConfigsResult;
+import org.apache.kafka.clients.admin.ForwardingAdmin;
+import org.apache.kafka.common.KafkaFuture;
+import org.apache.kafka.common.config.ConfigResource;
+import org.junit.jupiter.api.Test;
+
+/** A broker applies a config after the write has returned. */
+public abstract class LaggingBrokerCases {
+    private static final ConfigResource BROKER = new ConfigResource(ConfigResource.Type.BROKER, "1");
+
+    protected abstract TestCluster cluster();
+
+    /** Acknowledges a deletion at once, and makes it after two reads or before the next write. */
+    private static final class LaggingAdmin extends ForwardingAdmin {
+        private final Queue<Map<ConfigResource, Collection<AlterConfigOp>>> pending = new ArrayDeque<>();
+        private final Admin direct;
+        private int reads;
+
+        LaggingAdmin(TestCluster cluster) {
+            super(cluster.clientConfig());
+            direct = cluster.admin();
+        }
+
+        @Override
+        public AlterConfigsResult incrementalAlterConfigs(
+                Map<ConfigResource, Collection<AlterConfigOp>> changes, AlterConfigsOptions options) {
+            catchUp();
+            pending.add(changes);
+            reads = 0;
+            if (changes.values().stream()
+                    .flatMap(Collection::stream)
+                    .noneMatch(change -> change.opType() == AlterConfigOp.OpType.DELETE)) {
+                catchUp();
+            }
+            return super.incrementalAlterConfigs(changes, options.validateOnly(true));
+        }
+
+        @Override
+        public DescribeConfigsResult describeConfigs(
+                Collection<ConfigResource> resources, DescribeConfigsOptions options) {
+            if (++reads > 2) {
+                catchUp();
+            }
+            return super.describeConfigs(resources, options);
+        }
+
+        void catchUp() {
+            while (!pending.isEmpty()) {
+                Optional<String> before = rate(direct);
+                get(direct.incrementalAlterConfigs(pending.remove()).all());
+                Everywhere.awaitOnce(
+                        direct, state -> rate(direct).equals(before) ? List.of("the rate is unchanged") : List.of());
+            }
+        }
+    }
+
+    private static Optional<String> rate(Admin admin) {
+        return get(admin.describeConfigs(List.of(BROKER)).all()).values().stream()
+                .map(config -> config.get(ThrottleGateway.LOG_DIR_RATE))
+                .filter(entry -> entry != null && entry.source() == ConfigEntry.ConfigSource.DYNAMIC_BROKER_CONFIG)
+                .map(ConfigEntry::value)
+                .findFirst();
+    }
+
+    private static <T> T get(KafkaFuture<T> future) {
+        return future.toCompletionStage().toCompletableFuture().join();
+    }
+
+    @Test
+    void aRunDoesNotRestoreTheRateOfTheRunBeforeIt() {
+        try (LaggingAdmin admin = new LaggingAdmin(cluster())) {
+            ThrottleGateway gateway = ThrottleGateway.using(admin, Duration.ofSeconds(30));
+            for (int megabytes : List.of(200, 1)) {
+                try (JournalSession session = new MemoryJournal().open("cluster", "plan")) {
+                    ThrottleLease lease = ThrottleLease.builder(
+                                    gateway, session, DataRate.ofMegabytesPerSecond(megabytes))
+                            .build();
+                    assertThat(lease.renewLogDirs(List.of(1), Set.of(1)).isComplete())
+                            .isTrue();
+                    assertThat(lease.release(Set.of(1)).isComplete()).isTrue();
+                }
+            }
+            admin.catchUp();
+        }
+
+        assertThat(rate(cluster().admin())).isEmpty();
+    }
+}
