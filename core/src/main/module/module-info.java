@@ -39,6 +39,7 @@ module io.quorate.core {
     exports io.quorate.cluster;
     exports io.quorate.deploy;
     exports io.quorate.deploy.lint;
+    exports io.quorate.election;
     exports io.quorate.error;
     exports io.quorate.group;
     exports io.quorate.group.transaction;
@@ -60,6 +61,9 @@ module io.quorate.core {
             io.quorate.reassignment,
             io.quorate.upgrade;
     exports io.quorate.internal.admin to
+            io.quorate.reassignment,
+            io.quorate.upgrade;
+    exports io.quorate.internal.json to
             io.quorate.reassignment,
             io.quorate.upgrade;
     exports io.quorate.internal.poll to

@@ -6,6 +6,7 @@ import io.quorate.backup.ClusterBackup;
 import io.quorate.backup.execute.ClusterRestore;
 import io.quorate.backup.observe.ClusterExport;
 import io.quorate.cluster.ClusterState;
+import io.quorate.election.Elections;
 import io.quorate.group.ConsumerGroups;
 import io.quorate.group.GroupChanges;
 import io.quorate.group.transaction.OpenTransactions;
@@ -207,6 +208,12 @@ public final class Quorate {
     /** {@return what aborts open transactions by a plan} */
     public TransactionChanges transactionChanges() {
         return TransactionChanges.using(admin, callTimeout);
+    }
+
+    /** {@return what elects leaders: the preferred ones, or by a plan the best surviving replica of an offline partition} */
+    public Elections elections() {
+        Elections elections = Elections.using(admin, callTimeout, time);
+        return assumeVisible ? elections.assumeAllTopicsVisible() : elections;
     }
 
     /** {@return what reads how far uploads to remote storage are behind, and whether that holds up retention} */

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.access;
 
+import io.quorate.internal.JsonObject;
+import io.quorate.internal.JsonParts;
+import io.quorate.internal.JsonText;
 import io.quorate.topic.PlanReport;
 import io.quorate.topic.Risk;
 import java.util.Collection;
@@ -99,5 +102,16 @@ public record AccessChanges(String clusterId, List<AccessStep> steps, List<LeftO
                                 .map(left -> "will not touch " + left.drift().subject() + ": "
                                         + left.drift().describe() + " (" + left.reason() + ")"))
                 .collect(Collectors.joining("\n"));
+    }
+
+    /**
+     * Returns the plan as a JSON object with {@code clusterId}, {@code steps} and {@code leftOut}. See {@code docs/json.md}.
+     *
+     * @return the JSON
+     */
+    public String toJson() {
+        return JsonText.lines(JsonObject.of("clusterId", clusterId)
+ .put("steps", JsonParts.each(steps, step -> JsonObject.of("text", step.describe())))
+ .put("leftOut", JsonParts.each(leftOut, left -> JsonObject.of("subject", left.drift().subject()).put("risk", left.drift().risk()).put("text", left.drift().describe()).put("reason", left.reason()))));
     }
 }

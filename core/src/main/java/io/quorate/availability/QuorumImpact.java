@@ -24,8 +24,8 @@ public record QuorumImpact(Outcome outcome, List<Integer> left, int voters, int 
      */
     public static final Duration TOLERANCE = Duration.ofSeconds(5);
 
-    static final String REMEDY = "Wait until every other controller is caught up (kafka-metadata-quorum.sh describe"
-            + " --replication), replace one that is gone for good or has a new disk (remove-controller, then add-controller), or add"
+    static final String REMEDY = "Wait until every other controller is caught up (quorate.observe().quorum()),"
+            + " replace one that is gone for good or has a new disk (remove-controller, then add-controller), or add"
             + " controllers.";
 
     /** Whether the controllers can still decide. */

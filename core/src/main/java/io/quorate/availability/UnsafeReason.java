@@ -135,7 +135,7 @@ public sealed interface UnsafeReason {
             return new Explanation(
                     "node " + nodeId,
                     "is fenced, or not registered.",
-                    "Bring it back first. If it is gone for good, unregister it (kafka-cluster.sh unregister).");
+                    "Bring it back first. If it is gone for good, unregister it (ReassignmentExecutor.unregister).");
         }
     }
 

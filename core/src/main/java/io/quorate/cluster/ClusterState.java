@@ -225,6 +225,11 @@ public final class ClusterState {
         return ClusterText.of(this);
     }
 
+    /** {@return the state as JSON, in which each section says what could not be read; {@code docs/json.md} lists the keys} */
+    public String toJson() {
+        return ClusterJson.of(this);
+    }
+
     @Override
     public String toString() {
         return "ClusterState " + clusterId + " at " + observedAt;

@@ -3,6 +3,7 @@ package io.quorate.group;
 
 import io.quorate.cluster.Observed;
 import io.quorate.internal.ByPartition;
+import io.quorate.internal.JsonText;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -127,6 +128,26 @@ public record ConsumerGroup(
         return "group " + groupId + ": " + phase + ", "
                 + (members.isPresent() ? members.getAsInt() + " members" : "members unknown") + ", lag "
                 + lag().map(LagSum::describe).orElse("unknown");
+    }
+
+    /**
+     * Returns the group as a JSON object with {@code groupId}, {@code type}, {@code state}, {@code members}, {@code lag} and
+     * {@code partitions}. See {@code docs/json.md}.
+     *
+     * @return the JSON
+     */
+    public String toJson() {
+        return JsonText.lines(GroupJson.group(this));
+    }
+
+    /**
+     * Returns groups with their lag as a JSON section with {@code complete}, {@code gaps} and, by group id, {@code value}.
+     *
+     * @param groups the result of {@link ConsumerGroups#observe()}
+     * @return the JSON
+     */
+    public static String toJson(Observed<Map<String, ConsumerGroup>> groups) {
+        return GroupJson.all(groups, GroupJson::group);
     }
 
     /**

@@ -1,8 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.group;
 
+import io.quorate.cluster.Observed;
+import io.quorate.internal.JsonParts;
+import io.quorate.internal.JsonText;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import org.apache.kafka.common.GroupState;
 import org.apache.kafka.common.GroupType;
 
@@ -57,5 +61,25 @@ public record GroupDescription(
     @Deprecated
     public GroupState state() {
         return GroupState.parse(phase.toString());
+    }
+
+    /**
+     * Returns the group as a JSON object with {@code groupId}, {@code type}, {@code state}, {@code coordinator} and
+     * {@code members}. See {@code docs/json.md}.
+     *
+     * @return the JSON
+     */
+    public String toJson() {
+        return JsonText.lines(GroupJson.description(this));
+    }
+
+    /**
+     * Returns groups with their members as a JSON section with {@code complete}, {@code gaps} and, by group id, {@code value}.
+     *
+     * @param groups the result of {@link ConsumerGroups#observeMembers()}
+     * @return the JSON
+     */
+    public static String toJson(Observed<Map<String, Observed<GroupDescription>>> groups) {
+        return GroupJson.all(groups, group -> JsonParts.observed(group, GroupJson::description));
     }
 }

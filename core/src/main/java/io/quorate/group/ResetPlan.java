@@ -58,4 +58,14 @@ public record ResetPlan(
                 .append(" again\n")
                 .toString();
     }
+
+    /**
+     * Returns the plan as a JSON object with {@code groupId}, {@code changes}, {@code problems}, {@code notes} and {@code text}.
+     * See {@code docs/json.md}.
+     *
+     * @return the JSON
+     */
+    public String toJson() {
+        return GroupJson.plan(this);
+    }
 }

@@ -45,6 +45,17 @@ public record ResetResult(ResetPlan plan, List<OffsetChange> applied, List<Reset
     }
 
     /**
+     * Returns the result as a JSON object with {@code success}, {@code text}, {@code groupId}, {@code applied} and
+     * {@code problems}. See {@code docs/json.md}.
+     *
+     * @return the JSON
+     */
+    @Override
+    public String toJson() {
+        return GroupJson.result(this);
+    }
+
+    /**
      * Does nothing if everything was written.
      *
      * @throws GroupResetException if something was not; its message lists all reasons

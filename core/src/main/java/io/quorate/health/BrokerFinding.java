@@ -87,7 +87,7 @@ public sealed interface BrokerFinding extends HealthFinding {
                             ? "Wait, if a restart is under way, and restart no other until then; else start"
                             : "Start")
                     + " the brokers. If one will never come back, reassign its replicas and then unregister it"
-                    + " (kafka-cluster.sh unregister).";
+                    + " (ReassignmentExecutor.unregister of quorate-reassignment).";
         }
     }
 
@@ -187,7 +187,7 @@ public sealed interface BrokerFinding extends HealthFinding {
 
         @Override
         public String remedy() {
-            return "Unregister them (kafka-cluster.sh unregister --id ...).";
+            return "Unregister them (ReassignmentExecutor.unregister of quorate-reassignment).";
         }
     }
 }

@@ -172,6 +172,16 @@ public final class ClusterHealth {
                 : causes().stream().map(HealthCause::describe).collect(Collectors.joining("\n", head + "\n", ""));
     }
 
+    /**
+     * Returns the verdict as a JSON object with {@code clusterId}, {@code observedAt}, {@code status}, {@code stale},
+     * {@code findings} and {@code causes}. See {@code docs/json.md}.
+     *
+     * @return the JSON
+     */
+    public String toJson() {
+        return HealthJson.of(this);
+    }
+
     @Override
     public String toString() {
         return status() + " " + findingIds();

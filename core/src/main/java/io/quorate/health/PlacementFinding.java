@@ -201,7 +201,7 @@ public sealed interface PlacementFinding extends HealthFinding {
         @Override
         public String remedy() {
             return "Wait for leader.imbalance.check.interval.seconds (5 min by default), or elect the preferred leaders"
-                    + " (kafka-leader-election.sh).";
+                    + " (quorate.elections().electPreferred()).";
         }
     }
 }

@@ -56,7 +56,7 @@ public sealed interface SettingFinding extends HealthFinding {
         public String remedy() {
             return "Delete leader. and follower.replication.throttled.rate of the brokers and"
                     + " leader. and follower.replication.throttled.replicas of the topics"
-                    + " (kafka-reassign-partitions.sh --verify does, with the plan).";
+                    + " (ThrottleJanitor of quorate-reassignment does).";
         }
     }
 
@@ -130,7 +130,7 @@ public sealed interface SettingFinding extends HealthFinding {
         @Override
         public String remedy() {
             return "When every node runs the new version and there is no way back any more to be kept, finalize it"
-                    + " (RollingUpgradeCoordinator of quorate-upgrade, or kafka-features.sh upgrade).";
+                    + " (Upgrades.finalizeUpgrade of quorate-upgrade).";
         }
     }
 }

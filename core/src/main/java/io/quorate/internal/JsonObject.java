@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.internal;
 
+import io.quorate.internal.json.JsonWriter;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
 /** A JSON object that is going to be written, its fields in the order in which they came. */
-public final class JsonObject {
+public final class JsonObject implements JsonWriter.Fields {
     private final Map<String, Object> fields = new LinkedHashMap<>();
 
     /** Nothing in it yet. */
@@ -23,7 +24,8 @@ public final class JsonObject {
         return this;
     }
 
-    Map<String, Object> fields() {
+    @Override
+    public Map<String, Object> fields() {
         return Collections.unmodifiableMap(fields);
     }
 }

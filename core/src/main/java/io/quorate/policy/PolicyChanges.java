@@ -2,6 +2,9 @@
 package io.quorate.policy;
 
 import io.quorate.access.AccessChanges;
+import io.quorate.internal.JsonObject;
+import io.quorate.internal.JsonText;
+import io.quorate.internal.json.JsonWriter;
 import io.quorate.topic.PlanReport;
 import io.quorate.topic.TopicChanges;
 import java.util.Map;
@@ -35,5 +38,14 @@ public record PolicyChanges(TopicChanges topics, AccessChanges access) {
         return noAccess || noTopics
                 ? (noAccess ? topics.describe() : access.describe())
                 : topics.describe() + "\n" + access.describe();
+    }
+
+    /**
+     * Returns the plan as a JSON object with {@code topics} and {@code access}. See {@code docs/json.md}.
+     *
+     * @return the JSON
+     */
+    public String toJson() {
+        return JsonText.lines(JsonObject.of("topics", JsonWriter.embedded(topics.toJson())).put("access", JsonWriter.embedded(access.toJson())));
     }
 }

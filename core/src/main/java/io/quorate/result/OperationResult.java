@@ -2,6 +2,8 @@
 package io.quorate.result;
 
 import io.quorate.cluster.Gap;
+import io.quorate.internal.JsonParts;
+import io.quorate.internal.JsonText;
 import java.util.List;
 import java.util.stream.Collectors;
 
@@ -15,6 +17,16 @@ public interface OperationResult {
 
     /** {@return human-readable text: what was done, and for each failure the reason, as the broker gave it} */
     String describe();
+
+    /**
+     * Returns the result as a JSON object with {@code success} and {@code text}, which is {@link #describe()}. Most results add keys of
+     * their own; {@code docs/json.md} lists them.
+     *
+     * @return the JSON, without secrets
+     */
+    default String toJson() {
+        return JsonText.lines(JsonParts.result(isSuccess(), describe()));
+    }
 
     /**
      * Throws unless the operation {@linkplain #isSuccess() succeeded}. The results of reassignments and durability runs are

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.topic;
 
+import io.quorate.internal.JsonObject;
+import io.quorate.internal.JsonParts;
+import io.quorate.internal.JsonText;
 import io.quorate.internal.PlannedSteps;
 import java.util.List;
 import java.util.Map;
@@ -66,5 +69,16 @@ public record TopicChanges(String clusterId, List<TopicStep> steps, List<LeftOut
                         .map(left -> "will not touch " + left.drift().topic() + ": "
                                 + left.drift().describe() + " (" + left.reason() + ")")
                         .collect(Collectors.joining("\n"));
+    }
+
+    /**
+     * Returns the plan as a JSON object with {@code clusterId}, {@code steps} and {@code leftOut}. See {@code docs/json.md}.
+     *
+     * @return the JSON
+     */
+    public String toJson() {
+        return JsonText.lines(JsonObject.of("clusterId", clusterId)
+ .put("steps", JsonParts.each(steps, step -> JsonObject.of("topic", step.topic()).put("text", step.describe())))
+ .put("leftOut", JsonParts.each(leftOut, left -> JsonObject.of("topic", left.drift().topic()).put("risk", left.drift().risk()).put("text", left.drift().describe()).put("reason", left.reason()))));
     }
 }

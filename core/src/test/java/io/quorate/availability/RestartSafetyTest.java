@@ -286,7 +286,7 @@ class RestartSafetyTest {
                         - orders-0 has ISR [1, 2] and min.insync.replicas=2, so acks=all producers would stall. Wait \
                         until another replica has joined the ISR, or raise the replication factor.
                         - quorum would keep [1] of 3 voters caught up, 2 are needed. Wait until every other controller is \
-                        caught up (kafka-metadata-quorum.sh describe --replication), replace one that is gone for good or \
+                        caught up (quorate.observe().quorum()), replace one that is gone for good or \
                         has a new disk (remove-controller, then add-controller), or add controllers.
                         - topics could not be seen: UNREACHABLE (TimeoutException: no answer). Make it readable and observe \
                         again; what cannot be read does not count as safe.""");

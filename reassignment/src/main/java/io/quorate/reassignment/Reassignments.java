@@ -2,6 +2,9 @@
 package io.quorate.reassignment;
 
 import io.quorate.Quorate;
+import io.quorate.cluster.Observed;
+import io.quorate.cluster.OngoingReassignment;
+import io.quorate.internal.admin.AdminCalls;
 import io.quorate.reassignment.durability.DurabilityPlan;
 import io.quorate.reassignment.durability.DurabilityPlanner;
 import io.quorate.reassignment.durability.DurabilityPolicy;
@@ -11,6 +14,7 @@ import io.quorate.reassignment.execute.DurabilityExecutor;
 import io.quorate.reassignment.execute.ReassignmentExecution;
 import io.quorate.reassignment.execute.ReassignmentExecutor;
 import io.quorate.reassignment.journal.ReassignmentJournal;
+import io.quorate.reassignment.json.PartitionAssignment;
 import io.quorate.reassignment.plan.ReassignmentGoal;
 import io.quorate.reassignment.plan.ReassignmentPlan;
 import io.quorate.reassignment.plan.ReassignmentPlanner;
@@ -18,6 +22,9 @@ import io.quorate.reassignment.plan.ReassignmentRequest;
 import io.quorate.reassignment.progress.ReassignmentListener;
 import io.quorate.reassignment.throttle.DataRate;
 import io.quorate.reassignment.throttle.TimeWindow;
+import io.quorate.result.OperationResult;
+import java.util.Collection;
+import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
 
@@ -180,5 +187,59 @@ public final class Reassignments {
      */
     public DurabilityExecution start(DurabilityPlan plan) {
         return DurabilityExecutor.builder(quorate).replicas(settings).build().start(plan);
+    }
+
+    /**
+     * Lists the reassignments in progress, whoever started them, like {@code kafka-reassign-partitions.sh --list}. Changes nothing. Needs {@code
+     * DESCRIBE} on the cluster.
+     *
+     * @return the reassignments, sorted by partition, or why they could not be read
+     * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
+     */
+    public Observed<List<OngoingReassignment>> list() {
+        return new AdminCalls(quorate.admin(), quorate.callTimeout()).replicas().allOngoing().get();
+    }
+
+    /**
+     * Cancels reassignments, whoever started them: the partitions go back to their original replicas. To stop a run of your own, use {@link
+     * ReassignmentExecution#cancel()}.
+     *
+     * <p>A reassignment is left alone if it now has another target, or if fewer than {@code min.insync.replicas} of the original replicas are in
+     * sync. No throttle is changed; the result lists those that are left. Needs {@code ALTER} on the cluster and {@code DESCRIBE} on the topics,
+     * and uses {@code DESCRIBE_CONFIGS} on both.
+     *
+     * @param reassignments some of {@link #list()}; none cancels nothing
+     * @return what was cancelled, and why the rest was not
+     * @throws io.quorate.observe.ClusterObservationException if no broker answers; nothing was changed
+     * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
+     */
+    public CancellationResult cancel(Collection<OngoingReassignment> reassignments) {
+        return new Cancellation(quorate).ofListed(reassignments);
+    }
+
+    /**
+     * Cancels the reassignments of a JSON file that are in progress, like {@code kafka-reassign-partitions.sh --cancel}, with the checks of
+     * {@link #cancel(Collection)}. What has completed stays, and moves between the log dirs of a broker continue.
+     *
+     * @param assignment the file that was executed
+     * @return what was cancelled, and why the rest was not
+     * @throws io.quorate.observe.ClusterObservationException if no broker answers; nothing was changed
+     * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
+     */
+    public CancellationResult cancel(PartitionAssignment assignment) {
+        return new Cancellation(quorate).ofTargets(assignment.targets());
+    }
+
+    /**
+     * Checks that the partitions of a JSON file have its replicas, in its order and its log dirs, like {@code kafka-reassign-partitions.sh
+     * --verify}. Changes nothing: unlike the script, it removes no throttle.
+     *
+     * @param assignment the file that was executed
+     * @return a success if all of it is so and none of the partitions is being reassigned; otherwise each difference
+     * @throws io.quorate.observe.ClusterObservationException if no broker answers
+     * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
+     */
+    public OperationResult verify(PartitionAssignment assignment) {
+        return AssignmentCheck.verify(quorate, assignment.targets());
     }
 }

@@ -55,6 +55,7 @@ public final class Floors {
         "io.quorate.upgrade",
         "io.quorate..observe..",
         "io.quorate.group..",
+        "io.quorate.election",
         "io.quorate.health.monitor",
         "io.quorate.health.probe",
         "io.quorate..apply..",

@@ -5,6 +5,9 @@ import io.quorate.access.AccessChanges;
 import io.quorate.access.AccessDrift;
 import io.quorate.access.AccessReport;
 import io.quorate.access.AccessStep;
+import io.quorate.internal.JsonParts;
+import io.quorate.internal.JsonText;
+import io.quorate.internal.json.JsonWriter;
 import io.quorate.result.OperationResult;
 import io.quorate.topic.PlanReport;
 import io.quorate.topic.PlanReport.Decision;
@@ -78,6 +81,16 @@ public record AccessResult(
                         + left.drift().describe() + " (" + left.reason() + ")")
                 .collect(Collectors.joining());
         return done + held + "\n" + after.describe();
+    }
+
+    /**
+     * Returns the result as a JSON object with {@code success}, {@code text} and {@code report}. See {@code docs/json.md}.
+     *
+     * @return the JSON
+     */
+    @Override
+    public String toJson() {
+        return JsonText.lines(JsonParts.result(isSuccess(), describe()).put("report", JsonWriter.embedded(new PlanReport(changes.clusterId(), Map.of("access", explain())).toJson())));
     }
 
     @Override

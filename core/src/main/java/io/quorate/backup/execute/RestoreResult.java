@@ -3,6 +3,9 @@ package io.quorate.backup.execute;
 
 import io.quorate.backup.plan.RestorePlan;
 import io.quorate.backup.plan.RestoreStep;
+import io.quorate.internal.JsonParts;
+import io.quorate.internal.JsonText;
+import io.quorate.internal.json.JsonWriter;
 import io.quorate.result.OperationResult;
 import java.util.List;
 
@@ -59,6 +62,17 @@ public record RestoreResult(RestorePlan plan, List<StepResult> steps, List<Strin
             plan.steps(left).forEach(step -> text.append(step.describe()).append('\n'));
         }
         return text.isEmpty() ? "Nothing to restore: the cluster matches the backup.\n" : text.toString();
+    }
+
+    /**
+     * Returns the result as a JSON object with {@code success}, {@code text}, {@code plan}, {@code steps} and {@code outdated}. See
+     * {@code docs/json.md}.
+     *
+     * @return the JSON
+     */
+    @Override
+    public String toJson() {
+        return JsonText.lines(JsonParts.result(isSuccess(), describe()).put("plan", JsonWriter.embedded(plan.toJson())).put("steps", JsonParts.each(steps, step -> JsonParts.result(step.isSuccess(), step.describe()).put("subject", step.step().subject()))).put("outdated", outdated));
     }
 
     /** {@return whether every write was made and the plan refused nothing; what no backup can restore, such as passwords, is only described} */

@@ -3,6 +3,9 @@ package io.quorate.backup.plan;
 
 import io.quorate.backup.ClusterBackup;
 import io.quorate.backup.plan.RestoreStep.Outcome;
+import io.quorate.internal.JsonObject;
+import io.quorate.internal.JsonParts;
+import io.quorate.internal.JsonText;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -115,5 +118,14 @@ public record RestorePlan(
                 .collect(Collectors.joining(", "));
         text.append("  in all: ").append(sums);
         return text.append('\n').toString();
+    }
+
+    /**
+     * Returns the plan as a JSON object with {@code targetId}, {@code steps} and {@code kept}. See {@code docs/json.md}.
+     *
+     * @return the JSON
+     */
+    public String toJson() {
+        return JsonText.lines(JsonObject.of("targetId", targetId).put("steps", JsonParts.each(steps, step -> JsonObject.of("section", step.section().name()).put("subject", step.subject()).put("outcome", step.outcome().name()).put("detail", step.detail()))).put("kept", kept));
     }
 }

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.group.transaction;
 
+import io.quorate.internal.JsonObject;
+import io.quorate.internal.JsonParts;
+import io.quorate.internal.JsonText;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -47,6 +50,11 @@ public record TransactionPlan(List<OpenTransaction> ends, List<String> problems)
         return new TransactionPlan(ends, problems);
     }
 
+    static JsonObject json(OpenTransaction open) {
+        return JsonParts.partition(open.partition()).put("producerId", open.writer().producerId()).put("transactionalId", open.writer().transactionalId())
+                .put("standing", open.standing().name()).put("firstOffset", open.firstOffset()).put("since", open.since());
+    }
+
     static String subject(OpenTransaction open) {
         return "transaction of producer " + open.writer().producerId() + " in " + open.partition();
     }
@@ -71,5 +79,14 @@ public record TransactionPlan(List<OpenTransaction> ends, List<String> problems)
                     .append('\n');
         }
         return text.toString();
+    }
+
+    /**
+     * Returns the plan as a JSON object with {@code ends}, {@code problems} and {@code text}. See {@code docs/json.md}.
+     *
+     * @return the JSON
+     */
+    public String toJson() {
+        return JsonText.lines(JsonObject.of("ends", JsonParts.each(ends, TransactionPlan::json)).put("problems", problems).put("text", describe()));
     }
 }

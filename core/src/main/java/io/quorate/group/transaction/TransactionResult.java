@@ -2,6 +2,8 @@
 package io.quorate.group.transaction;
 
 import io.quorate.cluster.Gap;
+import io.quorate.internal.JsonParts;
+import io.quorate.internal.JsonText;
 import io.quorate.result.OperationResult;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -42,5 +44,16 @@ public record TransactionResult(List<OpenTransaction> ended, List<Gap> left) imp
     public String describe() {
         return "Transactions ended: " + ended.size()
                 + left.stream().map(gap -> "\n  not ended: " + gap.describe()).collect(Collectors.joining());
+    }
+
+    /**
+     * Returns the result as a JSON object with {@code success}, {@code text}, {@code ended} and {@code left}. See
+     * {@code docs/json.md}.
+     *
+     * @return the JSON
+     */
+    @Override
+    public String toJson() {
+        return JsonText.lines(JsonParts.result(isSuccess(), describe()).put("ended", JsonParts.each(ended, TransactionPlan::json)).put("left", JsonParts.gaps(left)));
     }
 }

@@ -2,6 +2,8 @@
 package io.quorate.health.group;
 
 import io.quorate.group.LagSum;
+import io.quorate.internal.JsonObject;
+import io.quorate.internal.JsonText;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
@@ -31,6 +33,18 @@ public record GroupHealth(
         return "group " + groupId + " is " + status + ": " + reason
                 + lag.map(sum -> "; lag " + sum.describe()).orElse("")
                 + behind.map(time -> ", " + time.describe() + " behind").orElse("");
+    }
+
+    /**
+     * Returns the verdict as a JSON object with {@code groupId}, {@code status}, {@code reason}, {@code lag}, {@code maxLag},
+     * {@code behind} and {@code members}. See {@code docs/json.md}.
+     *
+     * @return the JSON
+     */
+    public String toJson() {
+        return JsonText.lines(JsonObject.of("groupId", groupId).put("status", status.name()).put("reason", reason)
+ .put("lag", lag.map(sum -> JsonObject.of("offsets", sum.offsets()).put("exact", sum.isExact()))).put("maxLag", maxLag)
+ .put("behind", behind.map(time -> JsonObject.of("atLeast", time.atLeast()).put("exact", time.exact()))).put("members", members));
     }
 
     static GroupHealth unknown(String groupId, String reason) {

@@ -102,11 +102,16 @@ public final class ReplicaCalls {
 
     /** Kafka reports the errors of partitions inside a successful result. An election that is not needed is no failure. */
     public Map<TopicPartition, KafkaException> electPreferredLeaders(Collection<TopicPartition> partitions) {
+        return electLeaders(ElectionType.PREFERRED, partitions);
+    }
+
+    /** An election that is not needed is no error. An unclean one takes the first live replica in the list. */
+    public Map<TopicPartition, KafkaException> electLeaders(ElectionType type, Collection<TopicPartition> partitions) {
         return calls.write(
                 partitions,
                 new Call<TopicPartition, TopicPartition>("ElectLeaders", (batch, timeoutMs) -> {
                             var result = admin.electLeaders(
-                                            ElectionType.PREFERRED,
+                                            type,
                                             new HashSet<>(batch),
                                             new ElectLeadersOptions().timeoutMs(timeoutMs))
                                     .partitions();

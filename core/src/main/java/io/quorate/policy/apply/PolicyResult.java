@@ -2,6 +2,9 @@
 package io.quorate.policy.apply;
 
 import io.quorate.access.apply.AccessResult;
+import io.quorate.internal.JsonParts;
+import io.quorate.internal.JsonText;
+import io.quorate.internal.json.JsonWriter;
 import io.quorate.result.OperationResult;
 import io.quorate.topic.PlanReport;
 import io.quorate.topic.apply.ReconcileResult;
@@ -27,6 +30,16 @@ public record PolicyResult(ReconcileResult topics, AccessResult access) implemen
     @Override
     public String describe() {
         return topics.describe() + "\n" + access.describe();
+    }
+
+    /**
+     * Returns the result as a JSON object with {@code success}, {@code text} and {@code report}. See {@code docs/json.md}.
+     *
+     * @return the JSON
+     */
+    @Override
+    public String toJson() {
+        return JsonText.lines(JsonParts.result(isSuccess(), describe()).put("report", JsonWriter.embedded(explain().toJson())));
     }
 
     @Override

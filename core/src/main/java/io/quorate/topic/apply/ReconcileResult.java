@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.topic.apply;
 
+import io.quorate.internal.JsonParts;
+import io.quorate.internal.JsonText;
+import io.quorate.internal.json.JsonWriter;
 import io.quorate.result.OperationResult;
 import io.quorate.topic.PlanReport;
 import io.quorate.topic.PlanReport.Decision;
@@ -151,6 +154,16 @@ public record ReconcileResult(TopicReport before, TopicChanges changes, List<Ste
                 + (others.isEmpty() && !isSuccess()
                         ? ""
                         : "\n" + new TopicReport(after.state(), others, after.comparedTopics()).describe());
+    }
+
+    /**
+     * Returns the result as a JSON object with {@code success}, {@code text} and {@code report}. See {@code docs/json.md}.
+     *
+     * @return the JSON
+     */
+    @Override
+    public String toJson() {
+        return JsonText.lines(JsonParts.result(isSuccess(), describe()).put("report", JsonWriter.embedded(explain().toJson())));
     }
 
     @Override

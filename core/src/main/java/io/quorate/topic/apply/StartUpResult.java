@@ -4,6 +4,9 @@ package io.quorate.topic.apply;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Topic;
+import io.quorate.internal.JsonParts;
+import io.quorate.internal.JsonText;
+import io.quorate.internal.json.JsonWriter;
 import io.quorate.result.OperationResult;
 import io.quorate.topic.TopicDrift;
 import io.quorate.topic.TopicPolicies;
@@ -113,6 +116,16 @@ public final class StartUpResult implements OperationResult {
         }
         return "Kafka topics are as declared (" + details.after().comparedTopics() + ")"
                 + steps(true).map(step -> "\n" + step).collect(Collectors.joining());
+    }
+
+    /**
+     * Returns the result as a JSON object with {@code success}, {@code text} and {@code report}. See {@code docs/json.md}.
+     *
+     * @return the JSON
+     */
+    @Override
+    public String toJson() {
+        return JsonText.lines(JsonParts.result(isSuccess(), describe()).put("report", JsonWriter.embedded(details().explain().toJson())));
     }
 
     private String findings() {

@@ -2,6 +2,9 @@
 package io.quorate.reassignment.durability;
 
 import io.quorate.cluster.Bytes;
+import io.quorate.internal.JsonObject;
+import io.quorate.internal.JsonParts;
+import io.quorate.internal.JsonText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -104,6 +107,17 @@ public final class DurabilityPlan {
         }
         advice.forEach(item -> lines.add("  * By hand: " + item.describe()));
         return String.join("\n", lines) + "\n";
+    }
+
+    /**
+     * Returns the plan as a JSON object with {@code clusterId}, {@code steps}, {@code bytes}, {@code problems} and {@code advice}.
+     * See {@code docs/json.md}.
+     *
+     * @return the JSON
+     */
+    public String toJson() {
+        return JsonText.lines(JsonObject.of("clusterId", clusterId()).put("steps", JsonParts.each(steps(), DurabilityStep::describe)).put("bytes", bytesToCopy())
+ .put("problems", JsonParts.each(problems(), problem -> JsonObject.of("text", problem.describe()).put("remedy", problem.remedy()))).put("advice", JsonParts.each(advice(), DurabilityAdvice::describe)));
     }
 
     @Override

@@ -172,7 +172,7 @@ public sealed interface DurabilityProblem {
 
         @Override
         public String remedy() {
-            return "Wait until it is done, or cancel it (kafka-reassign-partitions.sh --cancel), and plan again.";
+            return "Wait until it is done, or cancel it (Reassignments.cancel), and plan again.";
         }
     }
 

@@ -2,6 +2,9 @@
 package io.quorate.reassignment.execute;
 
 import io.quorate.error.KafkaOperationException;
+import io.quorate.internal.JsonObject;
+import io.quorate.internal.JsonParts;
+import io.quorate.internal.JsonText;
 import io.quorate.reassignment.durability.DurabilityChecklist;
 import io.quorate.result.OperationResult;
 import java.time.Duration;
@@ -65,5 +68,17 @@ public record DurabilityResult(
         return outcome + " after " + took.toMillis() + " ms"
                 + failure.map(e -> "\n" + e.getMessage()).orElse("")
                 + checklist.map(list -> "\n" + list.describe()).orElse("\nThe cluster could not be read back.");
+    }
+
+    /**
+     * Returns the result as a JSON object with {@code success}, {@code text}, {@code outcome}, {@code took}, {@code checklist} and
+     * {@code failure}. See {@code docs/json.md}.
+     *
+     * @return the JSON
+     */
+    @Override
+    public String toJson() {
+        return JsonText.lines(JsonParts.result(isSuccess(), describe()).put("outcome", outcome.name()).put("took", took)
+ .put("checklist", checklist.map(list -> JsonParts.each(list.lines(), line -> JsonObject.of("question", line.question()).put("met", line.met()).put("seen", line.seen())))).put("failure", failure.map(Throwable::getMessage)));
     }
 }

@@ -2,12 +2,15 @@
 package io.quorate.reassignment.execute;
 
 import io.quorate.error.KafkaOperationException;
+import io.quorate.internal.JsonParts;
+import io.quorate.internal.JsonText;
 import io.quorate.reassignment.progress.MoveState;
 import io.quorate.reassignment.progress.ReassignmentProgress;
 import io.quorate.result.OperationResult;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -130,5 +133,18 @@ public record ReassignmentResult(
         }
         owed.forEach(debt -> text.append("\nStill owed: ").append(debt));
         return text.toString();
+    }
+
+    /**
+     * Returns the result as a JSON object with {@code success}, {@code text}, {@code outcome}, {@code took}, {@code moves},
+     * {@code copiedBytes}, {@code unfinished}, {@code facts}, {@code owed} and {@code failure}. See {@code docs/json.md}.
+     *
+     * @return the JSON
+     */
+    @Override
+    public String toJson() {
+        return JsonText.lines(JsonParts.result(isSuccess(), describe()).put("outcome", outcome.name()).put("took", took).put("moves", new TreeMap<>(progress.moves())).put("copiedBytes", progress.copied().bytes())
+ .put("unfinished", JsonParts.each(unfinished, move -> JsonParts.partition(move.partition()).put("state", move.state().name()).put("detail", move.detail())))
+ .put("facts", facts).put("owed", owed).put("failure", failure.map(Throwable::getMessage)));
     }
 }

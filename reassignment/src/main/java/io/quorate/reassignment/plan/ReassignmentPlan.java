@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.plan;
 
+import io.quorate.internal.JsonObject;
+import io.quorate.internal.JsonParts;
+import io.quorate.internal.JsonText;
 import io.quorate.reassignment.plan.internal.verify.PlanVerifier;
 import java.util.List;
 import java.util.Objects;
@@ -164,6 +167,21 @@ public final class ReassignmentPlan {
      */
     public String describe() {
         return PlanText.of(this);
+    }
+
+    /**
+     * Returns the plan as a JSON object with {@code clusterId}, {@code moves}, {@code logDirMoves}, {@code bytes},
+     * {@code warnings}, {@code problems} and {@code text}. See {@code docs/json.md}.
+     *
+     * @return the JSON
+     */
+    public String toJson() {
+        return JsonText.lines(JsonObject.of("clusterId", clusterId())
+ .put("moves", JsonParts.each(moves(), move -> JsonParts.partition(move.partition()).put("from", move.from()).put("to", move.to())))
+ .put("logDirMoves", JsonParts.each(logDirMoves(), move -> JsonObject.of("topic", move.topic()).put("partition", move.partition()).put("broker", move.broker()).put("logDir", move.logDir())))
+ .put("bytes", bound().bytes())
+ .put("warnings", JsonParts.each(warnings(), warning -> JsonObject.of("kind", warning.kind().name()).put("text", warning.text())))
+ .put("problems", JsonParts.each(problems(), PlanProblem::describe)).put("text", describe()));
     }
 
     /**

@@ -67,7 +67,7 @@ final class NodeChecks {
             findings.failed(
                     PreflightCheck.NODES,
                     saw,
-                    "Start it, or unregister it if it is gone for good (kafka-cluster.sh unregister): a registered node"
+                    "Start it, or unregister it if it is gone for good (ReassignmentExecutor.unregister): a registered node"
                             + " of an old release keeps feature levels from being finalized.");
         } else if (!departed.isEmpty()) {
             unseen.addAll(departed);

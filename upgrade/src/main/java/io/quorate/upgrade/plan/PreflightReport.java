@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.plan;
 
+import io.quorate.internal.JsonObject;
+import io.quorate.internal.JsonParts;
+import io.quorate.internal.JsonText;
 import java.util.List;
 import java.util.stream.Collectors;
 
@@ -45,5 +48,14 @@ public record PreflightReport(List<PreflightFinding> findings) {
     /** {@return the report as text for people; a line for each finding, those that passed too} */
     public String describe() {
         return findings.stream().map(PreflightFinding::describe).collect(Collectors.joining("\n"));
+    }
+
+    /**
+     * Returns the report as a JSON object with {@code passed} and {@code findings}. See {@code docs/json.md}.
+     *
+     * @return the JSON
+     */
+    public String toJson() {
+        return JsonText.lines(JsonObject.of("passed", isPassed()).put("findings", JsonParts.each(findings, finding -> JsonObject.of("check", finding.check().name()).put("severity", finding.severity().name()).put("blocks", finding.blocks()).put("saw", finding.saw()).put("remedy", finding.remedy()).put("override", finding.override()))));
     }
 }

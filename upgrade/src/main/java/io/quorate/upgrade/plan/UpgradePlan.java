@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.plan;
 
+import io.quorate.internal.JsonObject;
+import io.quorate.internal.JsonText;
+import io.quorate.internal.json.JsonWriter;
 import io.quorate.upgrade.version.DetectedVersion;
 import io.quorate.upgrade.version.Era;
 import io.quorate.upgrade.version.UpgradePath;
@@ -182,6 +185,17 @@ public final class UpgradePlan {
      */
     public String describe() {
         return PlanText.of(this);
+    }
+
+    /**
+     * Returns the plan as a JSON object with {@code clusterId}, {@code executable}, {@code nodes}, {@code preflight} and
+     * {@code text}. See {@code docs/json.md}.
+     * This form is for display; {@code UpgradePlanJson} writes one that can be read back and started.
+     *
+     * @return the JSON
+     */
+    public String toJson() {
+        return JsonText.lines(JsonObject.of("clusterId", clusterId()).put("executable", isExecutable()).put("nodes", new TreeSet<>(nodeIds())).put("preflight", JsonWriter.embedded(preflight().toJson())).put("text", describe()));
     }
 
     /**

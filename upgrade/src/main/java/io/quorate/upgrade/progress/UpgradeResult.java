@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.progress;
 
+import io.quorate.internal.JsonObject;
+import io.quorate.internal.JsonParts;
+import io.quorate.internal.JsonText;
 import io.quorate.result.OperationResult;
 import java.time.Duration;
 import java.time.Instant;
@@ -96,5 +99,17 @@ public record UpgradeResult(
         warnings.forEach(warning -> text.append("\nwarning: ").append(warning));
         timings.forEach(timing -> text.append("\n").append(timing.describe()));
         return text.toString();
+    }
+
+    /**
+     * Returns the result as a JSON object with {@code success}, {@code text}, {@code outcome}, {@code runId}, {@code began},
+     * {@code ended}, {@code reasons}, {@code warnings} and {@code timings}. See {@code docs/json.md}.
+     *
+     * @return the JSON
+     */
+    @Override
+    public String toJson() {
+        return JsonText.lines(JsonParts.result(isSuccess(), describe()).put("outcome", outcome.name()).put("runId", runId).put("began", began).put("ended", ended).put("reasons", reasons).put("warnings", warnings)
+ .put("timings", JsonParts.each(timings, node -> JsonObject.of("nodeId", node.nodeId()).put("roll", node.roll()).put("began", node.began()).put("stop", node.stop()).put("rejoin", node.rejoin()).put("settle", node.settle()))));
     }
 }

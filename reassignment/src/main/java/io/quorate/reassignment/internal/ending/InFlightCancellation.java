@@ -70,7 +70,7 @@ public record InFlightCancellation(ClusterGateway gateway, RunControl control) {
     }
 
     /** If {@code min.insync.replicas} cannot be read, all original replicas must be in sync. */
-    private static boolean mayGoBack(ClusterState state, Uuid topicId, OngoingReassignment ongoing) {
+    public static boolean mayGoBack(ClusterState state, Uuid topicId, OngoingReassignment ongoing) {
         String name = ongoing.partition().topic();
         int minIsr = state.minInSyncReplicas(name).orElse(Integer.MAX_VALUE);
         return state.topic(name)

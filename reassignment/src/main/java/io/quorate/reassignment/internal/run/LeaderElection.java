@@ -3,9 +3,9 @@ package io.quorate.reassignment.internal.run;
 
 import io.quorate.cluster.ClusterState;
 import io.quorate.internal.admin.AdminErrors;
+import io.quorate.internal.admin.PreferredLeaders;
 import io.quorate.observe.ClusterObservationException;
 import io.quorate.observe.Section;
-import io.quorate.reassignment.internal.moves.Ongoing;
 import io.quorate.reassignment.internal.run.RunControl.Stop;
 import java.util.List;
 import java.util.Map;
@@ -22,13 +22,10 @@ public record LeaderElection(ClusterGateway gateway, RunControl control) {
     /** Gives up after so many looks: which replica leads is no matter of safety. */
     private static final int MOST_LOOKS = 50;
 
-    /** Each change of a leader makes clients look for the new one, so they do not all come at once. */
-    private static final int MOST_AT_ONCE = 500;
-
     /** Elects until none is missing. Returns a sentence for each that still is. */
     public List<String> run(Set<TopicPartition> partitions) {
         return control.retry(
-                MOST_LOOKS + partitions.size() / MOST_AT_ONCE,
+                MOST_LOOKS + partitions.size() / PreferredLeaders.MOST_AT_ONCE,
                 () -> look(partitions),
                 missing -> missing.isEmpty() || control.requested() == Stop.DETACH);
     }
@@ -38,11 +35,8 @@ public record LeaderElection(ClusterGateway gateway, RunControl control) {
         try {
             ClusterState state = gateway.observe(Set.of(Section.TOPICS), topics::contains);
             List<String> missing = RunControl.unseen(state.topics());
-            List<TopicPartition> due =
-                    partitions.stream().filter(name -> isDue(state, name)).toList();
-            Map<TopicPartition, KafkaException> errors = due.isEmpty()
-                    ? Map.of()
-                    : gateway.electPreferredLeaders(Set.copyOf(due.subList(0, Math.min(due.size(), MOST_AT_ONCE))));
+            List<TopicPartition> due = PreferredLeaders.due(state, partitions);
+            Map<TopicPartition, KafkaException> errors = PreferredLeaders.electSome(due, gateway::electPreferredLeaders);
             errors.values().forEach(CallErrors::throwIfFatal);
             for (TopicPartition name : due) {
                 KafkaException error = errors.get(name);
@@ -56,12 +50,5 @@ public record LeaderElection(ClusterGateway gateway, RunControl control) {
             }
             return List.of(AdminErrors.reason(e));
         }
-    }
-
-    private static boolean isDue(ClusterState state, TopicPartition name) {
-        return Ongoing.partition(state, name)
-                .filter(now ->
-                        now.leader() != now.preferredLeader() && now.isr().contains(now.preferredLeader()))
-                .isPresent();
     }
 }

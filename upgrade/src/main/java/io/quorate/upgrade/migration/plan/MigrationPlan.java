@@ -1,10 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.migration.plan;
 
+import io.quorate.internal.JsonObject;
+import io.quorate.internal.JsonText;
+import io.quorate.internal.json.JsonWriter;
 import io.quorate.upgrade.migration.state.MigrationPhase;
 import io.quorate.upgrade.plan.PreflightReport;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * How a cluster gets from ZooKeeper to KRaft, and back until it is finalized. Immutable; making it changes nothing. Each step is chosen
@@ -92,5 +96,15 @@ public record MigrationPlan(MigrationSurvey survey, MigrationRequest request, Pr
      */
     public String describe() {
         return MigrationText.of(this);
+    }
+
+    /**
+     * Returns the plan as a JSON object with {@code clusterId}, {@code executable}, {@code nodes}, {@code preflight} and
+     * {@code text}. See {@code docs/json.md}.
+     *
+     * @return the JSON
+     */
+    public String toJson() {
+        return JsonText.lines(JsonObject.of("clusterId", clusterId()).put("executable", isExecutable()).put("nodes", new TreeSet<>(brokerIds())).put("preflight", JsonWriter.embedded(preflight().toJson())).put("text", describe()));
     }
 }

@@ -1,0 +1,173 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.election;
+
+import io.quorate.cluster.Gap;
+import io.quorate.cluster.Observed;
+import io.quorate.cluster.Partition;
+import io.quorate.internal.JsonObject;
+import io.quorate.internal.JsonParts;
+import io.quorate.internal.JsonText;
+import io.quorate.topic.Risk;
+import io.quorate.topic.TopicConsent;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.common.TopicPartition;
+
+/**
+ * Which replicas an unclean election would make leaders, and which brokers to start instead. Nothing has been changed yet. Immutable.
+ *
+ * @see Elections#apply
+ */
+public final class ElectionPlan {
+    private final Basis basis;
+    private final List<Choice> choices;
+    private final List<Gap> leftOut;
+    private final List<Gap> problems;
+
+    /** What was read for the plan. */
+    record Basis(UncleanPlanning planning, Set<TopicPartition> notNeeded, Observed<Map<String, Map<TopicPartition, Long>>> commits) {}
+
+    /**
+     * The replica that would lead an offline partition.
+     *
+     * @param partition the partition
+     * @param leader the id of the broker
+     * @param sizes the bytes in the log of each online replica whose size is known, by broker id; only a hint where replicas have compacted or
+     *     deleted different parts of their logs
+     * @param startFirst the brokers that would lead without an unclean election if they were started: the ISR and the eligible leader replicas,
+     *     which have every committed record, or else the last known leader, which may have lost what it had not flushed
+     */
+    public record Choice(TopicPartition partition, int leader, Map<Integer, Long> sizes, List<Integer> startFirst) {
+        /**
+         * Copies the collections.
+         *
+         * @param partition the partition
+         * @param leader the id of the broker
+         * @param sizes the bytes in each log
+         * @param startFirst the brokers to start instead
+         */
+        public Choice {
+            sizes = Collections.unmodifiableMap(new TreeMap<>(sizes));
+            startFirst = List.copyOf(startFirst);
+        }
+    }
+
+    ElectionPlan(Basis basis, List<Choice> choices, List<Gap> leftOut, List<Gap> problems) {
+        this.basis = basis;
+        this.choices = List.copyOf(choices);
+        this.leftOut = List.copyOf(leftOut);
+        this.problems = List.copyOf(problems);
+    }
+
+    /** {@return the id of the cluster that the plan is for} */
+    public String clusterId() {
+        return basis.planning().state().clusterId();
+    }
+
+    /** {@return the elections, sorted by partition} */
+    public List<Choice> choices() {
+        return choices;
+    }
+
+    /** {@return the partitions that cannot be elected now, and why; the others can, but the result is not a success} */
+    public List<Gap> leftOut() {
+        return leftOut;
+    }
+
+    /** {@return mistakes in the request, such as an unknown partition; if there are any, nothing is elected} */
+    public List<Gap> problems() {
+        return problems;
+    }
+
+    /** {@return {@link Risk#DATA_LOSS}, or {@link Risk#NONE} if nothing would be elected} */
+    public Risk risk() {
+        return choices.isEmpty() ? Risk.NONE : Risk.DATA_LOSS;
+    }
+
+    /** {@return the plan as text: for each partition first the broker to start instead, then the election and the commits of groups} */
+    public String describe() {
+        List<String> lines = new ArrayList<>();
+        problems.forEach(gap -> lines.add("Refused: " + gap.subject() + ": " + gap.cause()));
+        choices.forEach(choice -> lines.addAll(lines(choice)));
+        leftOut.forEach(gap -> lines.add("Left out: " + gap.subject() + ": " + gap.cause()));
+        basis.commits().gaps().forEach(gap -> lines.add("Could not read " + gap.describe()));
+        if (!basis.notNeeded().isEmpty()) {
+            lines.add("Partitions that have a leader and need no election: " + basis.notNeeded().size());
+        }
+        if (choices.stream().anyMatch(choice -> choice.sizes().size() > 1)) {
+            lines.add("Size is only a hint where replicas have compacted or deleted different parts of their logs.");
+        }
+        return lines.isEmpty() ? "No election is needed." : String.join("\n", lines);
+    }
+
+    /**
+     * Returns the plan as a JSON object with {@code clusterId}, {@code risk}, {@code choices}, {@code notNeeded}, {@code leftOut}, {@code
+     * problems}, {@code commits} and {@code text}; see {@code docs/json.md}.
+     *
+     * @return the JSON
+     */
+    public String toJson() {
+        return JsonText.lines(JsonObject.of("clusterId", clusterId())
+                .put("risk", risk())
+                .put("choices", JsonParts.each(choices, choice -> JsonParts.partition(choice.partition())
+                        .put("leader", choice.leader())
+                        .put("sizes", choice.sizes())
+                        .put("startFirst", choice.startFirst())))
+                .put("notNeeded", JsonParts.partitions(basis.notNeeded()))
+                .put("leftOut", JsonParts.gaps(leftOut))
+                .put("problems", JsonParts.gaps(problems))
+                .put("commits", ElectionResult.json(basis.commits()))
+                .put("text", describe()));
+    }
+
+    @Override
+    public String toString() {
+        return describe();
+    }
+
+    Basis basis() {
+        return basis;
+    }
+
+    /** Everything that stands against the whole plan. */
+    List<Gap> refusals(Set<TopicConsent> consents) {
+        Stream<Gap> missing = choices.stream()
+                .map(choice -> choice.partition().topic())
+                .distinct()
+                .filter(topic -> !consents.contains(new TopicConsent(topic, Risk.DATA_LOSS)))
+                .map(topic -> new Gap(Gap.topicSubject(topic), Gap.Kind.FAILED,
+                        "an unclean election loses the records that the new leader lacks; to accept that, pass new TopicConsent(\""
+                                + topic + "\", Risk.DATA_LOSS)"));
+        return Stream.concat(problems.stream(), missing).toList();
+    }
+
+    private List<String> lines(Choice choice) {
+        Partition seen = basis.planning().partition(choice.partition());
+        List<String> lines = new ArrayList<>(List.of(choice.partition() + " is offline."));
+        if (!choice.startFirst().isEmpty()) {
+            lines.add("  First try to start or repair "
+                    + (choice.startFirst().size() == 1 ? "broker " + choice.startFirst().get(0) : "one of the brokers " + choice.startFirst())
+                    + (seen.isr().isEmpty() && seen.elr().isEmpty()
+                            ? ": it was the last leader, and lacks at most what it had not flushed."
+                            : ": it has every committed record."));
+        }
+        lines.add("  Elect broker " + choice.leader() + " [DATA_LOSS]: records that it lacks are lost for good."
+                + (choice.sizes().isEmpty()
+                        ? " The sizes of the logs are unknown."
+                        : choice.sizes().entrySet().stream()
+                                .map(size -> size.getValue() + " bytes on broker " + size.getKey())
+                                .collect(Collectors.joining(", ", " Logs: ", "."))));
+        basis.commits().orElse(Map.of()).forEach((group, offsets) -> {
+            if (offsets.containsKey(choice.partition())) {
+                lines.add("  Group " + group + " has committed offset " + offsets.get(choice.partition()) + ".");
+            }
+        });
+        return lines;
+    }
+}

@@ -1,0 +1,141 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.election;
+
+import io.quorate.cluster.ClusterState;
+import io.quorate.cluster.Gap;
+import io.quorate.cluster.Observed;
+import io.quorate.group.ConsumerGroups;
+import io.quorate.group.ListedGroup;
+import io.quorate.internal.ClientFeature;
+import io.quorate.internal.admin.AdminCalls;
+import io.quorate.internal.admin.OffsetQuery;
+import io.quorate.internal.admin.ShareOffsets;
+import io.quorate.internal.poll.Poller;
+import io.quorate.observe.ClusterObservationException;
+import io.quorate.observe.ClusterObserver;
+import io.quorate.observe.Section;
+import io.quorate.time.Time;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.common.TopicPartition;
+
+/** What elections read from a cluster. */
+record ElectionReader(AdminCalls calls, Time time, boolean assumesVisible) {
+    static final Set<Section> FOR_UNCLEAN = Set.of(Section.TOPICS, Section.REASSIGNMENTS, Section.LOG_DIRS);
+    private static final Duration INTERVAL = Duration.ofMillis(100);
+
+    ClusterState all(Set<Section> sections) {
+        ClusterObserver.Builder observer = observer(sections);
+        return (assumesVisible ? observer.assumeAllTopicsVisible() : observer).build().observe();
+    }
+
+    ClusterState topics(Collection<TopicPartition> partitions) {
+        return named(partitions, Set.of(Section.TOPICS));
+    }
+
+    ClusterState forUnclean(Collection<TopicPartition> partitions) {
+        return named(partitions, FOR_UNCLEAN);
+    }
+
+    /** For reads after a change, when an exception would hide what was done. Empty if no broker answers. */
+    Optional<ClusterState> tryToRead(Collection<TopicPartition> partitions, Set<Section> sections) {
+        try {
+            return Optional.of(named(partitions, sections));
+        } catch (ClusterObservationException e) {
+            return Optional.empty();
+        }
+    }
+
+    /** Brokers learn of a change a moment after the controller has made it. */
+    Poller poller() {
+        return Poller.every(INTERVAL, time).timeout(calls.callTimeout());
+    }
+
+    /** The first end that each new leader reports. A broker may not know the leader yet. */
+    Observed<Map<TopicPartition, Long>> ends(Set<TopicPartition> partitions) {
+        Map<TopicPartition, Long> ends = new HashMap<>();
+        List<Gap> gaps = poller().until(
+                        "the new ends of the logs",
+                        () -> calls.leaders(List.of())
+                                .offsets(OffsetQuery.END, partitions.stream().filter(name -> !ends.containsKey(name)).toList())
+                                .collect(name -> OffsetQuery.END.subject() + name, ends::put),
+                        missing -> missing.stream().noneMatch(gap -> gap.kind() == Gap.Kind.UNREACHABLE))
+                .last();
+        return Observed.of(ends, gaps);
+    }
+
+    /** The commits in these partitions, by group. They can be read while a partition is offline. */
+    Observed<Map<String, Map<TopicPartition, Long>>> commits(Set<TopicPartition> partitions) {
+        if (partitions.isEmpty()) {
+            return Observed.present(Map.of());
+        }
+        Observed<Map<String, ListedGroup>> listed = ConsumerGroups.builder(calls.admin())
+                .callTimeout(calls.callTimeout())
+                .build()
+                .list();
+        Collection<ListedGroup> groups = listed.orElse(Map.of()).values();
+        // By name: old clients do not have the type.
+        Predicate<ListedGroup> isShare = group -> group.type().name().equals("SHARE");
+        Map<String, Map<TopicPartition, Long>> commits = new TreeMap<>();
+        List<Gap> gaps = new ArrayList<>(listed.gaps());
+        gaps.addAll(calls.groups()
+                .batchedIfSupported(groups.stream().map(ListedGroup::type).toList())
+                .offsets(groups.stream().filter(isShare.negate()).map(ListedGroup::groupId).toList())
+                .collect(ElectionReader::offsetsOf, (id, offsets) -> offsets.forEach((partition, commit) -> {
+                    if (commit != null && partitions.contains(partition)) {
+                        commits.computeIfAbsent(id, any -> new HashMap<>()).put(partition, commit.offset());
+                    }
+                })));
+        List<String> share = groups.stream().filter(isShare).map(ListedGroup::groupId).toList();
+        if (!ClientFeature.SHARE_OFFSETS.isAvailable()) {
+            share.forEach(id -> gaps.add(ClientFeature.SHARE_OFFSETS.gap(offsetsOf(id))));
+        } else {
+            gaps.addAll(ShareOffsets.read(calls, share)
+                    .collect(ElectionReader::offsetsOf, (id, starts) -> starts.forEach((partition, start) -> {
+                        if (start.isPresent() && partitions.contains(partition)) {
+                            commits.computeIfAbsent(id, any -> new HashMap<>()).put(partition, start.get().offset());
+                        }
+                    })));
+        }
+        return Observed.of(commits, gaps);
+    }
+
+    /** Why a listing of all topics may be incomplete. */
+    static List<Gap> unseen(ClusterState state) {
+        return Stream.concat(state.topics().gaps().stream(), state.topicVisibility().gap().stream())
+                .filter(gap -> gap.kind() != Gap.Kind.VANISHED)
+                .distinct()
+                .toList();
+    }
+
+    static Gap failure(TopicPartition name, String cause) {
+        return new Gap(name.toString(), Gap.Kind.FAILED, cause);
+    }
+
+    private static String offsetsOf(String groupId) {
+        return "offsets of group " + groupId;
+    }
+
+    private ClusterState named(Collection<TopicPartition> partitions, Set<Section> sections) {
+        return observer(sections)
+                .topicsByName(partitions.stream().map(TopicPartition::topic).collect(Collectors.toSet()))
+                .withoutListing()
+                .withoutVisibilityCheck()
+                .build()
+                .observe();
+    }
+
+    private ClusterObserver.Builder observer(Set<Section> sections) {
+        return ClusterObserver.builder(calls.admin()).callTimeout(calls.callTimeout()).time(time).sections(sections);
+    }
+}

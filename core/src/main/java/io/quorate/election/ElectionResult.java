@@ -1,0 +1,130 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.election;
+
+import io.quorate.cluster.Gap;
+import io.quorate.cluster.Observed;
+import io.quorate.internal.ByPartition;
+import io.quorate.internal.JsonObject;
+import io.quorate.internal.JsonParts;
+import io.quorate.internal.JsonText;
+import io.quorate.result.OperationResult;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import org.apache.kafka.common.TopicPartition;
+
+/** Which partitions got a leader, and why the others did not. Immutable. */
+public final class ElectionResult implements OperationResult {
+    private final Map<TopicPartition, Integer> elected;
+    private final Set<TopicPartition> notNeeded;
+    private final List<Gap> failures;
+    private final Map<TopicPartition, Long> ends;
+    private final Observed<Map<String, Map<TopicPartition, Long>>> beyondEnd;
+
+    ElectionResult(
+            Map<TopicPartition, Integer> elected,
+            Set<TopicPartition> notNeeded,
+            List<Gap> failures,
+            Map<TopicPartition, Long> ends,
+            Observed<Map<String, Map<TopicPartition, Long>>> commits) {
+        this.elected = sorted(elected);
+        this.notNeeded = Set.copyOf(notNeeded);
+        this.failures = List.copyOf(failures);
+        this.ends = sorted(ends);
+        this.beyondEnd = commits.map(byGroup -> {
+            Map<String, Map<TopicPartition, Long>> beyond = new TreeMap<>();
+            byGroup.forEach((group, offsets) -> {
+                Map<TopicPartition, Long> some = new HashMap<>(offsets);
+                some.entrySet().removeIf(commit -> commit.getValue() <= ends.getOrDefault(commit.getKey(), Long.MAX_VALUE));
+                if (!some.isEmpty()) {
+                    beyond.put(group, sorted(some));
+                }
+            });
+            return Collections.unmodifiableMap(beyond);
+        });
+    }
+
+    static ElectionResult of(Map<TopicPartition, Integer> elected, Set<TopicPartition> notNeeded, List<Gap> failures) {
+        return new ElectionResult(elected, notNeeded, failures, Map.of(), Observed.present(Map.of()));
+    }
+
+    /** {@return the new leader of each partition that got one, as a broker reported it afterwards} */
+    public Map<TopicPartition, Integer> elected() {
+        return elected;
+    }
+
+    /** {@return the partitions that needed no election} */
+    public Set<TopicPartition> notNeeded() {
+        return notNeeded;
+    }
+
+    /** {@return what was refused, failed or could not be confirmed, and each order of replicas that was not restored} */
+    public List<Gap> failures() {
+        return failures;
+    }
+
+    /** {@return the end offset of each log just after an unclean election, where it could be read} */
+    public Map<TopicPartition, Long> endOffsets() {
+        return ends;
+    }
+
+    /**
+     * Returns the commits that lie beyond {@link #endOffsets()}. These groups have read records that are now lost, and can skip new ones:
+     * reset them. Groups and ends that could not be read are gaps, which do not make the election a failure.
+     *
+     * @return the committed offsets by group id; none after a preferred election
+     */
+    public Observed<Map<String, Map<TopicPartition, Long>>> commitsBeyondEnd() {
+        return beyondEnd;
+    }
+
+    @Override
+    public boolean isSuccess() {
+        return failures.isEmpty();
+    }
+
+    @Override
+    public String describe() {
+        List<String> lines = new ArrayList<>();
+        lines.add("Leaders elected: " + elected.size() + "; no election needed: " + notNeeded.size() + ".");
+        failures.forEach(gap -> lines.add("Failed: " + gap.subject() + ": " + gap.cause()));
+        beyondEnd.orElse(Map.of()).forEach((group, offsets) -> offsets.forEach((partition, offset) -> lines.add(
+                "Group " + group + " has committed offset " + offset + " in " + partition + ", which now ends at " + ends.get(partition)
+                        + ". Reset it with groupChanges(), or it can skip new records.")));
+        beyondEnd.gaps().forEach(gap -> lines.add("Commits beyond the new end may be missing here. Could not read " + gap.describe()));
+        return String.join("\n", lines);
+    }
+
+    /** {@return the result as JSON, with {@code elected}, {@code notNeeded}, {@code failures} and {@code commitsBeyondEnd}} */
+    @Override
+    public String toJson() {
+        return JsonText.lines(JsonParts.result(isSuccess(), describe())
+                .put("elected", JsonParts.each(elected.entrySet(), leader -> JsonParts.partition(leader.getKey())
+                        .put("leader", leader.getValue())
+                        .put("endOffset", Optional.ofNullable(ends.get(leader.getKey())))))
+                .put("notNeeded", JsonParts.partitions(notNeeded))
+                .put("failures", JsonParts.gaps(failures))
+                .put("commitsBeyondEnd", json(beyondEnd)));
+    }
+
+    @Override
+    public String toString() {
+        return describe();
+    }
+
+    static JsonObject json(Observed<Map<String, Map<TopicPartition, Long>>> commits) {
+        return JsonParts.observed(commits, byGroup -> JsonParts.byName(byGroup, offsets -> JsonParts.each(
+                sorted(offsets).entrySet(), commit -> JsonParts.partition(commit.getKey()).put("offset", commit.getValue()))));
+    }
+
+    private static <V> Map<TopicPartition, V> sorted(Map<TopicPartition, V> values) {
+        Map<TopicPartition, V> copy = new TreeMap<>(ByPartition.ORDER);
+        copy.putAll(values);
+        return Collections.unmodifiableMap(copy);
+    }
+}

@@ -1,0 +1,174 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.election;
+
+import io.quorate.cluster.ClusterState;
+import io.quorate.cluster.Gap;
+import io.quorate.internal.Durations;
+import io.quorate.internal.JsonObject;
+import io.quorate.internal.JsonParts;
+import io.quorate.internal.JsonText;
+import io.quorate.internal.Partitions;
+import io.quorate.internal.admin.AdminCalls;
+import io.quorate.internal.admin.LeaderCalls;
+import io.quorate.observe.Section;
+import io.quorate.time.Time;
+import io.quorate.topic.TopicConsent;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.TopicPartition;
+
+/**
+ * Elects the leaders of partitions, like {@code kafka-leader-election.sh}.
+ *
+ * <pre>{@code
+ * quorate.elections().electPreferred().throwIfFailed();
+ *
+ * ElectionPlan plan = quorate.elections().planUnclean(Set.of(new TopicPartition("orders", 0)));
+ * System.out.println(plan.describe()); // which broker to start instead, and which replica would lead
+ * quorate.elections().apply(plan, Set.of(new TopicConsent("orders", Risk.DATA_LOSS))).throwIfFailed();
+ * }</pre>
+ *
+ * <p>Needs Kafka 2.4, {@code ALTER} on the cluster and {@code DESCRIBE} on the topics. Every method that reads the cluster throws {@link
+ * io.quorate.observe.ClusterObservationException} if no broker answers before anything is changed, and {@link
+ * io.quorate.error.OperationInterruptedException} if the thread is interrupted. Thread-safe. The caller owns {@code Admin} and closes it.
+ */
+public final class Elections {
+    private final ElectionReader reader;
+
+    private Elections(ElectionReader reader) {
+        this.reader = reader;
+    }
+
+    /**
+     * Returns the elections of a cluster. {@code Quorate.elections()} does the same.
+     *
+     * @param admin a client of the cluster; the caller closes it
+     * @param callTimeout the limit of each call, and of each wait for the brokers to report a change
+     * @param time the clock
+     * @return the elections
+     * @throws IllegalArgumentException if the limit is not more than zero
+     */
+    public static Elections using(Admin admin, Duration callTimeout, Time time) {
+        AdminCalls calls = new AdminCalls(admin, Durations.positive("callTimeout", callTimeout));
+        return new Elections(new ElectionReader(calls, Objects.requireNonNull(time, "time"), false));
+    }
+
+    /** {@return a copy that takes the principal to see every topic where that cannot be verified} */
+    public Elections assumeAllTopicsVisible() {
+        return new Elections(new ElectionReader(reader.calls(), reader.time(), true));
+    }
+
+    /**
+     * Lets the preferred replica lead every partition. Like {@link #electPreferred(Set)}, and not a success if topics may be hidden from the
+     * principal.
+     *
+     * @return what was elected, and why the rest was not
+     */
+    public ElectionResult electPreferred() {
+        ClusterState state = reader.all(Set.of(Section.TOPICS));
+        return new PreferredElection(reader).run(state, partitions(state), ElectionReader.unseen(state));
+    }
+
+    /**
+     * Lets the preferred replica, the first in the list, lead these partitions, 500 at a time. Loses no records and changes no list of
+     * replicas. Waits one call timeout for a preferred replica that is online and not yet in sync.
+     *
+     * @param partitions the partitions; an empty set elects nothing
+     * @return what was elected, and why the rest was not
+     */
+    public ElectionResult electPreferred(Set<TopicPartition> partitions) {
+        return new PreferredElection(reader).run(reader.topics(partitions), partitions, List.of());
+    }
+
+    /**
+     * Plans an unclean election for every offline partition. Changes nothing.
+     *
+     * @return the plan; topics that may be hidden from the principal are in {@link ElectionPlan#leftOut()}
+     */
+    public ElectionPlan planUnclean() {
+        ClusterState state = reader.all(ElectionReader.FOR_UNCLEAN);
+        List<TopicPartition> offline = partitions(state).stream()
+                .filter(name -> Partitions.find(state, name).orElseThrow().isOffline())
+                .toList();
+        return plan(new UncleanPlanning(state, Map.of()), offline, ElectionReader.unseen(state));
+    }
+
+    /**
+     * Plans to give offline partitions a leader although no in-sync replica is online. Chooses the online replica with the largest log.
+     * Changes nothing.
+     *
+     * @param partitions the partitions; one that has a leader is left alone, and an empty set plans nothing
+     * @return the plan
+     */
+    public ElectionPlan planUnclean(Set<TopicPartition> partitions) {
+        return plan(new UncleanPlanning(reader.forUnclean(partitions), Map.of()), partitions, List.of());
+    }
+
+    /**
+     * Plans an unclean election of replicas that you choose: where sizes cannot be read, or mislead because replicas have compacted or deleted
+     * different parts of their logs. Changes nothing.
+     *
+     * @param leaders for each partition, the id of the broker that is to lead it
+     * @return the plan
+     */
+    public ElectionPlan planUnclean(Map<TopicPartition, Integer> leaders) {
+        Map<TopicPartition, Integer> wanted = Map.copyOf(leaders);
+        return plan(new UncleanPlanning(reader.forUnclean(wanted.keySet()), wanted), wanted.keySet(), List.of());
+    }
+
+    private ElectionPlan plan(UncleanPlanning planning, Collection<TopicPartition> partitions, List<Gap> unseen) {
+        return planning.plan(partitions, unseen, reader::commits);
+    }
+
+    /**
+     * Elects what a plan says. <b>Records that the new leader lacks are lost for good</b>: the other replicas truncate their logs when they
+     * return.
+     *
+     * <p>Nothing is done if the plan has problems, is for another cluster, or a consent is missing. A partition that has changed since the plan
+     * is not elected. Kafka elects the first online replica, so the chosen one is put first where needed, and the order is restored afterwards,
+     * also after a failure or an interrupt. If it could not be, the result is not a success and states the original order.
+     *
+     * @param plan the plan
+     * @param consents {@link Risk#DATA_LOSS} for each topic of {@link ElectionPlan#choices()}
+     * @return what was elected, why the rest was not, and which groups have committed beyond the new ends
+     */
+    public ElectionResult apply(ElectionPlan plan, Set<TopicConsent> consents) {
+        List<Gap> refusals = plan.refusals(consents);
+        return refusals.isEmpty() ? new UncleanElection(reader, plan).run() : ElectionResult.of(Map.of(), Set.of(), refusals);
+    }
+
+    /**
+     * Reads the {@code --path-to-json-file} of {@code kafka-leader-election.sh}: <code>{"partitions":[{"topic":"orders","partition":0}]}</code>.
+     *
+     * @param file the file
+     * @return its partitions
+     * @throws IOException if it cannot be read
+     * @throws IllegalArgumentException if it is not such JSON, or names a partition twice
+     */
+    public static Set<TopicPartition> readPartitions(Path file) throws IOException {
+        return ElectionFile.read(file);
+    }
+
+    /**
+     * Writes the {@code --path-to-json-file} of {@code kafka-leader-election.sh}, and replaces a file that exists.
+     *
+     * @param partitions the partitions
+     * @param file the file
+     * @throws IOException if it cannot be written
+     */
+    public static void writePartitions(Set<TopicPartition> partitions, Path file) throws IOException {
+        Files.writeString(file, JsonText.lines(JsonObject.of("partitions", JsonParts.partitions(partitions))));
+    }
+
+    private static List<TopicPartition> partitions(ClusterState state) {
+        return LeaderCalls.partitions(state.topics().orElse(Map.of()).values());
+    }
+}

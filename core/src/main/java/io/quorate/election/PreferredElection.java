@@ -1,0 +1,124 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.election;
+
+import io.quorate.cluster.ClusterState;
+import io.quorate.cluster.Gap;
+import io.quorate.cluster.Partition;
+import io.quorate.internal.ByPartition;
+import io.quorate.internal.Partitions;
+import io.quorate.internal.admin.AdminErrors;
+import io.quorate.internal.admin.PreferredLeaders;
+import io.quorate.observe.Section;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
+
+/** One preferred leader election: elects in batches until the brokers report each leader, or nothing has changed for a call timeout. */
+final class PreferredElection {
+    private final ElectionReader reader;
+    private final Map<TopicPartition, Integer> elected = new HashMap<>();
+    private final Set<TopicPartition> notNeeded = new HashSet<>();
+    private final Map<TopicPartition, Gap> failed = new TreeMap<>(ByPartition.ORDER);
+    /** The partitions that may still get their leader, each with the reason why it does not have it yet. */
+    private final Map<TopicPartition, Gap> open = new TreeMap<>(ByPartition.ORDER);
+
+    private final Set<TopicPartition> sent = new HashSet<>();
+
+    PreferredElection(ElectionReader reader) {
+        this.reader = reader;
+    }
+
+    ElectionResult run(ClusterState state, Collection<TopicPartition> partitions, List<Gap> unseen) {
+        for (TopicPartition name : partitions) {
+            if (Partitions.find(state, name).filter(PreferredElection::isLedAsPreferred).isPresent()) {
+                notNeeded.add(name);
+            } else {
+                open.put(name, ElectionReader.failure(name, "the election was not sent"));
+            }
+        }
+        round(state);
+        boolean progress = true;
+        while (progress && !open.isEmpty()) {
+            int before = open.size();
+            progress = reader.poller()
+                    .until("preferred leaders", this::poll, left -> left < before)
+                    .isMet();
+        }
+        failed.putAll(open);
+        return ElectionResult.of(elected, notNeeded, Stream.concat(unseen.stream(), failed.values().stream()).toList());
+    }
+
+    private int poll() {
+        reader.tryToRead(open.keySet(), Set.of(Section.TOPICS)).ifPresent(this::round);
+        return open.size();
+    }
+
+    private void round(ClusterState state) {
+        List.copyOf(open.keySet()).forEach(name -> judge(state, name));
+        // Those that were never sent go first, so that one batch that keeps failing does not hold up the others.
+        List<TopicPartition> due = PreferredLeaders.due(state, open.keySet()).stream()
+                .sorted(Comparator.comparing(sent::contains))
+                .toList();
+        PreferredLeaders.electSome(due, this::send).forEach((name, error) -> {
+            Gap gap = AdminErrors.gap(name.toString(), error);
+            if (AdminErrors.isTransient(error)) {
+                open.put(name, new Gap(gap.subject(), gap.kind(), "the outcome is unknown: " + gap.cause()));
+            } else {
+                fail(name, gap);
+            }
+        });
+    }
+
+    private Map<TopicPartition, KafkaException> send(Set<TopicPartition> batch) {
+        sent.addAll(batch);
+        batch.forEach(name -> open.put(name, new Gap(name.toString(), Gap.Kind.UNREACHABLE,
+                "the outcome is unknown: the election was sent, but no broker reported the new leader in time")));
+        return reader.calls().replicas().electPreferredLeaders(batch);
+    }
+
+    private void judge(ClusterState state, TopicPartition name) {
+        Optional<Partition> found = Partitions.find(state, name);
+        if (found.isEmpty()) {
+            Gap gap = Partitions.absent(state, name);
+            if (gap.kind() != Gap.Kind.UNREACHABLE) {
+                fail(name, gap);
+            } else if (!sent.contains(name)) {
+                open.put(name, gap);
+            }
+            return;
+        }
+        Partition now = found.get();
+        int preferred = now.preferredLeader();
+        if (now.replicas().isEmpty()) {
+            fail(name, new Gap(name.toString(), Gap.Kind.UNSUPPORTED, "the cluster does not report replicas"));
+        } else if (isLedAsPreferred(now)) {
+            open.remove(name);
+            elected.put(name, preferred);
+        } else if (!now.isr().contains(preferred) || now.isOffline()) {
+            if (state.onlineBrokers().contains(preferred)) {
+                open.put(name, ElectionReader.failure(name,
+                        "its preferred leader, broker " + preferred + ", is not in the ISR; try again when it has caught up"));
+            } else {
+                fail(name, ElectionReader.failure(name, "its preferred leader, broker " + preferred + ", is offline; start it"));
+            }
+        }
+    }
+
+    private void fail(TopicPartition name, Gap gap) {
+        open.remove(name);
+        failed.put(name, gap);
+    }
+
+    private static boolean isLedAsPreferred(Partition partition) {
+        return !partition.isOffline() && partition.leader() == partition.preferredLeader();
+    }
+}

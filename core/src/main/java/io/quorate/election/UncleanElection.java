@@ -1,0 +1,196 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.election;
+
+import io.quorate.cluster.ClusterState;
+import io.quorate.cluster.Gap;
+import io.quorate.cluster.Observed;
+import io.quorate.cluster.Partition;
+import io.quorate.cluster.Topic;
+import io.quorate.election.ElectionPlan.Choice;
+import io.quorate.error.OperationInterruptedException;
+import io.quorate.internal.ByPartition;
+import io.quorate.internal.Partitions;
+import io.quorate.internal.admin.AdminCalls;
+import io.quorate.internal.admin.AdminErrors;
+import io.quorate.internal.admin.Recheck;
+import io.quorate.observe.Section;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.apache.kafka.common.ElectionType;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
+
+/** Applies one plan: checks it against the cluster, reorders, elects, reads the new ends, and restores the order. */
+final class UncleanElection {
+    private final ElectionReader reader;
+    private final ElectionPlan plan;
+    private final Map<TopicPartition, Choice> open = new TreeMap<>(ByPartition.ORDER);
+    private final Map<TopicPartition, Integer> elected = new HashMap<>();
+    private final Set<TopicPartition> notNeeded = new HashSet<>();
+    private final List<Gap> failures = new ArrayList<>();
+
+    UncleanElection(ElectionReader reader, ElectionPlan plan) {
+        this.reader = reader;
+        this.plan = plan;
+    }
+
+    ElectionResult run() {
+        plan.choices().forEach(choice -> open.put(choice.partition(), choice));
+        ClusterState state = reader.forUnclean(Stream.concat(open.keySet().stream(), plan.basis().notNeeded().stream()).toList());
+        if (!state.clusterId().equals(plan.clusterId())) {
+            return ElectionResult.of(Map.of(), Set.of(), List.of(new Gap("plan", Gap.Kind.FAILED,
+                    "it is for cluster " + plan.clusterId() + ", and this is " + state.clusterId() + "; check bootstrap.servers")));
+        }
+        UncleanPlanning now = new UncleanPlanning(state, plan.basis().planning().wanted());
+        failures.addAll(plan.leftOut());
+        dropWhatHasChanged(now);
+        ReplicaOrder order = new ReplicaOrder(reader, now);
+        Observed<Map<TopicPartition, Long>> ends;
+        try {
+            reorder(now, order);
+            elect(order);
+            // At once: producers are about to move the ends past the commits.
+            ends = reader.ends(elected.keySet());
+            failures.addAll(order.restore());
+        } catch (RuntimeException e) {
+            restoreAfter(e, order);
+            throw e;
+        }
+        return new ElectionResult(elected, notNeeded, failures, ends.orElse(Map.of()), commits(ends.gaps()));
+    }
+
+    static boolean isSameTopic(ClusterState before, ClusterState now, TopicPartition name) {
+        return before.topic(name.topic()).map(Topic::id).equals(now.topic(name.topic()).map(Topic::id));
+    }
+
+    private void dropWhatHasChanged(UncleanPlanning now) {
+        UncleanPlanning before = plan.basis().planning();
+        for (TopicPartition name : plan.basis().notNeeded()) {
+            Optional<Partition> found = Partitions.find(now.state(), name);
+            if (found.isEmpty()) {
+                failures.add(Partitions.absent(now.state(), name));
+            } else if (found.get().isOffline()) {
+                failures.add(stale(name, "it has lost its leader"));
+            } else {
+                notNeeded.add(name);
+            }
+        }
+        for (Choice choice : plan.choices()) {
+            TopicPartition name = choice.partition();
+            if (Partitions.find(now.state(), name).isEmpty()) {
+                fail(name, Partitions.absent(now.state(), name));
+            } else if (!isSameTopic(before.state(), now.state(), name)) {
+                fail(name, stale(name, "the topic was deleted and created again"));
+            } else if (!now.partition(name).isOffline()) {
+                settle(choice, now.partition(name).leader());
+            } else {
+                now.changeSince(before, choice).ifPresent(change -> fail(name, stale(name, change)));
+            }
+        }
+    }
+
+    private void reorder(UncleanPlanning now, ReplicaOrder order) {
+        Map<TopicPartition, List<Integer>> orders = new HashMap<>();
+        open.values().stream().filter(now::needsReordering).forEach(choice -> orders.put(choice.partition(), now.order(choice)));
+        order.change(orders).forEach((name, error) -> fail(name, explained(name,
+                "not elected, because the chosen replica could not be put first: ", error)));
+    }
+
+    private void elect(ReplicaOrder order) {
+        Map<TopicPartition, KafkaException> errors = AdminCalls.writeAndRecheck(
+                open.keySet(), some -> reader.calls().replicas().electLeaders(ElectionType.UNCLEAN, some), some -> {
+                    ClusterState state = reader.topics(some);
+                    return name -> Partitions.find(state, name)
+                            .map(found -> Recheck.appliedIf(!found.isOffline()))
+                            .orElse(Recheck.UNKNOWN);
+                });
+        errors.forEach((name, error) -> {
+            if (AdminErrors.classify(error) != AdminErrors.Kind.OUTCOME_UNKNOWN) {
+                fail(name, explained(name, "not elected: ", error));
+            }
+        });
+        reader.poller().until("the new leaders", this::readLeaders, done -> done);
+        if (!open.isEmpty()) {
+            readLeaders(); // one read that timed out has used up the wait
+        }
+        for (TopicPartition name : open.keySet()) {
+            KafkaException error = errors.get(name);
+            failures.add(new Gap(name.toString(), Gap.Kind.UNREACHABLE, "the outcome is unknown: "
+                    + (error == null ? "the controller accepted the election, but no broker reported a leader in time" : AdminErrors.reason(error))));
+            if (error != null) {
+                order.keep(name, "the election may still arrive, and would then take another replica").ifPresent(failures::add);
+            }
+        }
+    }
+
+    private boolean readLeaders() {
+        if (!open.isEmpty()) {
+            reader.tryToRead(open.keySet(), Set.of(Section.TOPICS)).ifPresent(state -> List.copyOf(open.values())
+                    .forEach(choice -> Partitions.find(state, choice.partition())
+                            .filter(found -> !found.isOffline())
+                            .ifPresent(found -> settle(choice, found.leader()))));
+        }
+        return open.isEmpty();
+    }
+
+    /** The partition has a leader, whoever elected it. */
+    private void settle(Choice choice, int leader) {
+        TopicPartition name = choice.partition();
+        open.remove(name);
+        if (choice.startFirst().contains(leader)) {
+            notNeeded.add(name);
+            return;
+        }
+        elected.put(name, leader);
+        if (leader != choice.leader()) {
+            failures.add(ElectionReader.failure(name, "broker " + leader + " has become the leader instead of broker " + choice.leader()));
+        }
+    }
+
+    /** A consumer that finds its offset out of range commits another one, so the commits that the plan read count too. */
+    private Observed<Map<String, Map<TopicPartition, Long>>> commits(List<Gap> unknownEnds) {
+        Observed<Map<String, Map<TopicPartition, Long>>> now = reader.commits(elected.keySet());
+        Map<String, Map<TopicPartition, Long>> highest = new HashMap<>();
+        for (var read : List.of(plan.basis().commits(), now)) {
+            read.orElse(Map.of()).forEach((group, offsets) -> offsets.forEach((name, offset) ->
+                    highest.computeIfAbsent(group, any -> new HashMap<>()).merge(name, offset, Math::max)));
+        }
+        return Observed.of(highest, Stream.concat(unknownEnds.stream(), now.gaps().stream()).toList());
+    }
+
+    private static void restoreAfter(RuntimeException failure, ReplicaOrder order) {
+        boolean interrupted = Thread.interrupted();
+        List<Gap> left;
+        try {
+            left = order.restore();
+        } catch (OperationInterruptedException again) {
+            left = order.unrestored();
+        } finally {
+            if (interrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
+        left.forEach(gap -> failure.addSuppressed(new IllegalStateException(gap.subject() + ": " + gap.cause())));
+    }
+
+    private void fail(TopicPartition name, Gap gap) {
+        open.remove(name);
+        failures.add(gap);
+    }
+
+    private static Gap stale(TopicPartition name, String change) {
+        return ElectionReader.failure(name, "not elected, because the plan is stale: " + change + "; plan again");
+    }
+
+    private static Gap explained(TopicPartition name, String what, KafkaException error) {
+        Gap gap = AdminErrors.gap(name.toString(), error);
+        return new Gap(gap.subject(), gap.kind(), what + gap.cause());
+    }
+}

@@ -1,0 +1,101 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.group;
+
+import io.quorate.cluster.Observed;
+import io.quorate.internal.ByPartition;
+import io.quorate.internal.JsonObject;
+import io.quorate.internal.JsonParts;
+import io.quorate.internal.JsonText;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import org.apache.kafka.common.TopicPartition;
+
+/** Writes groups and resets as {@code docs/json.md} describes them. */
+final class GroupJson {
+    private GroupJson() {}
+
+    static <T> String all(Observed<Map<String, T>> groups, Function<T, JsonObject> json) {
+        return JsonText.lines(JsonParts.observed(groups, byId -> JsonParts.byName(byId, json)));
+    }
+
+    static JsonObject group(ConsumerGroup group) {
+        return JsonObject.of("groupId", group.groupId())
+                .put("type", group.type().name())
+                .put("state", group.phase().name())
+                .put("members", group.members())
+                .put("lag", group.lag().map(GroupJson::sum))
+                .put("partitions", JsonParts.observed(group.partitions(), all -> all.entrySet().stream()
+                        .sorted(Map.Entry.comparingByKey(ByPartition.ORDER))
+                        .map(entry -> partition(entry.getKey(), entry.getValue()))
+                        .toList()));
+    }
+
+    static JsonObject description(GroupDescription group) {
+        return JsonObject.of("groupId", group.groupId())
+                .put("type", group.type().name())
+                .put("state", group.phase().name())
+                .put("coordinator", group.coordinator())
+                .put("members", JsonParts.each(group.members(), member -> JsonObject.of("memberId", member.memberId())
+                        .put("instanceId", member.instanceId())
+                        .put("clientId", member.clientId())
+                        .put("host", member.host())
+                        .put("rack", member.rack())
+                        .put("assignment", JsonParts.partitions(member.assignment()))));
+    }
+
+    static String plan(ResetPlan plan) {
+        return JsonText.lines(JsonObject.of("groupId", plan.request().groupId())
+                .put("changes", JsonParts.each(plan.changes(), GroupJson::change))
+                .put("problems", JsonParts.each(plan.problems(), GroupJson::problem))
+                .put("notes", plan.notes())
+                .put("text", plan.describe()));
+    }
+
+    static String result(ResetResult result) {
+        return JsonText.lines(JsonParts.result(result.isSuccess(), result.describe())
+                .put("groupId", result.plan().request().groupId())
+                .put("applied", JsonParts.each(result.applied(), GroupJson::change))
+                .put("problems", JsonParts.each(result.problems(), GroupJson::problem)));
+    }
+
+    private static JsonObject sum(LagSum lag) {
+        return JsonObject.of("offsets", lag.offsets())
+                .put("exact", lag.isExact())
+                .put("lost", lag.lost())
+                .put("withoutCommit", lag.withoutCommit())
+                .put("unknown", lag.unknown())
+                .put("beyondEnd", lag.beyondEnd());
+    }
+
+    // The metadata of a commit is left out: applications put anything there.
+    private static JsonObject partition(TopicPartition name, GroupPartition partition) {
+        JsonObject json = JsonParts.partition(name).put("committed", partition.commit().map(CommittedOffset::offset));
+        PartitionLag lag = partition.lag();
+        if (lag instanceof PartitionLag.Lag known) {
+            return json.put("status", "LAG").put("lag", known.offsets());
+        }
+        if (lag instanceof PartitionLag.BelowLogStart below) {
+            return json.put("status", "BELOW_LOG_START").put("lag", below.remaining()).put("lost", below.lost());
+        }
+        if (lag instanceof PartitionLag.BeyondLogEnd beyond) {
+            return json.put("status", "BEYOND_LOG_END").put("missing", beyond.missing());
+        }
+        if (lag instanceof PartitionLag.EndUnknown unknown) {
+            return json.put("status", "END_UNKNOWN").put("gaps", JsonParts.gaps(List.of(unknown.gap())));
+        }
+        return json.put("status", "NO_COMMIT");
+    }
+
+    private static JsonObject change(OffsetChange change) {
+        return JsonParts.partition(change.partition())
+                .put("from", change.from())
+                .put("to", change.to())
+                .put("logStart", change.logStart())
+                .put("logEnd", change.logEnd());
+    }
+
+    private static JsonObject problem(ResetProblem problem) {
+        return JsonObject.of("kind", problem.kind().name()).put("subject", problem.subject()).put("detail", problem.detail());
+    }
+}

@@ -1,0 +1,50 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.health;
+
+import io.quorate.cluster.Gap;
+import io.quorate.internal.JsonObject;
+import io.quorate.internal.JsonParts;
+import io.quorate.internal.JsonText;
+import java.util.List;
+
+/** Writes a {@link ClusterHealth} as {@code docs/json.md} describes it. */
+final class HealthJson {
+    private HealthJson() {}
+
+    static String of(ClusterHealth health) {
+        return JsonText.lines(JsonObject.of("clusterId", health.clusterId())
+                .put("observedAt", health.observedAt())
+                .put("status", health.status().name())
+                .put("stale", health.isStale())
+                .put("findings", JsonParts.each(health.findings(), HealthJson::finding))
+                .put("causes", JsonParts.each(health.causes(), cause -> JsonObject.of("id", cause.finding().id())
+                        .put("effects", JsonParts.each(cause.effects(), HealthFinding::id)))));
+    }
+
+    private static JsonObject finding(HealthFinding finding) {
+        JsonObject json = JsonObject.of("id", finding.id())
+                .put("severity", finding.severity().name())
+                .put("status", finding.status().name())
+                .put("what", finding.what())
+                .put("writers", finding.writers())
+                .put("readers", finding.readers())
+                .put("remedy", finding.remedy());
+        if (finding instanceof PartitionFinding some) {
+            json.put("partitions", JsonParts.partitions(some.partitions()));
+        }
+        return json.put("gaps", JsonParts.gaps(gaps(finding)));
+    }
+
+    private static List<Gap> gaps(HealthFinding finding) {
+        if (finding instanceof SightFinding.Unreachable unreachable) {
+            return List.of(unreachable.gap());
+        }
+        if (finding instanceof SightFinding.NotObserved notObserved) {
+            return notObserved.gaps();
+        }
+        if (finding instanceof SightFinding.NotVisible notVisible) {
+            return notVisible.gaps();
+        }
+        return finding instanceof QuorumFinding.Unreadable unreadable ? List.of(unreadable.gap()) : List.of();
+    }
+}

@@ -1,0 +1,35 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.internal;
+
+import io.quorate.cluster.ClusterState;
+import io.quorate.cluster.Gap;
+import io.quorate.cluster.Partition;
+import io.quorate.cluster.Topic;
+import java.util.Optional;
+import org.apache.kafka.common.TopicPartition;
+
+/** Looks up the partitions that a caller has named. */
+public final class Partitions {
+    private Partitions() {}
+
+    /** Finds a partition in a state. */
+    public static Optional<Partition> find(ClusterState state, TopicPartition name) {
+        return state.topic(name.topic())
+                .filter(topic -> name.partition() >= 0 && name.partition() < topic.partitionCount())
+                .map(topic -> topic.partition(name.partition()));
+    }
+
+    /** Why a state does not have a partition. */
+    public static Gap absent(ClusterState state, TopicPartition name) {
+        Optional<Topic> topic = state.topic(name.topic());
+        if (topic.isPresent()) {
+            return new Gap(name.toString(), Gap.Kind.VANISHED,
+                    "the partition does not exist; the topic's partition count is " + topic.get().partitionCount());
+        }
+        return state.topics().gaps().stream()
+                .filter(gap -> state.topics().value().isEmpty() || gap.subject().equals(Gap.topicSubject(name.topic())))
+                .findFirst()
+                .map(gap -> new Gap(name.toString(), gap.kind(), gap.cause()))
+                .orElseGet(() -> new Gap(name.toString(), Gap.Kind.VANISHED, "the topic does not exist"));
+    }
+}

@@ -1,0 +1,214 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.reassignment;
+
+import io.quorate.Quorate;
+import io.quorate.cluster.ClusterState;
+import io.quorate.cluster.Gap;
+import io.quorate.cluster.OngoingReassignment;
+import io.quorate.cluster.Partition;
+import io.quorate.internal.ByPartition;
+import io.quorate.internal.Partitions;
+import io.quorate.internal.admin.AdminCalls;
+import io.quorate.internal.admin.AdminErrors;
+import io.quorate.internal.admin.ConfigCalls;
+import io.quorate.internal.poll.Poller;
+import io.quorate.observe.ClusterObservationException;
+import io.quorate.observe.Section;
+import io.quorate.reassignment.internal.ending.InFlightCancellation;
+import io.quorate.reassignment.internal.moves.Ongoing;
+import io.quorate.reassignment.plan.TargetReplicas;
+import io.quorate.reassignment.throttle.ThrottleJanitor;
+import io.quorate.reassignment.throttle.ThrottleReport;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.AlterPartitionReassignmentsOptions;
+import org.apache.kafka.clients.admin.NewPartitionReassignment;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
+
+/** Cancels reassignments, whoever started them. For one use. */
+final class Cancellation {
+    private static final Set<Section> SECTIONS = Set.of(Section.TOPICS, Section.TOPIC_CONFIGS, Section.REASSIGNMENTS);
+    private static final Duration INTERVAL = Duration.ofMillis(100);
+    private static final int POLLS_TO_BELIEVE = 10;
+
+    private final Quorate quorate;
+    private final Map<TopicPartition, List<Integer>> targets = new TreeMap<>(ByPartition.ORDER);
+    /** The reassignments that the caller or we have seen in progress. */
+    private final Map<TopicPartition, OngoingReassignment> seen = new HashMap<>();
+    /** What is not settled yet, and why. */
+    private final Map<TopicPartition, Gap> open = new TreeMap<>(ByPartition.ORDER);
+
+    private final Set<TopicPartition> sent = new HashSet<>();
+    private final Set<TopicPartition> accepted = new HashSet<>();
+    private final Map<TopicPartition, Integer> unchangedPolls = new HashMap<>();
+    private final Set<TopicPartition> cancelled = new TreeSet<>(ByPartition.ORDER);
+    private final List<TopicPartition> notInProgress = new ArrayList<>();
+    private final List<Gap> failures = new ArrayList<>();
+
+    Cancellation(Quorate quorate) {
+        this.quorate = quorate;
+    }
+
+    CancellationResult ofListed(Collection<OngoingReassignment> listed) {
+        listed.forEach(move -> {
+            targets.put(move.partition(), move.target());
+            seen.put(move.partition(), move);
+        });
+        return run();
+    }
+
+    CancellationResult ofTargets(List<TargetReplicas> wanted) {
+        wanted.forEach(target -> targets.put(AssignmentCheck.name(target), target.replicas()));
+        return run();
+    }
+
+    private CancellationResult run() {
+        targets.keySet().forEach(name -> open.put(name, AssignmentCheck.failure(name, "it could not be read")));
+        if (!open.isEmpty()) {
+            round(AssignmentCheck.read(quorate, open.keySet(), SECTIONS));
+        }
+        // A poll can take a whole call timeout, so one lost request must not end the attempts.
+        for (int attempt = 0; attempt < 2 && !open.isEmpty(); attempt++) {
+            Poller.every(INTERVAL, quorate.time())
+                    .timeout(quorate.callTimeout())
+                    .until("cancelled reassignments", this::poll, done -> done);
+        }
+        failures.addAll(open.values());
+        return new CancellationResult(List.copyOf(cancelled), notInProgress, failures, throttles());
+    }
+
+    private boolean poll() {
+        try {
+            round(AssignmentCheck.read(quorate, open.keySet(), SECTIONS));
+        } catch (ClusterObservationException e) {
+            open.replaceAll((name, why) -> sent.contains(name) ? unknown(name, e.gap().cause()) : why);
+        }
+        return open.isEmpty();
+    }
+
+    private void round(ClusterState state) {
+        Ongoing ongoing = Ongoing.in(state);
+        Map<TopicPartition, Optional<NewPartitionReassignment>> due = new HashMap<>();
+        for (TopicPartition name : List.copyOf(open.keySet())) {
+            Optional<Partition> found = Partitions.find(state, name);
+            Optional<OngoingReassignment> move = ongoing.of(name);
+            if (!state.reassignments().isComplete()) {
+                retryOrFail(name, state.reassignments().gaps().get(0));
+            } else if (found.isEmpty()) {
+                retryOrFail(name, Partitions.absent(state, name));
+            } else if (move.isEmpty()) {
+                ended(name, found.get().replicas());
+            } else {
+                Optional<String> objection = objection(state, move.get(), targets.getOrDefault(name, List.of()));
+                if (objection.isPresent()) {
+                    fail(name, AssignmentCheck.failure(name, objection.get()));
+                } else {
+                    seen.put(name, move.get());
+                    due.put(name, Optional.empty());
+                    open.put(name, unknown(name, "the cancellation was sent, but the brokers did not confirm it in time"));
+                }
+            }
+        }
+        sent.addAll(due.keySet());
+        Map<TopicPartition, KafkaException> errors = new AdminCalls(quorate.admin(), quorate.callTimeout())
+                .replicas()
+                .reassign(due, AlterPartitionReassignmentsOptions::new);
+        due.keySet().stream().filter(name -> !errors.containsKey(name)).forEach(accepted::add);
+        errors.forEach((name, error) -> {
+                    if (AdminErrors.classify(error) != AdminErrors.Kind.ALREADY_DONE) {
+                        retryOrFail(name, AdminErrors.gap(name.toString(), error));
+                    }
+                });
+    }
+
+    /** Kafka goes back to replicas that are out of sync if the topic allows unclean elections, so the ISR is checked here. */
+    static Optional<String> objection(ClusterState state, OngoingReassignment move, List<Integer> expectedTarget) {
+        if (!move.target().equals(expectedTarget)) {
+            return Optional.of("expected a reassignment to " + expectedTarget + ", found one to " + move.target() + "; list them again");
+        }
+        String topic = move.partition().topic();
+        List<Integer> isr = Partitions.find(state, move.partition()).orElseThrow().isr();
+        if (originals(move).stream().anyMatch(isr::contains)
+                && InFlightCancellation.mayGoBack(state, state.topic(topic).orElseThrow().id(), move)) {
+            return Optional.empty();
+        }
+        return Optional.of("too few of its original replicas " + originals(move) + " are in the ISR " + isr
+                + ", so going back could lose records or stop producers; wait until they are in sync, or let it complete"
+                + (state.minInSyncReplicas(topic).isPresent()
+                        ? ""
+                        : ". All are required, because min.insync.replicas could not be read"
+                                + state.topicConfigs().gaps().stream().limit(1).map(gap -> ": " + gap.describe()).collect(Collectors.joining())));
+    }
+
+    /** The controller lists no reassignment; the broker that reported the replicas may not know that yet. */
+    private void ended(TopicPartition name, List<Integer> replicas) {
+        OngoingReassignment move = seen.get(name);
+        if (move == null) {
+            open.remove(name);
+            notInProgress.add(name);
+        } else if (!accepted.contains(name)
+                && replicas.equals(move.replicas())
+                && unchangedPolls.merge(name, 1, Integer::sum) < POLLS_TO_BELIEVE) {
+            // A move that only adds or only removes replicas lists the same ones in progress as after one of its two ends.
+            open.put(name, unknown(name, "it has ended, and the brokers did not report in time how"));
+        } else if (replicas.equals(move.target()) && !accepted.contains(name)) {
+            fail(name, AssignmentCheck.failure(name, "it completed first; the replicas are " + replicas));
+        } else if (Set.copyOf(replicas).equals(Set.copyOf(originals(move)))) {
+            open.remove(name);
+            (sent.contains(name) ? cancelled : notInProgress).add(name);
+        } else {
+            open.put(name, AssignmentCheck.failure(name, "expected the original replicas " + originals(move) + ", found " + replicas));
+        }
+    }
+
+    private ThrottleReport throttles() {
+        if (cancelled.isEmpty()) {
+            return new ThrottleReport(List.of(), List.of());
+        }
+        Set<ConfigResource> involved = new HashSet<>();
+        seen.values().stream().filter(move -> cancelled.contains(move.partition())).forEach(move -> {
+            involved.add(ConfigCalls.topic(move.partition().topic()));
+            move.replicas().forEach(broker -> involved.add(ConfigCalls.broker(broker)));
+        });
+        try {
+            ThrottleReport all = ThrottleJanitor.of(quorate).observe();
+            return new ThrottleReport(all.left().stream().filter(left -> involved.contains(left.resource())).toList(), all.gaps());
+        } catch (ClusterObservationException e) {
+            return new ThrottleReport(List.of(), List.of(e.gap()));
+        }
+    }
+
+    private void retryOrFail(TopicPartition name, Gap gap) {
+        Gap own = new Gap(name.toString(), gap.kind(), gap.cause());
+        if (gap.kind() == Gap.Kind.UNREACHABLE) {
+            open.put(name, sent.contains(name) ? unknown(name, gap.cause()) : own);
+        } else {
+            fail(name, own);
+        }
+    }
+
+    private void fail(TopicPartition name, Gap gap) {
+        open.remove(name);
+        failures.add(gap);
+    }
+
+    private static Gap unknown(TopicPartition name, String cause) {
+        return new Gap(name.toString(), Gap.Kind.UNREACHABLE, "the outcome is unknown: " + cause);
+    }
+
+    private static List<Integer> originals(OngoingReassignment move) {
+        return move.replicas().stream().filter(broker -> !move.adding().contains(broker)).toList();
+    }
+}
