@@ -80,6 +80,11 @@ final class ReplicaOrder {
             List<Integer> original = before.partition(name).replicas();
             Optional<List<Integer>> now = Partitions.find(state, name).map(Partition::replicas);
             if (now.isEmpty()) {
+                Gap why = Partitions.absent(state, name);
+                if (why.kind() != Gap.Kind.UNREACHABLE) {
+                    left.remove(name);
+                    failures.add(notRestored(name, why.cause()));
+                }
                 continue;
             }
             if (!UncleanElection.isSameTopic(before.state(), state, name)

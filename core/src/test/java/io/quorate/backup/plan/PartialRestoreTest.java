@@ -4,6 +4,7 @@ package io.quorate.backup.plan;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.backup.ClusterBackup;
+import io.quorate.backup.execute.RestoreResult;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Clusters;
 import io.quorate.cluster.Gap;
@@ -66,6 +67,7 @@ class PartialRestoreTest {
 
         assertThat(plan.writes()).isEmpty();
         assertThat(plan.describe()).contains("is being reassigned", "partition 0 2 instead of 3");
+        assertThat(new RestoreResult(plan, List.of(), List.of()).toJson()).contains("\"plan\": {", "\"outcome\": \"", "is being reassigned");
     }
 
     @Test

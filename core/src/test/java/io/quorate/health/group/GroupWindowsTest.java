@@ -51,6 +51,7 @@ class GroupWindowsTest {
         assertThat(health.behind()).contains(LagTime.NONE);
         assertThat(health.maxLag()).hasValue(0);
         assertThat(health.describe()).isEqualTo("group billing is OK: nothing is left to read; lag 0, 0 s behind");
+        assertThat(health.toJson()).contains("\"status\": \"OK\"", "\"offsets\": 0", "\"atLeast\": \"PT0S\"");
     }
 
     @Test

@@ -60,6 +60,7 @@ class DurabilityPlannerTest {
 
         assertThat(plan.isEmpty()).isTrue();
         assertThat(plan.describe()).contains("Nothing to do: the cluster meets the policy already.");
+        assertThat(plan.toJson()).contains("\"steps\": []", "\"problems\": []");
     }
 
     @Test

@@ -146,6 +146,7 @@ class DurabilityRefusalTest {
                 .hasSizeGreaterThan(1);
         assertThat(result.isSuccess()).isFalse();
         assertThat(result.describe()).contains("FAILED after", "[FAIL] replication factor 3");
+        assertThat(result.toJson()).contains("\"outcome\": \"FAILED\"", "\"met\": false");
         assertThatThrownBy(result::throwIfFailed).isInstanceOf(OperationHaltedException.class);
     }
 

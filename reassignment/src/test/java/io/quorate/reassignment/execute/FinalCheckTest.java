@@ -66,6 +66,7 @@ class FinalCheckTest {
 
         assertThat(result.outcome()).as(result.describe()).isEqualTo(Outcome.INCOMPLETE);
         assertThat(result.describe()).contains(dropped + ": expected");
+        assertThat(result.toJson()).contains("\"success\": false", "\"outcome\": \"INCOMPLETE\"");
     }
 
     @Test

@@ -3,14 +3,19 @@ package io.quorate.reassignment.json;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.Quorate;
 import io.quorate.cluster.ClusterState;
+import io.quorate.cluster.OngoingReassignment;
 import io.quorate.observe.ClusterObserver;
+import io.quorate.reassignment.CancellationResult;
 import io.quorate.reassignment.Everywhere;
+import io.quorate.reassignment.Reassignments;
 import io.quorate.reassignment.plan.ReassignmentGoal.ExplicitTarget;
 import io.quorate.reassignment.plan.ReassignmentPlan;
 import io.quorate.reassignment.plan.ReassignmentPlanner;
 import io.quorate.reassignment.plan.ReassignmentRequest;
 import io.quorate.reassignment.plan.TargetReplicas;
+import io.quorate.reassignment.throttle.LeftThrottle;
 import io.quorate.testkit.cluster.TestCluster;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -21,9 +26,11 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.tools.reassign.ReassignPartitionsCommand;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -51,6 +58,9 @@ public abstract class KafkaReassignPartitionsCases {
         assertThat(tool("--verify", "--reassignment-json-file", forth.toString()))
                 .contains("Reassignment of partition invoices-0 is completed.")
                 .contains("Reassignment of partition invoices-1 is completed.");
+        Reassignments moves = Reassignments.of(Quorate.using(cluster().admin()));
+        assertThat(moves.verify(PartitionAssignment.read(forth)).isSuccess()).isTrue();
+        assertThat(moves.verify(PartitionAssignment.read(back)).isSuccess()).isFalse();
 
         tool("--execute", "--reassignment-json-file", back.toString());
         awaitReplicas("invoices", List.of(1, 2), List.of(2, 3));
@@ -126,6 +136,48 @@ public abstract class KafkaReassignPartitionsCases {
             }
         }
         assertThat(accepted).isEmpty();
+    }
+
+    @Test
+    void listCancelAndVerifyAgreeWithKafkasToolButLeaveThrottlesAlone() throws Exception {
+        Reassignments moves = Reassignments.of(Quorate.using(cluster().admin()));
+        try (SlowMoves slow = new SlowMoves(cluster())) {
+            slow.start();
+            assertThat(tool("--list")).contains("slow-0: replicas: 2,1. adding: 2. removing: 1.", "slow-1: replicas: 1,2. adding: 2.");
+            List<OngoingReassignment> listed = moves.list().value().orElseThrow();
+            assertThat(listed).startsWith(
+                    new OngoingReassignment(new TopicPartition("slow", 0), List.of(2, 1), List.of(2), List.of(1)),
+                    new OngoingReassignment(new TopicPartition("slow", 1), List.of(1, 2), List.of(2), List.of()));
+            assertThat(moves.verify(slow(0, "[2]")).describe()).contains("slow-0", "in progress");
+            assertThat(moves.cancel(List.of()).cancelled()).isEmpty();
+            assertThat(moves.cancel(slow(0, "[3]")).describe()).contains("expected a reassignment to [3], found one to [2]");
+            assertThat(moves.cancel(slow(9, "[2]")).describe()).contains("does not exist");
+
+            CancellationResult ofList = moves.cancel(listed.subList(0, 1));
+            CancellationResult ofFile = moves.cancel(slow(1, "[1,2]"));
+
+            assertThat(ofList.cancelled()).as(ofList.describe()).containsExactly(new TopicPartition("slow", 0));
+            assertThat(ofFile.cancelled()).as(ofFile.describe()).containsExactly(new TopicPartition("slow", 1));
+            assertThat(cluster().admin().listPartitionReassignments().reassignments().get()).containsOnlyKeys(new TopicPartition("slow", 2));
+            assertThat(slow.isThrottled()).as("the throttle of slow-2").isTrue();
+            assertThat(ofFile.throttles().left()).as("what slow-2 does not need").map(LeftThrottle::keep).containsExactly(Optional.of("2:2"));
+
+            Path last = Files.writeString(directory.resolve("cancel.json"), slowJson(2, "[2]"));
+            assertThat(tool("--cancel", "--preserve-throttles", "--reassignment-json-file", last.toString())).contains("Successfully cancelled");
+            awaitReplicas("slow", List.of(1), List.of(1), List.of(1));
+            assertThat(moves.cancel(listed).notInProgress()).hasSize(3);
+            assertThat(moves.verify(slow(2, "[2]")).describe()).contains("expected replicas [2], found [1]");
+            assertThat(moves.verify(slow(2, "[1],\"log_dirs\":[\"/elsewhere\"]")).describe()).contains("expected log dir /elsewhere");
+            assertThat(moves.verify(slow(2, "[1],\"log_dirs\":[\"" + cluster().node(1).dataDirectory() + "\"]")).isSuccess()).isTrue();
+        }
+    }
+
+    private static PartitionAssignment slow(int partition, String replicas) throws IOException {
+        return PartitionAssignment.read(new ByteArrayInputStream(slowJson(partition, replicas).getBytes(StandardCharsets.UTF_8)));
+    }
+
+    private static String slowJson(int partition, String replicas) {
+        return "{\"version\":1,\"partitions\":[{\"topic\":\"slow\",\"partition\":" + partition + ",\"replicas\":" + replicas + "}]}";
     }
 
     /** By name: the other tests of this class have topics on the same cluster, and some come after this one. */

@@ -56,6 +56,9 @@ class SecretsTest {
         texts.add(result.throwIfFailed().toString());
         texts.add(onDisk.coordinator().build().status().orElseThrow().describe());
         texts.add(Files.readString(file()));
+        texts.addAll(List.of(plan.toJson(), result.toJson()));
+        assertThat(plan.toJson()).contains("\"executable\": true", "\"preflight\": {", "\"passed\": true");
+        assertThat(result.toJson()).contains("\"success\": true", "\"outcome\": \"" + result.outcome() + "\"");
         assertThat(texts).noneMatch(text -> text.contains(SECRET));
         assertThat(Files.getPosixFilePermissions(file())).doesNotContain(PosixFilePermission.OTHERS_READ);
         assertThat(simulation.cluster().node(1).loaded).containsEntry(KEY, VALUE);

@@ -66,6 +66,7 @@ class MigrationPlanTest {
         MigrationPlan plan = plan();
 
         assertThat(plan.isExecutable()).as(plan.describe()).isTrue();
+        assertThat(plan.toJson()).contains("\"executable\": true", "\"findings\": [");
         assertThat(plan.describe())
                 .contains("Now: phase 0", "each broker twice, each controller once")
                 .contains("phase 5: every broker runs in KRaft mode, and ZooKeeper still gets everything")

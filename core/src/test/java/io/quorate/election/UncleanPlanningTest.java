@@ -1,0 +1,149 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.election;
+
+import static io.quorate.cluster.GoldenJson.assertGolden;
+import static io.quorate.cluster.GoldenJson.parse;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+import io.quorate.cluster.ClusterState;
+import io.quorate.cluster.Clusters;
+import io.quorate.cluster.Gap;
+import io.quorate.cluster.LogDir;
+import io.quorate.cluster.Observed;
+import io.quorate.cluster.Partition;
+import io.quorate.election.ElectionPlan.Choice;
+import io.quorate.topic.Risk;
+import io.quorate.topic.TopicConsent;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class UncleanPlanningTest {
+    private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
+    private static final Partition OFFLINE = Partition.builder(0).replicas(List.of(4, 2, 3)).elr(List.of(4)).build();
+    private static final Gap DENIED = new Gap("log dirs of broker 3", Gap.Kind.DENIED, "Missing ACL: DESCRIBE on the cluster");
+    private static final Observed<Map<String, Map<TopicPartition, Long>>> COMMITS =
+            Observed.of(Map.of("billing", Map.of(ORDERS, 100L)), List.of(Clusters.gap("offsets of group audit")));
+
+    @Test
+    void theLargestOnlineReplicaIsChosenAndPutFirst() throws IOException {
+        UncleanPlanning planning = planning(state(OFFLINE, Map.of(2, 171L, 3, 1268L)));
+        ElectionPlan plan = plan(planning, ORDERS);
+
+        assertThat(planning.order(plan.choices().get(0))).containsExactly(3, 4, 2);
+        assertGolden("election-plan", plan.toJson());
+        assertGolden("election-result", new ElectionResult(Map.of(ORDERS, 3), Set.of(), List.of(), Map.of(ORDERS, 90L), COMMITS).toJson());
+    }
+
+    @Test
+    void theOrderStaysWhereKafkaWouldTakeTheChosenReplica() {
+        UncleanPlanning planning = planning(state(OFFLINE, Map.of(2, 500L, 3, 500L)));
+
+        assertThat(plan(planning, ORDERS).choices()).singleElement().matches(choice -> choice.leader() == 2 && !planning.needsReordering(choice));
+    }
+
+    @Test
+    void withoutAllSizesOnlyTheCallerCanChoose() {
+        ClusterState state = state(OFFLINE, Map.of(2, 171L)).toBuilder()
+                .logDirs(Observed.of(Map.of(2, dirs(Map.of(ORDERS, 171L))), List.of(DENIED)))
+                .build();
+
+        assertThat(leftOut(planning(state))).contains("cannot be compared", "DESCRIBE on the cluster");
+        assertThat(plan(new UncleanPlanning(state, Map.of(ORDERS, 3)), ORDERS).choices()).map(Choice::leader).containsExactly(3);
+        assertThat(leftOut(new UncleanPlanning(state, Map.of(ORDERS, 4)))).contains("broker 4 is offline");
+        assertThat(plan(new UncleanPlanning(state, Map.of(ORDERS, 1)), ORDERS).describe()).contains("Refused", "not one of its replicas");
+    }
+
+    @Test
+    void aBrokerThatHasLostTheLogIsNoCandidate() {
+        ClusterState state = state(OFFLINE, Map.of()).toBuilder()
+                .logDirs(Observed.present(Map.of(2, dirs(Map.of()), 3, dirs(Map.of(ORDERS, 0L)))))
+                .build();
+
+        assertThat(plan(planning(state), ORDERS).choices()).map(Choice::leader).containsExactly(3);
+    }
+
+    @Test
+    void whatCannotBeElectedSafelyIsLeftOut() {
+        ClusterState state = state(OFFLINE, Map.of(2, 1L, 3, 2L));
+
+        assertThat(leftOut(planning(state.toBuilder().brokers(Clusters.brokers(1)).build()))).contains("no replica is online", "[4]");
+        assertThat(leftOut(planning(Clusters.reassigning(state, "orders", 0, List.of(2, 3))))).contains("would replace the reassignment");
+        assertThat(leftOut(planning(state.toBuilder().reassignments(Observed.unavailable(DENIED)).build()))).contains("cannot be listed");
+        assertThat(leftOut(planning(state(OFFLINE.toBuilder().elr(List.of(2)).build(), Map.of(2, 1L, 3, 2L)))))
+                .contains("broker 2 is online and eligible");
+    }
+
+    @Test
+    void aTypoOrAMissingConsentRefusesTheWholePlan() {
+        UncleanPlanning planning = planning(state(OFFLINE, Map.of(2, 1L, 3, 2L)));
+        Set<TopicConsent> consent = Set.of(new TopicConsent("orders", Risk.DATA_LOSS));
+
+        assertThat(plan(planning, ORDERS).refusals(consent)).isEmpty();
+        assertThat(plan(planning, ORDERS).refusals(Set.of(new TopicConsent("orders", Risk.DURABILITY)))).hasSize(1);
+        assertThat(plan(planning, ORDERS, new TopicPartition("orders", -1), new TopicPartition("oders", 0)).refusals(consent)).hasSize(2);
+    }
+
+    @Test
+    void aPlanIsStaleOnlyIfTheChoiceWouldBeAnother() {
+        UncleanPlanning before = planning(state(OFFLINE, Map.of(2, 10L, 3, 90L)));
+        Choice choice = plan(before, ORDERS).choices().get(0);
+
+        assertThat(planning(state(OFFLINE, Map.of(2, 10L, 3, 80L))).changeSince(before, choice)).isEmpty();
+        assertThat(planning(state(OFFLINE, Map.of(2, 10L, 3, 0L))).changeSince(before, choice)).contains("broker 2 is now the best replica, not broker 3");
+        assertThat(new UncleanPlanning(state(OFFLINE, Map.of(2, 10L, 3, 0L)), Map.of(ORDERS, 3)).changeSince(before, choice))
+                .contains("the log of broker 3 is now empty");
+    }
+
+    @Test
+    void theScriptsFileIsReadAndWritten(@TempDir Path directory) throws IOException {
+        Path file = directory.resolve("partitions.json");
+        Elections.writePartitions(Set.of(ORDERS), file);
+
+        assertThat(parse(Files.readString(file))).isEqualTo(Map.of("partitions", List.of(Map.of("topic", "orders", "partition", 0))));
+        assertThat(Elections.readPartitions(file)).containsExactly(ORDERS);
+        assertThat(Elections.readPartitions(Files.writeString(file, "{\"partitions\":[]}"))).isEmpty();
+        for (String wrong : List.of("", "{}", "[]", "{'partitions':[", "{'partitions':[{'topic':'a'}]}", "{'partitions':[null]}",
+                "{'partitions':[{'topic':'','partition':0}]}", "{'partitions':[{'topic':'a','partition':-1}]}",
+                "{'partitions':[{'topic':'a','partition':0},{'topic':'a','partition':0}]}")) {
+            Files.writeString(file, wrong.replace('\'', '"'));
+            assertThatIllegalArgumentException().as(wrong).isThrownBy(() -> Elections.readPartitions(file)).withMessageContaining("partitions.json");
+        }
+    }
+
+    private static ClusterState state(Partition partition, Map<Integer, Long> sizes) {
+        Map<Integer, List<LogDir>> dirs = new HashMap<>();
+        sizes.forEach((broker, bytes) -> dirs.put(broker, dirs(Map.of(ORDERS, bytes))));
+        return Clusters.healthy(3, 1, Clusters.topic("orders", partition)).toBuilder()
+                .reassignments(Observed.present(List.of()))
+                .logDirs(Observed.present(dirs))
+                .build();
+    }
+
+    private static List<LogDir> dirs(Map<TopicPartition, Long> sizes) {
+        return List.of(new LogDir("/data", Optional.empty(), Optional.empty(), sizes));
+    }
+
+    private static UncleanPlanning planning(ClusterState state) {
+        return new UncleanPlanning(state, Map.of());
+    }
+
+    private static ElectionPlan plan(UncleanPlanning planning, TopicPartition... partitions) {
+        return planning.plan(List.of(partitions), List.of(), chosen -> COMMITS);
+    }
+
+    private static String leftOut(UncleanPlanning planning) {
+        ElectionPlan plan = plan(planning, ORDERS);
+        assertThat(plan.choices()).isEmpty();
+        return plan.leftOut().get(0).cause();
+    }
+}
