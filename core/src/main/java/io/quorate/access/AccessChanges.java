@@ -111,7 +111,11 @@ public record AccessChanges(String clusterId, List<AccessStep> steps, List<LeftO
      */
     public String toJson() {
         return JsonText.lines(JsonObject.of("clusterId", clusterId)
- .put("steps", JsonParts.each(steps, step -> JsonObject.of("text", step.describe())))
- .put("leftOut", JsonParts.each(leftOut, left -> JsonObject.of("subject", left.drift().subject()).put("risk", left.drift().risk()).put("text", left.drift().describe()).put("reason", left.reason()))));
+                .put("steps", JsonParts.each(steps, step -> JsonObject.of("text", step.describe())))
+                .put("leftOut", JsonParts.each(leftOut, left -> JsonObject.of(
+                                "subject", left.drift().subject())
+                        .put("risk", left.drift().risk())
+                        .put("text", left.drift().describe())
+                        .put("reason", left.reason()))));
     }
 }

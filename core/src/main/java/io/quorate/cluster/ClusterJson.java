@@ -23,10 +23,12 @@ final class ClusterJson {
         json.put("quorum", section(state.quorum(), ClusterJson::quorum));
         json.put("features", section(state.features(), ClusterJson::features));
         json.put("topics", section(state.topics(), all -> sorted(all, ClusterJson::topic)));
-        json.put("topicVisibility", object(
-                "status", visibility.status(),
-                "hiddenTopics", new TreeSet<>(visibility.hiddenTopics()),
-                "gap", visibility.gap().map(ClusterJson::gap)));
+        json.put(
+                "topicVisibility",
+                object(
+                        "status", visibility.status(),
+                        "hiddenTopics", new TreeSet<>(visibility.hiddenTopics()),
+                        "gap", visibility.gap().map(ClusterJson::gap)));
         json.put("topicConfigs", section(state.topicConfigs(), all -> sorted(all, ClusterJson::configs)));
         json.put("brokerConfigs", section(state.brokerConfigs(), all -> sorted(all, ClusterJson::configs)));
         json.put("clusterDefaults", section(state.clusterDefaults(), ClusterJson::configs));
@@ -37,7 +39,13 @@ final class ClusterJson {
 
     // JsonParts writes sections and gaps in the same way, but depends on this package.
     private static <T> Object section(Observed<T> section, Function<T, Object> value) {
-        return object("complete", section.isComplete(), "gaps", each(section.gaps(), ClusterJson::gap), "value", section.value().map(value));
+        return object(
+                "complete",
+                section.isComplete(),
+                "gaps",
+                each(section.gaps(), ClusterJson::gap),
+                "value",
+                section.value().map(value));
     }
 
     private static Object gap(Gap gap) {
@@ -60,7 +68,8 @@ final class ClusterJson {
                 "highWatermark", quorum.leadership().highWatermark(),
                 "voters", each(quorum.voters(), ClusterJson::replica),
                 "observers", each(quorum.observers(), ClusterJson::replica),
-                "endpoints", sorted(quorum.endpoints(), all -> each(all, one -> one.listener() + "://" + one.endpoint())));
+                "endpoints",
+                        sorted(quorum.endpoints(), all -> each(all, one -> one.listener() + "://" + one.endpoint())));
     }
 
     private static Object replica(QuorumReplica replica) {
@@ -74,8 +83,10 @@ final class ClusterJson {
 
     private static Object features(ClusterFeatures features) {
         return object(
-                "finalized", new TreeMap<>(features.finalized()),
-                "supported", sorted(features.supported(), range -> object("min", range.min(), "max", range.max())));
+                "finalized",
+                new TreeMap<>(features.finalized()),
+                "supported",
+                sorted(features.supported(), range -> object("min", range.min(), "max", range.max())));
     }
 
     private static Object topic(Topic topic) {
@@ -97,9 +108,11 @@ final class ClusterJson {
     }
 
     private static Object configs(ConfigSet configs) {
-        return sorted(configs.values(), value -> value.isHidden()
-                ? object("hidden", true, "source", value.source())
-                : object("value", value.value(), "source", value.source()));
+        return sorted(
+                configs.values(),
+                value -> value.isHidden()
+                        ? object("hidden", true, "source", value.source())
+                        : object("value", value.value(), "source", value.source()));
     }
 
     private static Object reassignment(OngoingReassignment move) {
@@ -113,7 +126,8 @@ final class ClusterJson {
 
     private static Object logDir(LogDir dir) {
         Map<String, Map<Integer, Long>> sizes = new TreeMap<>();
-        dir.sizes().forEach((name, bytes) -> sizes.computeIfAbsent(name.topic(), any -> new TreeMap<>()).put(name.partition(), bytes));
+        dir.sizes().forEach((name, bytes) -> sizes.computeIfAbsent(name.topic(), any -> new TreeMap<>())
+                .put(name.partition(), bytes));
         return object(
                 "path", dir.path(),
                 "problem", dir.problem(),

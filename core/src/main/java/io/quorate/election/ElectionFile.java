@@ -25,14 +25,16 @@ final class ElectionFile {
         try (JsonParser json = JSON.createParser(TextFile.read(file))) {
             JsonTree document = JsonTree.parse(json, Map.of("partitions.[]", ElectionFile::partition));
             Set<TopicPartition> partitions = new LinkedHashSet<>();
-            for (TopicPartition partition : document.get("partitions").list(entry -> entry.translated(TopicPartition.class))) {
+            for (TopicPartition partition :
+                    document.get("partitions").list(entry -> entry.translated(TopicPartition.class))) {
                 if (!partitions.add(partition)) {
                     throw new IllegalArgumentException("partition " + partition + " is named twice");
                 }
             }
             return Collections.unmodifiableSet(partitions);
         } catch (JsonProcessingException e) {
-            String line = e.getLocation() == null ? "" : " in line " + e.getLocation().getLineNr();
+            String line =
+                    e.getLocation() == null ? "" : " in line " + e.getLocation().getLineNr();
             throw invalid(file, "invalid JSON" + line, e);
         } catch (CharConversionException | IllegalArgumentException e) {
             throw invalid(file, String.valueOf(e.getMessage()), e);
@@ -46,7 +48,8 @@ final class ElectionFile {
         if (entry.get("partition").integer() < 0) {
             throw entry.get("partition").wrong("0 or more");
         }
-        return new TopicPartition(entry.get("topic").text(), entry.get("partition").integer());
+        return new TopicPartition(
+                entry.get("topic").text(), entry.get("partition").integer());
     }
 
     private static IllegalArgumentException invalid(Path file, String problem, Exception cause) {

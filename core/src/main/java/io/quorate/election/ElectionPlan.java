@@ -31,7 +31,10 @@ public final class ElectionPlan {
     private final List<Gap> problems;
 
     /** What was read for the plan. */
-    record Basis(UncleanPlanning planning, Set<TopicPartition> notNeeded, Observed<Map<String, Map<TopicPartition, Long>>> commits) {}
+    record Basis(
+            UncleanPlanning planning,
+            Set<TopicPartition> notNeeded,
+            Observed<Map<String, Map<TopicPartition, Long>>> commits) {}
 
     /**
      * The replica that would lead an offline partition.
@@ -98,7 +101,8 @@ public final class ElectionPlan {
         leftOut.forEach(gap -> lines.add("Left out: " + gap.subject() + ": " + gap.cause()));
         basis.commits().gaps().forEach(gap -> lines.add("Could not read " + gap.describe()));
         if (!basis.notNeeded().isEmpty()) {
-            lines.add("Partitions that have a leader and need no election: " + basis.notNeeded().size());
+            lines.add("Partitions that have a leader and need no election: "
+                    + basis.notNeeded().size());
         }
         if (choices.stream().anyMatch(choice -> choice.sizes().size() > 1)) {
             lines.add("Size is only a hint where replicas have compacted or deleted different parts of their logs.");
@@ -141,7 +145,9 @@ public final class ElectionPlan {
                 .map(choice -> choice.partition().topic())
                 .distinct()
                 .filter(topic -> !consents.contains(new TopicConsent(topic, Risk.DATA_LOSS)))
-                .map(topic -> new Gap(Gap.topicSubject(topic), Gap.Kind.FAILED,
+                .map(topic -> new Gap(
+                        Gap.topicSubject(topic),
+                        Gap.Kind.FAILED,
                         "an unclean election loses the records that the new leader lacks; to accept that, pass new TopicConsent(\""
                                 + topic + "\", Risk.DATA_LOSS)"));
         return Stream.concat(problems.stream(), missing).toList();
@@ -152,7 +158,9 @@ public final class ElectionPlan {
         List<String> lines = new ArrayList<>(List.of(choice.partition() + " is offline."));
         if (!choice.startFirst().isEmpty()) {
             lines.add("  First try to start or repair "
-                    + (choice.startFirst().size() == 1 ? "broker " + choice.startFirst().get(0) : "one of the brokers " + choice.startFirst())
+                    + (choice.startFirst().size() == 1
+                            ? "broker " + choice.startFirst().get(0)
+                            : "one of the brokers " + choice.startFirst())
                     + (seen.isr().isEmpty() && seen.elr().isEmpty()
                             ? ": it was the last leader, and lacks at most what it had not flushed."
                             : ": it has every committed record."));

@@ -36,7 +36,9 @@ record ElectionReader(AdminCalls calls, Time time, boolean assumesVisible) {
 
     ClusterState all(Set<Section> sections) {
         ClusterObserver.Builder observer = observer(sections);
-        return (assumesVisible ? observer.assumeAllTopicsVisible() : observer).build().observe();
+        return (assumesVisible ? observer.assumeAllTopicsVisible() : observer)
+                .build()
+                .observe();
     }
 
     ClusterState topics(Collection<TopicPartition> partitions) {
@@ -67,7 +69,11 @@ record ElectionReader(AdminCalls calls, Time time, boolean assumesVisible) {
         List<Gap> gaps = poller().until(
                         "the new ends of the logs",
                         () -> calls.leaders(List.of())
-                                .offsets(OffsetQuery.END, partitions.stream().filter(name -> !ends.containsKey(name)).toList())
+                                .offsets(
+                                        OffsetQuery.END,
+                                        partitions.stream()
+                                                .filter(name -> !ends.containsKey(name))
+                                                .toList())
                                 .collect(name -> OffsetQuery.END.subject() + name, ends::put),
                         missing -> missing.stream().noneMatch(gap -> gap.kind() == Gap.Kind.UNREACHABLE))
                 .last();
@@ -90,22 +96,32 @@ record ElectionReader(AdminCalls calls, Time time, boolean assumesVisible) {
         List<Gap> gaps = new ArrayList<>(listed.gaps());
         gaps.addAll(calls.groups()
                 .batchedIfSupported(groups.stream().map(ListedGroup::type).toList())
-                .offsets(groups.stream().filter(isShare.negate()).map(ListedGroup::groupId).toList())
-                .collect(ElectionReader::offsetsOf, (id, offsets) -> offsets.forEach((partition, commit) -> {
-                    if (commit != null && partitions.contains(partition)) {
-                        commits.computeIfAbsent(id, any -> new HashMap<>()).put(partition, commit.offset());
-                    }
-                })));
-        List<String> share = groups.stream().filter(isShare).map(ListedGroup::groupId).toList();
+                .offsets(groups.stream()
+                        .filter(isShare.negate())
+                        .map(ListedGroup::groupId)
+                        .toList())
+                .collect(
+                        ElectionReader::offsetsOf,
+                        (id, offsets) -> offsets.forEach((partition, commit) -> {
+                            if (commit != null && partitions.contains(partition)) {
+                                commits.computeIfAbsent(id, any -> new HashMap<>())
+                                        .put(partition, commit.offset());
+                            }
+                        })));
+        List<String> share =
+                groups.stream().filter(isShare).map(ListedGroup::groupId).toList();
         if (!ClientFeature.SHARE_OFFSETS.isAvailable()) {
             share.forEach(id -> gaps.add(ClientFeature.SHARE_OFFSETS.gap(offsetsOf(id))));
         } else {
             gaps.addAll(ShareOffsets.read(calls, share)
-                    .collect(ElectionReader::offsetsOf, (id, starts) -> starts.forEach((partition, start) -> {
-                        if (start.isPresent() && partitions.contains(partition)) {
-                            commits.computeIfAbsent(id, any -> new HashMap<>()).put(partition, start.get().offset());
-                        }
-                    })));
+                    .collect(
+                            ElectionReader::offsetsOf,
+                            (id, starts) -> starts.forEach((partition, start) -> {
+                                if (start.isPresent() && partitions.contains(partition)) {
+                                    commits.computeIfAbsent(id, any -> new HashMap<>())
+                                            .put(partition, start.get().offset());
+                                }
+                            })));
         }
         return Observed.of(commits, gaps);
     }
@@ -136,6 +152,9 @@ record ElectionReader(AdminCalls calls, Time time, boolean assumesVisible) {
     }
 
     private ClusterObserver.Builder observer(Set<Section> sections) {
-        return ClusterObserver.builder(calls.admin()).callTimeout(calls.callTimeout()).time(time).sections(sections);
+        return ClusterObserver.builder(calls.admin())
+                .callTimeout(calls.callTimeout())
+                .time(time)
+                .sections(sections);
     }
 }

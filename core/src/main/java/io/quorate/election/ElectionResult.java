@@ -40,7 +40,8 @@ public final class ElectionResult implements OperationResult {
             Map<String, Map<TopicPartition, Long>> beyond = new TreeMap<>();
             byGroup.forEach((group, offsets) -> {
                 Map<TopicPartition, Long> some = new HashMap<>(offsets);
-                some.entrySet().removeIf(commit -> commit.getValue() <= ends.getOrDefault(commit.getKey(), Long.MAX_VALUE));
+                some.entrySet()
+                        .removeIf(commit -> commit.getValue() <= ends.getOrDefault(commit.getKey(), Long.MAX_VALUE));
                 if (!some.isEmpty()) {
                     beyond.put(group, sorted(some));
                 }
@@ -93,10 +94,15 @@ public final class ElectionResult implements OperationResult {
         List<String> lines = new ArrayList<>();
         lines.add("Leaders elected: " + elected.size() + "; no election needed: " + notNeeded.size() + ".");
         failures.forEach(gap -> lines.add("Failed: " + gap.subject() + ": " + gap.cause()));
-        beyondEnd.orElse(Map.of()).forEach((group, offsets) -> offsets.forEach((partition, offset) -> lines.add(
-                "Group " + group + " has committed offset " + offset + " in " + partition + ", which now ends at " + ends.get(partition)
-                        + ". Reset it with groupChanges(), or it can skip new records.")));
-        beyondEnd.gaps().forEach(gap -> lines.add("Commits beyond the new end may be missing here. Could not read " + gap.describe()));
+        beyondEnd
+                .orElse(Map.of())
+                .forEach((group, offsets) -> offsets.forEach((partition, offset) -> lines.add("Group " + group
+                        + " has committed offset " + offset + " in " + partition + ", which now ends at "
+                        + ends.get(partition) + ". Reset it with groupChanges(), or it can skip new records.")));
+        beyondEnd
+                .gaps()
+                .forEach(gap ->
+                        lines.add("Commits beyond the new end may be missing here. Could not read " + gap.describe()));
         return String.join("\n", lines);
     }
 
@@ -118,8 +124,13 @@ public final class ElectionResult implements OperationResult {
     }
 
     static JsonObject json(Observed<Map<String, Map<TopicPartition, Long>>> commits) {
-        return JsonParts.observed(commits, byGroup -> JsonParts.byName(byGroup, offsets -> JsonParts.each(
-                sorted(offsets).entrySet(), commit -> JsonParts.partition(commit.getKey()).put("offset", commit.getValue()))));
+        return JsonParts.observed(
+                commits,
+                byGroup -> JsonParts.byName(
+                        byGroup,
+                        offsets -> JsonParts.each(
+                                sorted(offsets).entrySet(),
+                                commit -> JsonParts.partition(commit.getKey()).put("offset", commit.getValue()))));
     }
 
     private static <V> Map<TopicPartition, V> sorted(Map<TopicPartition, V> values) {

@@ -142,7 +142,9 @@ public final class Elections {
      */
     public ElectionResult apply(ElectionPlan plan, Set<TopicConsent> consents) {
         List<Gap> refusals = plan.refusals(consents);
-        return refusals.isEmpty() ? new UncleanElection(reader, plan).run() : ElectionResult.of(Map.of(), Set.of(), refusals);
+        return refusals.isEmpty()
+                ? new UncleanElection(reader, plan).run()
+                : ElectionResult.of(Map.of(), Set.of(), refusals);
     }
 
     /**

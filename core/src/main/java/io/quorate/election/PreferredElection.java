@@ -39,7 +39,9 @@ final class PreferredElection {
 
     ElectionResult run(ClusterState state, Collection<TopicPartition> partitions, List<Gap> unseen) {
         for (TopicPartition name : partitions) {
-            if (Partitions.find(state, name).filter(PreferredElection::isLedAsPreferred).isPresent()) {
+            if (Partitions.find(state, name)
+                    .filter(PreferredElection::isLedAsPreferred)
+                    .isPresent()) {
                 notNeeded.add(name);
             } else {
                 open.put(name, ElectionReader.failure(name, "the election was not sent"));
@@ -54,7 +56,10 @@ final class PreferredElection {
                     .isMet();
         }
         failed.putAll(open);
-        return ElectionResult.of(elected, notNeeded, Stream.concat(unseen.stream(), failed.values().stream()).toList());
+        return ElectionResult.of(
+                elected,
+                notNeeded,
+                Stream.concat(unseen.stream(), failed.values().stream()).toList());
     }
 
     private int poll() {
@@ -80,8 +85,13 @@ final class PreferredElection {
 
     private Map<TopicPartition, KafkaException> send(Set<TopicPartition> batch) {
         sent.addAll(batch);
-        batch.forEach(name -> open.put(name, new Gap(name.toString(), Gap.Kind.UNREACHABLE,
-                "the outcome is unknown: the election was sent, but no broker reported the new leader in time")));
+        batch.forEach(
+                name -> open.put(
+                        name,
+                        new Gap(
+                                name.toString(),
+                                Gap.Kind.UNREACHABLE,
+                                "the outcome is unknown: the election was sent, but no broker reported the new leader in time")));
         return reader.calls().replicas().electPreferredLeaders(batch);
     }
 
@@ -105,10 +115,17 @@ final class PreferredElection {
             elected.put(name, preferred);
         } else if (!now.isr().contains(preferred) || now.isOffline()) {
             if (state.onlineBrokers().contains(preferred)) {
-                open.put(name, ElectionReader.failure(name,
-                        "its preferred leader, broker " + preferred + ", is not in the ISR; try again when it has caught up"));
+                open.put(
+                        name,
+                        ElectionReader.failure(
+                                name,
+                                "its preferred leader, broker " + preferred
+                                        + ", is not in the ISR; try again when it has caught up"));
             } else {
-                fail(name, ElectionReader.failure(name, "its preferred leader, broker " + preferred + ", is offline; start it"));
+                fail(
+                        name,
+                        ElectionReader.failure(
+                                name, "its preferred leader, broker " + preferred + ", is offline; start it"));
             }
         }
     }

@@ -58,11 +58,15 @@ final class ReplicaOrder {
         List<Gap> failures = new ArrayList<>();
         // A poll can take a whole call timeout, so one lost request must not end the attempts.
         for (int attempt = 0; attempt < 3 && !left.isEmpty(); attempt++) {
-            reader.poller().until("the original order of replicas", () -> {
-                reader.tryToRead(left.keySet(), Set.of(Section.TOPICS, Section.REASSIGNMENTS))
-                        .ifPresent(state -> restore(state, left, written, failures));
-                return left.isEmpty();
-            }, done -> done);
+            reader.poller()
+                    .until(
+                            "the original order of replicas",
+                            () -> {
+                                reader.tryToRead(left.keySet(), Set.of(Section.TOPICS, Section.REASSIGNMENTS))
+                                        .ifPresent(state -> restore(state, left, written, failures));
+                                return left.isEmpty();
+                            },
+                            done -> done);
         }
         failures.addAll(left.values());
         changed.clear();
@@ -71,10 +75,13 @@ final class ReplicaOrder {
 
     /** What is to be said if restoring was cut short. */
     List<Gap> unrestored() {
-        return changed.keySet().stream().map(name -> notRestored(name, "the thread was interrupted")).toList();
+        return changed.keySet().stream()
+                .map(name -> notRestored(name, "the thread was interrupted"))
+                .toList();
     }
 
-    private void restore(ClusterState state, Map<TopicPartition, Gap> left, Set<TopicPartition> written, List<Gap> failures) {
+    private void restore(
+            ClusterState state, Map<TopicPartition, Gap> left, Set<TopicPartition> written, List<Gap> failures) {
         Map<TopicPartition, List<Integer>> orders = new HashMap<>();
         for (TopicPartition name : List.copyOf(left.keySet())) {
             List<Integer> original = before.partition(name).replicas();
@@ -88,7 +95,9 @@ final class ReplicaOrder {
                 continue;
             }
             if (!UncleanElection.isSameTopic(before.state(), state, name)
-                    || Partitions.find(state, name).filter(Partition::isReassigning).isPresent()
+                    || Partitions.find(state, name)
+                            .filter(Partition::isReassigning)
+                            .isPresent()
                     || !(now.get().equals(original) || now.get().equals(changed.get(name)))) {
                 left.remove(name);
                 failures.add(notRestored(name, "somebody else has changed the replicas to " + now.get()));
@@ -121,7 +130,9 @@ final class ReplicaOrder {
     }
 
     private Gap notRestored(TopicPartition name, String why) {
-        return new Gap("replica order of " + name, Gap.Kind.FAILED,
+        return new Gap(
+                "replica order of " + name,
+                Gap.Kind.FAILED,
                 "could not restore " + before.partition(name).replicas() + ": " + why
                         + ". The order decides only which replica is preferred; a reassignment restores it");
     }

@@ -43,10 +43,17 @@ final class UncleanElection {
 
     ElectionResult run() {
         plan.choices().forEach(choice -> open.put(choice.partition(), choice));
-        ClusterState state = reader.forUnclean(Stream.concat(open.keySet().stream(), plan.basis().notNeeded().stream()).toList());
+        ClusterState state = reader.forUnclean(Stream.concat(open.keySet().stream(), plan.basis().notNeeded().stream())
+                .toList());
         if (!state.clusterId().equals(plan.clusterId())) {
-            return ElectionResult.of(Map.of(), Set.of(), List.of(new Gap("plan", Gap.Kind.FAILED,
-                    "it is for cluster " + plan.clusterId() + ", and this is " + state.clusterId() + "; check bootstrap.servers")));
+            return ElectionResult.of(
+                    Map.of(),
+                    Set.of(),
+                    List.of(new Gap(
+                            "plan",
+                            Gap.Kind.FAILED,
+                            "it is for cluster " + plan.clusterId() + ", and this is " + state.clusterId()
+                                    + "; check bootstrap.servers")));
         }
         UncleanPlanning now = new UncleanPlanning(state, plan.basis().planning().wanted());
         failures.addAll(plan.leftOut());
@@ -67,7 +74,9 @@ final class UncleanElection {
     }
 
     static boolean isSameTopic(ClusterState before, ClusterState now, TopicPartition name) {
-        return before.topic(name.topic()).map(Topic::id).equals(now.topic(name.topic()).map(Topic::id));
+        return before.topic(name.topic())
+                .map(Topic::id)
+                .equals(now.topic(name.topic()).map(Topic::id));
     }
 
     private void dropWhatHasChanged(UncleanPlanning now) {
@@ -98,9 +107,13 @@ final class UncleanElection {
 
     private void reorder(UncleanPlanning now, ReplicaOrder order) {
         Map<TopicPartition, List<Integer>> orders = new HashMap<>();
-        open.values().stream().filter(now::needsReordering).forEach(choice -> orders.put(choice.partition(), now.order(choice)));
-        order.change(orders).forEach((name, error) -> fail(name, explained(name,
-                "not elected, because the chosen replica could not be put first: ", error)));
+        open.values().stream()
+                .filter(now::needsReordering)
+                .forEach(choice -> orders.put(choice.partition(), now.order(choice)));
+        order.change(orders)
+                .forEach((name, error) -> fail(
+                        name,
+                        explained(name, "not elected, because the chosen replica could not be put first: ", error)));
     }
 
     private void elect(ReplicaOrder order) {
@@ -122,10 +135,16 @@ final class UncleanElection {
         }
         for (TopicPartition name : open.keySet()) {
             KafkaException error = errors.get(name);
-            failures.add(new Gap(name.toString(), Gap.Kind.UNREACHABLE, "the outcome is unknown: "
-                    + (error == null ? "the controller accepted the election, but no broker reported a leader in time" : AdminErrors.reason(error))));
+            failures.add(new Gap(
+                    name.toString(),
+                    Gap.Kind.UNREACHABLE,
+                    "the outcome is unknown: "
+                            + (error == null
+                                    ? "the controller accepted the election, but no broker reported a leader in time"
+                                    : AdminErrors.reason(error))));
             if (error != null) {
-                order.keep(name, "the election may still arrive, and would then take another replica").ifPresent(failures::add);
+                order.keep(name, "the election may still arrive, and would then take another replica")
+                        .ifPresent(failures::add);
             }
         }
     }
@@ -150,7 +169,8 @@ final class UncleanElection {
         }
         elected.put(name, leader);
         if (leader != choice.leader()) {
-            failures.add(ElectionReader.failure(name, "broker " + leader + " has become the leader instead of broker " + choice.leader()));
+            failures.add(ElectionReader.failure(
+                    name, "broker " + leader + " has become the leader instead of broker " + choice.leader()));
         }
     }
 
@@ -159,10 +179,14 @@ final class UncleanElection {
         Observed<Map<String, Map<TopicPartition, Long>>> now = reader.commits(elected.keySet());
         Map<String, Map<TopicPartition, Long>> highest = new HashMap<>();
         for (var read : List.of(plan.basis().commits(), now)) {
-            read.orElse(Map.of()).forEach((group, offsets) -> offsets.forEach((name, offset) ->
-                    highest.computeIfAbsent(group, any -> new HashMap<>()).merge(name, offset, Math::max)));
+            read.orElse(Map.of())
+                    .forEach((group, offsets) ->
+                            offsets.forEach((name, offset) -> highest.computeIfAbsent(group, any -> new HashMap<>())
+                                    .merge(name, offset, Math::max)));
         }
-        return Observed.of(highest, Stream.concat(unknownEnds.stream(), now.gaps().stream()).toList());
+        return Observed.of(
+                highest,
+                Stream.concat(unknownEnds.stream(), now.gaps().stream()).toList());
     }
 
     private static void restoreAfter(RuntimeException failure, ReplicaOrder order) {

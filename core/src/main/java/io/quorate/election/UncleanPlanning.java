@@ -45,7 +45,10 @@ record UncleanPlanning(ClusterState state, Map<TopicPartition, Integer> wanted) 
             if (found.isEmpty()) {
                 problems.add(Partitions.absent(state, name));
             } else if (leader != null && !found.get().replicas().contains(leader)) {
-                problems.add(ElectionReader.failure(name, "broker " + leader + " is not one of its replicas " + found.get().replicas()));
+                problems.add(ElectionReader.failure(
+                        name,
+                        "broker " + leader + " is not one of its replicas "
+                                + found.get().replicas()));
             } else if (!found.get().isOffline()) {
                 notNeeded.add(name);
             } else {
@@ -53,7 +56,8 @@ record UncleanPlanning(ClusterState state, Map<TopicPartition, Integer> wanted) 
             }
         }
         Set<TopicPartition> chosen = choices.stream().map(Choice::partition).collect(Collectors.toSet());
-        return new ElectionPlan(new ElectionPlan.Basis(this, notNeeded, commits.apply(chosen)), choices, leftOut, problems);
+        return new ElectionPlan(
+                new ElectionPlan.Basis(this, notNeeded, commits.apply(chosen)), choices, leftOut, problems);
     }
 
     /** The choice for an offline partition of the state. If there is none, adds the reason. */
@@ -66,7 +70,9 @@ record UncleanPlanning(ClusterState state, Map<TopicPartition, Integer> wanted) 
             // A broker that reports its log dirs without the partition has lost the replica, for example with a disk.
             OptionalLong size = dirs == null
                     ? OptionalLong.empty()
-                    : dirs.stream().flatMapToLong(dir -> dir.size(name).stream()).max();
+                    : dirs.stream()
+                            .flatMapToLong(dir -> dir.size(name).stream())
+                            .max();
             if (state.onlineBrokers().contains(broker) && (size.isPresent() || dirs == null || dirs.isEmpty())) {
                 candidates.add(broker);
                 size.ifPresent(bytes -> sizes.put(broker, bytes));
@@ -90,7 +96,10 @@ record UncleanPlanning(ClusterState state, Map<TopicPartition, Integer> wanted) 
                 .noneMatch(state.onlineBrokers()::contains);
         return isFirst
                 ? replicas
-                : Stream.concat(Stream.of(choice.leader()), replicas.stream().filter(broker -> broker != choice.leader())).toList();
+                : Stream.concat(
+                                Stream.of(choice.leader()),
+                                replicas.stream().filter(broker -> broker != choice.leader()))
+                        .toList();
     }
 
     boolean needsReordering(Choice choice) {
@@ -102,7 +111,8 @@ record UncleanPlanning(ClusterState state, Map<TopicPartition, Integer> wanted) 
         TopicPartition name = planned.partition();
         List<Integer> replicas = before.partition(name).replicas();
         if (!partition(name).replicas().equals(replicas)) {
-            return Optional.of("its replicas were " + replicas + " and are " + partition(name).replicas());
+            return Optional.of("its replicas were " + replicas + " and are "
+                    + partition(name).replicas());
         }
         List<Gap> reasons = new ArrayList<>();
         Optional<Choice> now = choose(name, reasons);
@@ -110,14 +120,17 @@ record UncleanPlanning(ClusterState state, Map<TopicPartition, Integer> wanted) 
             return Optional.of(reasons.get(0).cause());
         }
         if (now.get().leader() != planned.leader()) {
-            return Optional.of("broker " + now.get().leader() + " is now the best replica, not broker " + planned.leader());
+            return Optional.of(
+                    "broker " + now.get().leader() + " is now the best replica, not broker " + planned.leader());
         }
-        if (now.get().sizes().getOrDefault(planned.leader(), Long.MAX_VALUE) == 0 && planned.sizes().getOrDefault(planned.leader(), 0L) > 0) {
+        if (now.get().sizes().getOrDefault(planned.leader(), Long.MAX_VALUE) == 0
+                && planned.sizes().getOrDefault(planned.leader(), 0L) > 0) {
             return Optional.of("the log of broker " + planned.leader() + " is now empty");
         }
         return replicas.stream()
                 .filter(broker -> wanted.containsKey(name) && broker != planned.leader())
-                .filter(broker -> state.onlineBrokers().contains(broker) && !before.state.onlineBrokers().contains(broker))
+                .filter(broker -> state.onlineBrokers().contains(broker)
+                        && !before.state.onlineBrokers().contains(broker))
                 .findFirst()
                 .map(broker -> "broker " + broker + ", another replica, has come online");
     }
@@ -130,23 +143,30 @@ record UncleanPlanning(ClusterState state, Map<TopicPartition, Integer> wanted) 
         TopicPartition name = choice.partition();
         List<Integer> start = choice.startFirst().isEmpty() ? partition(name).replicas() : choice.startFirst();
         if (candidates.isEmpty()) {
-            return Optional.of(ElectionReader.failure(name, "no replica is online; start or repair one of the brokers " + start));
+            return Optional.of(
+                    ElectionReader.failure(name, "no replica is online; start or repair one of the brokers " + start));
         }
         Optional<Integer> returning = candidates.stream()
                 .filter(broker -> choice.startFirst().contains(broker))
                 .filter(broker -> choice.sizes().containsKey(broker) || !wanted.containsKey(name))
                 .findFirst();
         if (returning.isPresent()) {
-            return Optional.of(ElectionReader.failure(name,
-                    "broker " + returning.get() + " is online and eligible to lead without an unclean election; wait, or check its log"));
+            return Optional.of(ElectionReader.failure(
+                    name,
+                    "broker " + returning.get()
+                            + " is online and eligible to lead without an unclean election; wait, or check its log"));
         }
         if (!candidates.contains(choice.leader())) {
-            return Optional.of(ElectionReader.failure(name,
-                    "the replica on broker " + choice.leader() + " is offline; those on " + candidates + " are online"));
+            return Optional.of(ElectionReader.failure(
+                    name,
+                    "the replica on broker " + choice.leader() + " is offline; those on " + candidates
+                            + " are online"));
         }
         if (!wanted.containsKey(name) && candidates.size() > 1 && choice.sizes().size() < candidates.size()) {
-            return Optional.of(unread(name,
-                    "the sizes of the replicas on " + candidates + " cannot be compared; try again, or name the leader with planUnclean(Map)",
+            return Optional.of(unread(
+                    name,
+                    "the sizes of the replicas on " + candidates
+                            + " cannot be compared; try again, or name the leader with planUnclean(Map)",
                     state.logDirs().gaps()));
         }
         return Optional.empty();
@@ -160,7 +180,10 @@ record UncleanPlanning(ClusterState state, Map<TopicPartition, Integer> wanted) 
         }
         String why = "broker " + choice.leader() + " must be put first among the replicas, but ";
         if (!state.reassignments().isComplete()) {
-            return Optional.of(unread(name, why + "reassignments in progress cannot be listed", state.reassignments().gaps()));
+            return Optional.of(unread(
+                    name,
+                    why + "reassignments in progress cannot be listed",
+                    state.reassignments().gaps()));
         }
         return partition(name).isReassigning()
                 ? Optional.of(ElectionReader.failure(name, why + "that would replace the reassignment in progress"))
@@ -170,11 +193,16 @@ record UncleanPlanning(ClusterState state, Map<TopicPartition, Integer> wanted) 
     private static Gap unread(TopicPartition name, String what, List<Gap> gaps) {
         return gaps.isEmpty()
                 ? new Gap(name.toString(), Gap.Kind.UNSUPPORTED, what)
-                : new Gap(name.toString(), gaps.get(0).kind(), what + ": " + gaps.get(0).subject() + ": " + gaps.get(0).cause());
+                : new Gap(
+                        name.toString(),
+                        gaps.get(0).kind(),
+                        what + ": " + gaps.get(0).subject() + ": " + gaps.get(0).cause());
     }
 
     private static List<Integer> eligible(Partition partition) {
-        List<Integer> complete = Stream.concat(partition.isr().stream(), partition.elr().stream()).distinct().toList();
+        List<Integer> complete = Stream.concat(partition.isr().stream(), partition.elr().stream())
+                .distinct()
+                .toList();
         return complete.isEmpty() ? partition.lastKnownElr() : complete;
     }
 }

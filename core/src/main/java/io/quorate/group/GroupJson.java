@@ -70,13 +70,16 @@ final class GroupJson {
 
     // The metadata of a commit is left out: applications put anything there.
     private static JsonObject partition(TopicPartition name, GroupPartition partition) {
-        JsonObject json = JsonParts.partition(name).put("committed", partition.commit().map(CommittedOffset::offset));
+        JsonObject json =
+                JsonParts.partition(name).put("committed", partition.commit().map(CommittedOffset::offset));
         PartitionLag lag = partition.lag();
         if (lag instanceof PartitionLag.Lag known) {
             return json.put("status", "LAG").put("lag", known.offsets());
         }
         if (lag instanceof PartitionLag.BelowLogStart below) {
-            return json.put("status", "BELOW_LOG_START").put("lag", below.remaining()).put("lost", below.lost());
+            return json.put("status", "BELOW_LOG_START")
+                    .put("lag", below.remaining())
+                    .put("lost", below.lost());
         }
         if (lag instanceof PartitionLag.BeyondLogEnd beyond) {
             return json.put("status", "BEYOND_LOG_END").put("missing", beyond.missing());
@@ -96,6 +99,8 @@ final class GroupJson {
     }
 
     private static JsonObject problem(ResetProblem problem) {
-        return JsonObject.of("kind", problem.kind().name()).put("subject", problem.subject()).put("detail", problem.detail());
+        return JsonObject.of("kind", problem.kind().name())
+                .put("subject", problem.subject())
+                .put("detail", problem.detail());
     }
 }

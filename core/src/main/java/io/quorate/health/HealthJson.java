@@ -17,7 +17,8 @@ final class HealthJson {
                 .put("status", health.status().name())
                 .put("stale", health.isStale())
                 .put("findings", JsonParts.each(health.findings(), HealthJson::finding))
-                .put("causes", JsonParts.each(health.causes(), cause -> JsonObject.of("id", cause.finding().id())
+                .put("causes", JsonParts.each(health.causes(), cause -> JsonObject.of(
+                                "id", cause.finding().id())
                         .put("effects", JsonParts.each(cause.effects(), HealthFinding::id)))));
     }
 

@@ -26,12 +26,17 @@ public final class JsonParts {
 
     /** Partitions, sorted. */
     public static List<JsonObject> partitions(Collection<TopicPartition> partitions) {
-        return partitions.stream().sorted(ByPartition.ORDER).map(JsonParts::partition).toList();
+        return partitions.stream()
+                .sorted(ByPartition.ORDER)
+                .map(JsonParts::partition)
+                .toList();
     }
 
     /** What could not be read or done. */
     public static List<JsonObject> gaps(List<Gap> gaps) {
-        return each(gaps, gap -> JsonObject.of("subject", gap.subject()).put("kind", gap.kind()).put("cause", gap.cause()));
+        return each(gaps, gap -> JsonObject.of("subject", gap.subject())
+                .put("kind", gap.kind())
+                .put("cause", gap.cause()));
     }
 
     /** A section: {@code value} is left out if nothing could be read. */

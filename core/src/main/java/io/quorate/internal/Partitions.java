@@ -23,8 +23,11 @@ public final class Partitions {
     public static Gap absent(ClusterState state, TopicPartition name) {
         Optional<Topic> topic = state.topic(name.topic());
         if (topic.isPresent()) {
-            return new Gap(name.toString(), Gap.Kind.VANISHED,
-                    "the partition does not exist; the topic's partition count is " + topic.get().partitionCount());
+            return new Gap(
+                    name.toString(),
+                    Gap.Kind.VANISHED,
+                    "the partition does not exist; the topic's partition count is "
+                            + topic.get().partitionCount());
         }
         return state.topics().gaps().stream()
                 .filter(gap -> state.topics().value().isEmpty() || gap.subject().equals(Gap.topicSubject(name.topic())))

@@ -46,6 +46,7 @@ public record PolicyChanges(TopicChanges topics, AccessChanges access) {
      * @return the JSON
      */
     public String toJson() {
-        return JsonText.lines(JsonObject.of("topics", JsonWriter.embedded(topics.toJson())).put("access", JsonWriter.embedded(access.toJson())));
+        return JsonText.lines(JsonObject.of("topics", JsonWriter.embedded(topics.toJson()))
+                .put("access", JsonWriter.embedded(access.toJson())));
     }
 }

@@ -78,7 +78,12 @@ public record TopicChanges(String clusterId, List<TopicStep> steps, List<LeftOut
      */
     public String toJson() {
         return JsonText.lines(JsonObject.of("clusterId", clusterId)
- .put("steps", JsonParts.each(steps, step -> JsonObject.of("topic", step.topic()).put("text", step.describe())))
- .put("leftOut", JsonParts.each(leftOut, left -> JsonObject.of("topic", left.drift().topic()).put("risk", left.drift().risk()).put("text", left.drift().describe()).put("reason", left.reason()))));
+                .put("steps", JsonParts.each(steps, step -> JsonObject.of("topic", step.topic())
+                        .put("text", step.describe())))
+                .put("leftOut", JsonParts.each(leftOut, left -> JsonObject.of(
+                                "topic", left.drift().topic())
+                        .put("risk", left.drift().risk())
+                        .put("text", left.drift().describe())
+                        .put("reason", left.reason()))));
     }
 }

@@ -203,7 +203,8 @@ class AclGuardTest {
 
         assertThat(new AccessResult(report, changes, List.of(), report).describe())
                 .contains("it waits for the DENY ACL");
-        assertThat(new AccessResult(report, changes, List.of(), report).toJson()).contains("\"access\": [", "\"status\": \"left-out\"");
+        assertThat(new AccessResult(report, changes, List.of(), report).toJson())
+                .contains("\"access\": [", "\"status\": \"left-out\"");
         assertThat(changes.toJson()).contains("\"reason\": \"", "it waits for the DENY ACL");
     }
 

@@ -16,10 +16,13 @@ public final class GoldenJson {
     private GoldenJson() {}
 
     public static Map<?, ?> parse(String json) {
-        return (Map<?, ?>) new Load(LoadSettings.builder().setSchema(new JsonSchema()).build()).loadFromString(json);
+        return (Map<?, ?>)
+                new Load(LoadSettings.builder().setSchema(new JsonSchema()).build()).loadFromString(json);
     }
 
     public static void assertGolden(String name, String json) throws IOException {
-        assertThat(parse(json)).as(json).isEqualTo(parse(Files.readString(Path.of("src/test/resources/json", name + ".json"))));
+        assertThat(parse(json))
+                .as(json)
+                .isEqualTo(parse(Files.readString(Path.of("src/test/resources/json", name + ".json"))));
     }
 }

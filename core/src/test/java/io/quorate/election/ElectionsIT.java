@@ -54,7 +54,8 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class ElectionsIT {
     private static final List<Integer> ORDER = List.of(4, 2, 3);
-    private static final List<String> OFFLINE = List.of("by-script", "by-quorate", "denied", "stuck", "interrupted", "stale", "lost");
+    private static final List<String> OFFLINE =
+            List.of("by-script", "by-quorate", "denied", "stuck", "interrupted", "stale", "lost");
 
     @RegisterExtension
     static final TestClusterExtension KAFKA = TestClusterExtension.of(TestCluster.builder()
@@ -73,14 +74,17 @@ class ElectionsIT {
     static void loseTheOnlyInSyncReplica() {
         TestCluster cluster = KAFKA.cluster();
         try (Live live = new Live(cluster);
-                var producer = new KafkaProducer<>(cluster.clientConfig(), new ByteArraySerializer(), new ByteArraySerializer())) {
+                var producer = new KafkaProducer<>(
+                        cluster.clientConfig(), new ByteArraySerializer(), new ByteArraySerializer())) {
             List<NewTopic> topics = new ArrayList<>(List.of(
                     new NewTopic("__consumer_offsets", Map.of(0, List.of(1))),
                     new NewTopic("preferred-by-script", Map.of(0, List.of(2, 1), 1, List.of(1, 2), 2, List.of(4, 1))),
-                    new NewTopic("preferred-by-quorate", Map.of(0, List.of(2, 1), 1, List.of(1, 2), 2, List.of(4, 1)))));
+                    new NewTopic(
+                            "preferred-by-quorate", Map.of(0, List.of(2, 1), 1, List.of(1, 2), 2, List.of(4, 1)))));
             OFFLINE.forEach(name -> topics.add(new NewTopic(name, Map.of(0, ORDER))));
             Live.get(live.admin().createTopics(topics).all());
-            live.awaitEverywhere(Live.settled(topics.stream().map(NewTopic::name).toArray(String[]::new)));
+            live.awaitEverywhere(
+                    Live.settled(topics.stream().map(NewTopic::name).toArray(String[]::new)));
             for (List<Integer> recordsThenStop : List.of(List.of(10, 2), List.of(80, 3), List.of(10, 4))) {
                 OFFLINE.stream()
                         .flatMap(topic -> IntStream.range(0, recordsThenStop.get(0))
@@ -90,13 +94,16 @@ class ElectionsIT {
                 cluster.stop(recordsThenStop.get(1));
                 live.awaitEverywhere(Live.offline(recordsThenStop.get(1)));
             }
-            Map.of("ahead", 100L, "level", 90L).forEach((group, offset) -> Live.get(live.admin()
-                    .alterConsumerGroupOffsets(group, Map.of(first("by-quorate"), new OffsetAndMetadata(offset)))
-                    .all()));
+            Map.of("ahead", 100L, "level", 90L)
+                    .forEach((group, offset) -> Live.get(live.admin()
+                            .alterConsumerGroupOffsets(
+                                    group, Map.of(first("by-quorate"), new OffsetAndMetadata(offset)))
+                            .all()));
             cluster.start(2, 3);
-            live.awaitEverywhere(ClusterConditions.brokersOnline(Set.of(1, 2, 3)).and(state -> Stream.of("preferred-by-script", "preferred-by-quorate")
-                    .filter(topic -> !Live.partition(state, topic).isr().contains(2))
-                    .toList()));
+            live.awaitEverywhere(ClusterConditions.brokersOnline(Set.of(1, 2, 3))
+                    .and(state -> Stream.of("preferred-by-script", "preferred-by-quorate")
+                            .filter(topic -> !Live.partition(state, topic).isr().contains(2))
+                            .toList()));
         }
     }
 
@@ -111,7 +118,11 @@ class ElectionsIT {
                 .contains("Error completing leader election (PREFERRED) for partition: preferred-by-script-2");
         assertThat(result.elected()).isEqualTo(Map.of(first("preferred-by-quorate"), 2));
         assertThat(result.notNeeded()).containsExactly(new TopicPartition("preferred-by-quorate", 1));
-        assertThat(result.failures()).map(Gap::describe).singleElement().asString().contains("preferred-by-quorate-2", "broker 4, is offline");
+        assertThat(result.failures())
+                .map(Gap::describe)
+                .singleElement()
+                .asString()
+                .contains("preferred-by-quorate-2", "broker 4, is offline");
         await("preferred-by-script", 2, List.of(2, 1));
         await("preferred-by-quorate", 2, List.of(2, 1));
     }
@@ -123,7 +134,9 @@ class ElectionsIT {
 
         ElectionPlan plan = plan("by-quorate");
         assertThat(plan.choices().get(0).startFirst()).containsExactly(4);
-        assertThat(plan.describe()).containsSubsequence("start or repair broker 4", "Elect broker 3", "Group ahead has committed offset 100");
+        assertThat(plan.describe())
+                .containsSubsequence(
+                        "start or repair broker 4", "Elect broker 3", "Group ahead has committed offset 100");
         assertThat(elections().apply(plan, consent("another")).describe()).contains("Leaders elected: 0", "DATA_LOSS");
         await("by-quorate", -1, ORDER);
 
@@ -143,13 +156,18 @@ class ElectionsIT {
         ElectionResult result = failing("electLeaders", call -> true, () -> new ClusterAuthorizationException("No."))
                 .apply(plan("denied"), consent("denied"));
 
-        assertThat(result.failures()).map(Gap::describe).singleElement().asString().contains("Missing ACL: ALTER on the cluster");
+        assertThat(result.failures())
+                .map(Gap::describe)
+                .singleElement()
+                .asString()
+                .contains("Missing ACL: ALTER on the cluster");
         await("denied", -1, ORDER);
     }
 
     @Test
     void anOrderThatCannotBeRestoredIsAFailureThatStatesIt() {
-        ElectionResult result = failing("alterPartitionReassignments", call -> call > 1, () -> new ClusterAuthorizationException("No."))
+        ElectionResult result = failing(
+                        "alterPartitionReassignments", call -> call > 1, () -> new ClusterAuthorizationException("No."))
                 .apply(plan("stuck"), consent("stuck"));
 
         assertThat(result.isSuccess()).isFalse();
@@ -184,7 +202,9 @@ class ElectionsIT {
     @Test
     void aColleaguesChangeMakesThePlanStale() {
         ElectionPlan plan = plan("stale");
-        Live.get(admin().alterPartitionReassignments(Map.of(first("stale"), Optional.of(new NewPartitionReassignment(List.of(2, 4, 3))))).all());
+        Live.get(admin().alterPartitionReassignments(
+                        Map.of(first("stale"), Optional.of(new NewPartitionReassignment(List.of(2, 4, 3)))))
+                .all());
         await("stale", -1, List.of(2, 4, 3));
 
         assertThat(elections().apply(plan, consent("stale")).describe()).contains("stale", "[2, 4, 3]");
@@ -193,14 +213,19 @@ class ElectionsIT {
 
     @Test
     void nothingIsElectedForAnEmptySelectionOrATypo() {
-        assertThat(elections().electPreferred(Set.of()).describe()).isEqualTo("Leaders elected: 0; no election needed: 0.");
+        assertThat(elections().electPreferred(Set.of()).describe())
+                .isEqualTo("Leaders elected: 0; no election needed: 0.");
         assertThat(elections().planUnclean(Set.of()).choices()).isEmpty();
-        assertThat(elections().electPreferred(Set.of(first("typo"), new TopicPartition("denied", 7))).failures())
+        assertThat(elections()
+                        .electPreferred(Set.of(first("typo"), new TopicPartition("denied", 7)))
+                        .failures())
                 .map(Gap::kind)
                 .containsExactly(Gap.Kind.VANISHED, Gap.Kind.VANISHED);
         ElectionPlan plan = elections().planUnclean(Set.of(first("typo"), first("denied")));
         assertThat(elections().apply(plan, consent("denied")).describe()).contains("Leaders elected: 0", "typo-0");
-        assertThat(elections().planUnclean().choices()).map(ElectionPlan.Choice::partition).contains(first("denied"));
+        assertThat(elections().planUnclean().choices())
+                .map(ElectionPlan.Choice::partition)
+                .contains(first("denied"));
     }
 
     private static Admin admin() {
@@ -214,16 +239,17 @@ class ElectionsIT {
     /** Elections on a client whose method fails for the calls with these numbers, counted from 1. */
     private static Elections failing(String method, IntPredicate calls, Supplier<RuntimeException> failure) {
         AtomicInteger count = new AtomicInteger();
-        Admin admin = (Admin) Proxy.newProxyInstance(Admin.class.getClassLoader(), new Class<?>[] {Admin.class}, (proxy, called, arguments) -> {
-            if (called.getName().equals(method) && calls.test(count.incrementAndGet())) {
-                throw failure.get();
-            }
-            try {
-                return called.invoke(admin(), arguments);
-            } catch (InvocationTargetException e) {
-                throw Objects.requireNonNull(e.getCause());
-            }
-        });
+        Admin admin = (Admin) Proxy.newProxyInstance(
+                Admin.class.getClassLoader(), new Class<?>[] {Admin.class}, (proxy, called, arguments) -> {
+                    if (called.getName().equals(method) && calls.test(count.incrementAndGet())) {
+                        throw failure.get();
+                    }
+                    try {
+                        return called.invoke(admin(), arguments);
+                    } catch (InvocationTargetException e) {
+                        throw Objects.requireNonNull(e.getCause());
+                    }
+                });
         return Elections.using(admin, Live.LONG_ENOUGH, Time.system());
     }
 
@@ -245,19 +271,27 @@ class ElectionsIT {
     }
 
     private static long end(String topic) {
-        return Live.get(admin().listOffsets(Map.of(first(topic), OffsetSpec.latest())).partitionResult(first(topic))).offset();
+        return Live.get(admin().listOffsets(Map.of(first(topic), OffsetSpec.latest()))
+                        .partitionResult(first(topic)))
+                .offset();
     }
 
     /** Several reads in a row, because each may ask another broker. */
     private static void await(String topic, int leader, List<Integer> replicas) {
         Live.until(
-                () -> Stream.generate(() -> Live.get(admin().describeTopics(List.of(topic)).allTopicNames()))
+                () -> Stream.generate(() ->
+                                Live.get(admin().describeTopics(List.of(topic)).allTopicNames()))
                         .limit(12)
                         .flatMap(found -> found.values().stream())
                         .map(description -> description.partitions().get(0))
                         .toList(),
-                reads -> reads.stream().allMatch(read -> (read.leader() == null ? -1 : read.leader().id()) == leader
-                        && read.replicas().stream().map(Node::id).toList().equals(replicas)));
+                reads -> reads.stream()
+                        .allMatch(read ->
+                                (read.leader() == null ? -1 : read.leader().id()) == leader
+                                        && read.replicas().stream()
+                                                .map(Node::id)
+                                                .toList()
+                                                .equals(replicas)));
     }
 
     /** Runs Kafka's tool on a file that Quorate wrote. */
@@ -266,10 +300,17 @@ class ElectionsIT {
         Elections.writePartitions(partitions, file);
         Process process = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-cp", System.getProperty("java.class.path"),
+                        "-XX:TieredStopAtLevel=1",
+                        "-XX:+UseSerialGC",
+                        "-cp",
+                        System.getProperty("java.class.path"),
                         LeaderElectionCommand.class.getName(),
-                        "--bootstrap-server", KAFKA.cluster().bootstrapServers(),
-                        "--election-type", type, "--path-to-json-file", file.toString())
+                        "--bootstrap-server",
+                        KAFKA.cluster().bootstrapServers(),
+                        "--election-type",
+                        type,
+                        "--path-to-json-file",
+                        file.toString())
                 .redirectErrorStream(true)
                 .start();
         try {

@@ -29,8 +29,10 @@ import org.junit.jupiter.api.io.TempDir;
 
 class UncleanPlanningTest {
     private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
-    private static final Partition OFFLINE = Partition.builder(0).replicas(List.of(4, 2, 3)).elr(List.of(4)).build();
-    private static final Gap DENIED = new Gap("log dirs of broker 3", Gap.Kind.DENIED, "Missing ACL: DESCRIBE on the cluster");
+    private static final Partition OFFLINE =
+            Partition.builder(0).replicas(List.of(4, 2, 3)).elr(List.of(4)).build();
+    private static final Gap DENIED =
+            new Gap("log dirs of broker 3", Gap.Kind.DENIED, "Missing ACL: DESCRIBE on the cluster");
     private static final Observed<Map<String, Map<TopicPartition, Long>>> COMMITS =
             Observed.of(Map.of("billing", Map.of(ORDERS, 100L)), List.of(Clusters.gap("offsets of group audit")));
 
@@ -41,14 +43,18 @@ class UncleanPlanningTest {
 
         assertThat(planning.order(plan.choices().get(0))).containsExactly(3, 4, 2);
         assertGolden("election-plan", plan.toJson());
-        assertGolden("election-result", new ElectionResult(Map.of(ORDERS, 3), Set.of(), List.of(), Map.of(ORDERS, 90L), COMMITS).toJson());
+        assertGolden(
+                "election-result",
+                new ElectionResult(Map.of(ORDERS, 3), Set.of(), List.of(), Map.of(ORDERS, 90L), COMMITS).toJson());
     }
 
     @Test
     void theOrderStaysWhereKafkaWouldTakeTheChosenReplica() {
         UncleanPlanning planning = planning(state(OFFLINE, Map.of(2, 500L, 3, 500L)));
 
-        assertThat(plan(planning, ORDERS).choices()).singleElement().matches(choice -> choice.leader() == 2 && !planning.needsReordering(choice));
+        assertThat(plan(planning, ORDERS).choices())
+                .singleElement()
+                .matches(choice -> choice.leader() == 2 && !planning.needsReordering(choice));
     }
 
     @Test
@@ -58,9 +64,12 @@ class UncleanPlanningTest {
                 .build();
 
         assertThat(leftOut(planning(state))).contains("cannot be compared", "DESCRIBE on the cluster");
-        assertThat(plan(new UncleanPlanning(state, Map.of(ORDERS, 3)), ORDERS).choices()).map(Choice::leader).containsExactly(3);
+        assertThat(plan(new UncleanPlanning(state, Map.of(ORDERS, 3)), ORDERS).choices())
+                .map(Choice::leader)
+                .containsExactly(3);
         assertThat(leftOut(new UncleanPlanning(state, Map.of(ORDERS, 4)))).contains("broker 4 is offline");
-        assertThat(plan(new UncleanPlanning(state, Map.of(ORDERS, 1)), ORDERS).describe()).contains("Refused", "not one of its replicas");
+        assertThat(plan(new UncleanPlanning(state, Map.of(ORDERS, 1)), ORDERS).describe())
+                .contains("Refused", "not one of its replicas");
     }
 
     @Test
@@ -76,9 +85,15 @@ class UncleanPlanningTest {
     void whatCannotBeElectedSafelyIsLeftOut() {
         ClusterState state = state(OFFLINE, Map.of(2, 1L, 3, 2L));
 
-        assertThat(leftOut(planning(state.toBuilder().brokers(Clusters.brokers(1)).build()))).contains("no replica is online", "[4]");
-        assertThat(leftOut(planning(Clusters.reassigning(state, "orders", 0, List.of(2, 3))))).contains("would replace the reassignment");
-        assertThat(leftOut(planning(state.toBuilder().reassignments(Observed.unavailable(DENIED)).build()))).contains("cannot be listed");
+        assertThat(leftOut(
+                        planning(state.toBuilder().brokers(Clusters.brokers(1)).build())))
+                .contains("no replica is online", "[4]");
+        assertThat(leftOut(planning(Clusters.reassigning(state, "orders", 0, List.of(2, 3)))))
+                .contains("would replace the reassignment");
+        assertThat(leftOut(planning(state.toBuilder()
+                        .reassignments(Observed.unavailable(DENIED))
+                        .build())))
+                .contains("cannot be listed");
         assertThat(leftOut(planning(state(OFFLINE.toBuilder().elr(List.of(2)).build(), Map.of(2, 1L, 3, 2L)))))
                 .contains("broker 2 is online and eligible");
     }
@@ -89,8 +104,11 @@ class UncleanPlanningTest {
         Set<TopicConsent> consent = Set.of(new TopicConsent("orders", Risk.DATA_LOSS));
 
         assertThat(plan(planning, ORDERS).refusals(consent)).isEmpty();
-        assertThat(plan(planning, ORDERS).refusals(Set.of(new TopicConsent("orders", Risk.DURABILITY)))).hasSize(1);
-        assertThat(plan(planning, ORDERS, new TopicPartition("orders", -1), new TopicPartition("oders", 0)).refusals(consent)).hasSize(2);
+        assertThat(plan(planning, ORDERS).refusals(Set.of(new TopicConsent("orders", Risk.DURABILITY))))
+                .hasSize(1);
+        assertThat(plan(planning, ORDERS, new TopicPartition("orders", -1), new TopicPartition("oders", 0))
+                        .refusals(consent))
+                .hasSize(2);
     }
 
     @Test
@@ -98,9 +116,12 @@ class UncleanPlanningTest {
         UncleanPlanning before = planning(state(OFFLINE, Map.of(2, 10L, 3, 90L)));
         Choice choice = plan(before, ORDERS).choices().get(0);
 
-        assertThat(planning(state(OFFLINE, Map.of(2, 10L, 3, 80L))).changeSince(before, choice)).isEmpty();
-        assertThat(planning(state(OFFLINE, Map.of(2, 10L, 3, 0L))).changeSince(before, choice)).contains("broker 2 is now the best replica, not broker 3");
-        assertThat(new UncleanPlanning(state(OFFLINE, Map.of(2, 10L, 3, 0L)), Map.of(ORDERS, 3)).changeSince(before, choice))
+        assertThat(planning(state(OFFLINE, Map.of(2, 10L, 3, 80L))).changeSince(before, choice))
+                .isEmpty();
+        assertThat(planning(state(OFFLINE, Map.of(2, 10L, 3, 0L))).changeSince(before, choice))
+                .contains("broker 2 is now the best replica, not broker 3");
+        assertThat(new UncleanPlanning(state(OFFLINE, Map.of(2, 10L, 3, 0L)), Map.of(ORDERS, 3))
+                        .changeSince(before, choice))
                 .contains("the log of broker 3 is now empty");
     }
 
@@ -109,14 +130,26 @@ class UncleanPlanningTest {
         Path file = directory.resolve("partitions.json");
         Elections.writePartitions(Set.of(ORDERS), file);
 
-        assertThat(parse(Files.readString(file))).isEqualTo(Map.of("partitions", List.of(Map.of("topic", "orders", "partition", 0))));
+        assertThat(parse(Files.readString(file)))
+                .isEqualTo(Map.of("partitions", List.of(Map.of("topic", "orders", "partition", 0))));
         assertThat(Elections.readPartitions(file)).containsExactly(ORDERS);
-        assertThat(Elections.readPartitions(Files.writeString(file, "{\"partitions\":[]}"))).isEmpty();
-        for (String wrong : List.of("", "{}", "[]", "{'partitions':[", "{'partitions':[{'topic':'a'}]}", "{'partitions':[null]}",
-                "{'partitions':[{'topic':'','partition':0}]}", "{'partitions':[{'topic':'a','partition':-1}]}",
+        assertThat(Elections.readPartitions(Files.writeString(file, "{\"partitions\":[]}")))
+                .isEmpty();
+        for (String wrong : List.of(
+                "",
+                "{}",
+                "[]",
+                "{'partitions':[",
+                "{'partitions':[{'topic':'a'}]}",
+                "{'partitions':[null]}",
+                "{'partitions':[{'topic':'','partition':0}]}",
+                "{'partitions':[{'topic':'a','partition':-1}]}",
                 "{'partitions':[{'topic':'a','partition':0},{'topic':'a','partition':0}]}")) {
             Files.writeString(file, wrong.replace('\'', '"'));
-            assertThatIllegalArgumentException().as(wrong).isThrownBy(() -> Elections.readPartitions(file)).withMessageContaining("partitions.json");
+            assertThatIllegalArgumentException()
+                    .as(wrong)
+                    .isThrownBy(() -> Elections.readPartitions(file))
+                    .withMessageContaining("partitions.json");
         }
     }
 

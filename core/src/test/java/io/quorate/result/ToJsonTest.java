@@ -49,31 +49,50 @@ import org.junit.jupiter.api.Test;
 
 class ToJsonTest {
     private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
-    private static final Gap DENIED = new Gap("offsets of group audit", Gap.Kind.DENIED, "Missing ACL: DESCRIBE on group audit");
+    private static final Gap DENIED =
+            new Gap("offsets of group audit", Gap.Kind.DENIED, "Missing ACL: DESCRIBE on group audit");
 
     @Test
     void aStateSaysWhatCouldNotBeReadAndHasNoSecrets() throws IOException {
-        ClusterState state = Clusters.healthy(1, 1, Clusters.topic("orders", Clusters.partition(0, List.of(1, 2), List.of(1)))).toBuilder()
-                .topicVisibility(Clusters.hidden())
-                .features(Observed.present(new ClusterFeatures(Map.of("kraft.version", 1), Map.of("kraft.version", new VersionRange(0, 1)))))
-                .brokerConfigs(Observed.present(Map.of(1, new ConfigSet(Map.of("ssl.key.password", ConfigValue.hidden(ConfigValue.Source.STATIC_BROKER))))))
-                .logDirs(Observed.of(
-                        Map.of(1, List.of(new LogDir("/data", Optional.empty(), Optional.of(new LogDir.Space(100, 40)), Map.of(ORDERS, 60L)))),
-                        List.of(Clusters.gap("log dirs of broker 2"))))
-                .build();
+        ClusterState state =
+                Clusters.healthy(1, 1, Clusters.topic("orders", Clusters.partition(0, List.of(1, 2), List.of(1))))
+                        .toBuilder()
+                        .topicVisibility(Clusters.hidden())
+                        .features(Observed.present(new ClusterFeatures(
+                                Map.of("kraft.version", 1), Map.of("kraft.version", new VersionRange(0, 1)))))
+                        .brokerConfigs(Observed.present(Map.of(
+                                1,
+                                new ConfigSet(Map.of(
+                                        "ssl.key.password", ConfigValue.hidden(ConfigValue.Source.STATIC_BROKER))))))
+                        .logDirs(Observed.of(
+                                Map.of(
+                                        1,
+                                        List.of(new LogDir(
+                                                "/data",
+                                                Optional.empty(),
+                                                Optional.of(new LogDir.Space(100, 40)),
+                                                Map.of(ORDERS, 60L)))),
+                                List.of(Clusters.gap("log dirs of broker 2"))))
+                        .build();
 
-        assertGolden("cluster-state", Clusters.reassigning(state, "orders", 0, List.of(2)).toJson());
+        assertGolden(
+                "cluster-state",
+                Clusters.reassigning(state, "orders", 0, List.of(2)).toJson());
     }
 
     @Test
     void aVerdictHasItsStatusAndFindings() throws IOException {
-        assertGolden("health", ClusterHealth.unreachable(Clusters.gap("brokers"), Clusters.NOW).toJson());
+        assertGolden(
+                "health",
+                ClusterHealth.unreachable(Clusters.gap("brokers"), Clusters.NOW).toJson());
 
-        ClusterState offline = Clusters.healthy(3, 1, Clusters.topic("orders", Clusters.partition(0, List.of(1), List.of())));
-        ClusterHealth health = HealthCheck.with(HealthPolicy.defaults()).check(offline.toBuilder()
-                .topicVisibility(Clusters.hidden())
-                .quorum(Observed.unavailable(Clusters.gap("the quorum")))
-                .build());
+        ClusterState offline =
+                Clusters.healthy(3, 1, Clusters.topic("orders", Clusters.partition(0, List.of(1), List.of())));
+        ClusterHealth health = HealthCheck.with(HealthPolicy.defaults())
+                .check(offline.toBuilder()
+                        .topicVisibility(Clusters.hidden())
+                        .quorum(Observed.unavailable(Clusters.gap("the quorum")))
+                        .build());
         Map<?, ?> json = parse(health.toJson());
         assertThat(json.get("status")).isEqualTo(health.status().name());
         assertThat(String.valueOf(json.get("findings")))
@@ -84,54 +103,94 @@ class ToJsonTest {
     @Test
     void unknownLagIsNotZero() throws IOException {
         Optional<CommittedOffset> commit = Optional.of(new CommittedOffset(7, Optional.empty(), "private"));
-        List<PartitionLag> lags = List.of(new PartitionLag.Lag(3), new PartitionLag.BelowLogStart(2, 5), new PartitionLag.BeyondLogEnd(1),
-                new PartitionLag.EndUnknown(Clusters.gap("end of the log of orders-3")), new PartitionLag.NoCommit());
+        List<PartitionLag> lags = List.of(
+                new PartitionLag.Lag(3),
+                new PartitionLag.BelowLogStart(2, 5),
+                new PartitionLag.BeyondLogEnd(1),
+                new PartitionLag.EndUnknown(Clusters.gap("end of the log of orders-3")),
+                new PartitionLag.NoCommit());
         Map<TopicPartition, GroupPartition> partitions = new HashMap<>();
-        lags.forEach(lag -> partitions.put(new TopicPartition("orders", partitions.size()),
+        lags.forEach(lag -> partitions.put(
+                new TopicPartition("orders", partitions.size()),
                 new GroupPartition(lag instanceof PartitionLag.NoCommit ? Optional.empty() : commit, lag)));
         ConsumerGroup billing = new ConsumerGroup(
-                "billing", GroupType.CLASSIC, GroupPhase.STABLE, OptionalInt.of(2), Observed.present(partitions), Optional.empty());
+                "billing",
+                GroupType.CLASSIC,
+                GroupPhase.STABLE,
+                OptionalInt.of(2),
+                Observed.present(partitions),
+                Optional.empty());
         ConsumerGroup audit = new ConsumerGroup(
-                "audit", GroupType.CLASSIC, GroupPhase.UNKNOWN, OptionalInt.empty(), Observed.unavailable(DENIED), Optional.empty());
+                "audit",
+                GroupType.CLASSIC,
+                GroupPhase.UNKNOWN,
+                OptionalInt.empty(),
+                Observed.unavailable(DENIED),
+                Optional.empty());
 
-        assertGolden("groups", ConsumerGroup.toJson(Observed.of(Map.of("billing", billing, "audit", audit), List.of(DENIED))));
+        assertGolden(
+                "groups",
+                ConsumerGroup.toJson(Observed.of(Map.of("billing", billing, "audit", audit), List.of(DENIED))));
         assertThat(parse(audit.toJson()).keySet().toString()).isEqualTo("[groupId, type, state, partitions]");
     }
 
     @Test
     void membersAreWrittenWithTheirAssignments() throws IOException {
-        GroupDescription group = new GroupDescription("billing", GroupType.CONSUMER, GroupPhase.STABLE, 1,
-                List.of(new GroupMember("m-1", Optional.empty(), "app", "/127.0.0.1", Optional.of("a"), List.of(ORDERS))));
+        GroupDescription group = new GroupDescription(
+                "billing",
+                GroupType.CONSUMER,
+                GroupPhase.STABLE,
+                1,
+                List.of(new GroupMember(
+                        "m-1", Optional.empty(), "app", "/127.0.0.1", Optional.of("a"), List.of(ORDERS))));
 
-        assertGolden("members", GroupDescription.toJson(
-                Observed.present(Map.of("billing", Observed.present(group), "audit", Observed.unavailable(DENIED)))));
+        assertGolden(
+                "members",
+                GroupDescription.toJson(Observed.present(
+                        Map.of("billing", Observed.present(group), "audit", Observed.unavailable(DENIED)))));
     }
 
     @Test
     void everyResultHasSuccessAndText() {
-        OperationResult result = OperationResult.ofFailures(List.of(new Gap("group \"ü\\", Gap.Kind.FAILED, "two\nlines")));
+        OperationResult result =
+                OperationResult.ofFailures(List.of(new Gap("group \"ü\\", Gap.Kind.FAILED, "two\nlines")));
 
         assertThat(parse(result.toJson())).isEqualTo(Map.of("success", false, "text", result.describe()));
     }
 
     @Test
     void plansOfPoliciesAreNestedAsObjects() throws IOException {
-        TopicChanges topics = new TopicChanges("cluster", List.of(new TopicStep.Create("orders", 3, 2, Map.of())), List.of());
+        TopicChanges topics =
+                new TopicChanges("cluster", List.of(new TopicStep.Create("orders", 3, 2, Map.of())), List.of());
 
-        assertGolden("policy-changes", new PolicyChanges(topics, new AccessChanges("cluster", List.of(), List.of())).toJson());
+        assertGolden(
+                "policy-changes",
+                new PolicyChanges(topics, new AccessChanges("cluster", List.of(), List.of())).toJson());
     }
 
     @Test
     void resetsAndTransactionsNameTheirPartitions() {
         OffsetChange change = new OffsetChange(ORDERS, OptionalLong.empty(), 5, 0, 9);
-        ResetPlan plan = new ResetPlan(ResetRequest.builder("billing", new ResetTarget.Earliest()).build(), List.of(change), List.of(), List.of());
+        ResetPlan plan = new ResetPlan(
+                ResetRequest.builder("billing", new ResetTarget.Earliest()).build(),
+                List.of(change),
+                List.of(),
+                List.of());
         Object changes = List.of(Map.of("topic", "orders", "partition", 0, "to", 5, "logStart", 0, "logEnd", 9));
-        OpenTransaction open = new OpenTransaction(ORDERS, new OpenTransaction.Writer(8, 0, 0, Optional.empty()),
-                OpenTransaction.Standing.HANGING, 4, Clusters.NOW, Set.of());
+        OpenTransaction open = new OpenTransaction(
+                ORDERS,
+                new OpenTransaction.Writer(8, 0, 0, Optional.empty()),
+                OpenTransaction.Standing.HANGING,
+                4,
+                Clusters.NOW,
+                Set.of());
 
         assertThat(parse(plan.toJson()).get("changes")).isEqualTo(changes);
-        assertThat(parse(new ResetResult(plan, List.of(change), List.of()).toJson()).get("applied")).isEqualTo(changes);
-        assertThat(parse(new TransactionResult(List.of(open), List.of(DENIED)).toJson()).toString())
+        assertThat(parse(new ResetResult(plan, List.of(change), List.of()).toJson())
+                        .get("applied"))
+                .isEqualTo(changes);
+        assertThat(parse(new TransactionResult(List.of(open), List.of(DENIED)).toJson())
+                        .toString())
                 .contains("success=false", "producerId=8", "standing=HANGING", "kind=DENIED");
     }
 }

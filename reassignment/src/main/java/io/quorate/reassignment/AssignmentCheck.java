@@ -28,9 +28,12 @@ final class AssignmentCheck {
         boolean hasLogDirs = targets.stream()
                 .flatMap(target -> target.logDirs().stream())
                 .anyMatch(dir -> !dir.equals(TargetReplicas.ANY_LOG_DIR));
-        ClusterState state = read(quorate, targets.stream().map(AssignmentCheck::name).toList(), hasLogDirs
-                ? Set.of(Section.TOPICS, Section.REASSIGNMENTS, Section.LOG_DIRS)
-                : Set.of(Section.TOPICS, Section.REASSIGNMENTS));
+        ClusterState state = read(
+                quorate,
+                targets.stream().map(AssignmentCheck::name).toList(),
+                hasLogDirs
+                        ? Set.of(Section.TOPICS, Section.REASSIGNMENTS, Section.LOG_DIRS)
+                        : Set.of(Section.TOPICS, Section.REASSIGNMENTS));
         return OperationResult.ofFailures(differences(state, targets));
     }
 
@@ -44,10 +47,18 @@ final class AssignmentCheck {
             } else if (found.get().isReassigning()) {
                 gaps.add(failure(name, "a reassignment to " + found.get().targetReplicas() + " is in progress"));
             } else if (!found.get().replicas().equals(target.replicas())) {
-                gaps.add(failure(name, "expected replicas " + target.replicas() + ", found " + found.get().replicas()));
+                gaps.add(failure(
+                        name,
+                        "expected replicas " + target.replicas() + ", found "
+                                + found.get().replicas()));
             } else {
                 for (int i = 0; i < target.logDirs().size(); i++) {
-                    misplaced(state, name, target.replicas().get(i), target.logDirs().get(i)).ifPresent(gaps::add);
+                    misplaced(
+                                    state,
+                                    name,
+                                    target.replicas().get(i),
+                                    target.logDirs().get(i))
+                            .ifPresent(gaps::add);
                 }
             }
         }
@@ -80,12 +91,21 @@ final class AssignmentCheck {
         }
         List<LogDir> dirs = state.logDirs().orElse(Map.of()).get(broker);
         if (dirs == null) {
-            return Optional.of(failure(name, "the log dirs of broker " + broker + " could not be read"
-                    + state.logDirs().gaps().stream().limit(1).map(gap -> ": " + gap.describe()).collect(Collectors.joining())));
+            return Optional.of(failure(
+                    name,
+                    "the log dirs of broker " + broker + " could not be read"
+                            + state.logDirs().gaps().stream()
+                                    .limit(1)
+                                    .map(gap -> ": " + gap.describe())
+                                    .collect(Collectors.joining())));
         }
-        List<String> found = dirs.stream().filter(dir -> dir.size(name).isPresent()).map(LogDir::path).toList();
+        List<String> found = dirs.stream()
+                .filter(dir -> dir.size(name).isPresent())
+                .map(LogDir::path)
+                .toList();
         return found.contains(wanted)
                 ? Optional.empty()
-                : Optional.of(failure(name, "expected log dir " + wanted + " on broker " + broker + ", found " + found));
+                : Optional.of(
+                        failure(name, "expected log dir " + wanted + " on broker " + broker + ", found " + found));
     }
 }

@@ -93,7 +93,8 @@ final class Cancellation {
         try {
             round(AssignmentCheck.read(quorate, open.keySet(), SECTIONS));
         } catch (ClusterObservationException e) {
-            open.replaceAll((name, why) -> sent.contains(name) ? unknown(name, e.gap().cause()) : why);
+            open.replaceAll(
+                    (name, why) -> sent.contains(name) ? unknown(name, e.gap().cause()) : why);
         }
         return open.isEmpty();
     }
@@ -117,7 +118,9 @@ final class Cancellation {
                 } else {
                     seen.put(name, move.get());
                     due.put(name, Optional.empty());
-                    open.put(name, unknown(name, "the cancellation was sent, but the brokers did not confirm it in time"));
+                    open.put(
+                            name,
+                            unknown(name, "the cancellation was sent, but the brokers did not confirm it in time"));
                 }
             }
         }
@@ -127,21 +130,24 @@ final class Cancellation {
                 .reassign(due, AlterPartitionReassignmentsOptions::new);
         due.keySet().stream().filter(name -> !errors.containsKey(name)).forEach(accepted::add);
         errors.forEach((name, error) -> {
-                    if (AdminErrors.classify(error) != AdminErrors.Kind.ALREADY_DONE) {
-                        retryOrFail(name, AdminErrors.gap(name.toString(), error));
-                    }
-                });
+            if (AdminErrors.classify(error) != AdminErrors.Kind.ALREADY_DONE) {
+                retryOrFail(name, AdminErrors.gap(name.toString(), error));
+            }
+        });
     }
 
     /** Kafka goes back to replicas that are out of sync if the topic allows unclean elections, so the ISR is checked here. */
     static Optional<String> objection(ClusterState state, OngoingReassignment move, List<Integer> expectedTarget) {
         if (!move.target().equals(expectedTarget)) {
-            return Optional.of("expected a reassignment to " + expectedTarget + ", found one to " + move.target() + "; list them again");
+            return Optional.of("expected a reassignment to " + expectedTarget + ", found one to " + move.target()
+                    + "; list them again");
         }
         String topic = move.partition().topic();
-        List<Integer> isr = Partitions.find(state, move.partition()).orElseThrow().isr();
+        List<Integer> isr =
+                Partitions.find(state, move.partition()).orElseThrow().isr();
         if (originals(move).stream().anyMatch(isr::contains)
-                && InFlightCancellation.mayGoBack(state, state.topic(topic).orElseThrow().id(), move)) {
+                && InFlightCancellation.mayGoBack(
+                        state, state.topic(topic).orElseThrow().id(), move)) {
             return Optional.empty();
         }
         return Optional.of("too few of its original replicas " + originals(move) + " are in the ISR " + isr
@@ -149,7 +155,10 @@ final class Cancellation {
                 + (state.minInSyncReplicas(topic).isPresent()
                         ? ""
                         : ". All are required, because min.insync.replicas could not be read"
-                                + state.topicConfigs().gaps().stream().limit(1).map(gap -> ": " + gap.describe()).collect(Collectors.joining())));
+                                + state.topicConfigs().gaps().stream()
+                                        .limit(1)
+                                        .map(gap -> ": " + gap.describe())
+                                        .collect(Collectors.joining())));
     }
 
     /** The controller lists no reassignment; the broker that reported the replicas may not know that yet. */
@@ -161,7 +170,8 @@ final class Cancellation {
         } else if (!accepted.contains(name)
                 && replicas.equals(move.replicas())
                 && unchangedPolls.merge(name, 1, Integer::sum) < POLLS_TO_BELIEVE) {
-            // A move that only adds or only removes replicas lists the same ones in progress as after one of its two ends.
+            // A move that only adds or only removes replicas lists the same ones in progress as after one of its two
+            // ends.
             open.put(name, unknown(name, "it has ended, and the brokers did not report in time how"));
         } else if (replicas.equals(move.target()) && !accepted.contains(name)) {
             fail(name, AssignmentCheck.failure(name, "it completed first; the replicas are " + replicas));
@@ -169,7 +179,10 @@ final class Cancellation {
             open.remove(name);
             (sent.contains(name) ? cancelled : notInProgress).add(name);
         } else {
-            open.put(name, AssignmentCheck.failure(name, "expected the original replicas " + originals(move) + ", found " + replicas));
+            open.put(
+                    name,
+                    AssignmentCheck.failure(
+                            name, "expected the original replicas " + originals(move) + ", found " + replicas));
         }
     }
 
@@ -178,13 +191,19 @@ final class Cancellation {
             return new ThrottleReport(List.of(), List.of());
         }
         Set<ConfigResource> involved = new HashSet<>();
-        seen.values().stream().filter(move -> cancelled.contains(move.partition())).forEach(move -> {
-            involved.add(ConfigCalls.topic(move.partition().topic()));
-            move.replicas().forEach(broker -> involved.add(ConfigCalls.broker(broker)));
-        });
+        seen.values().stream()
+                .filter(move -> cancelled.contains(move.partition()))
+                .forEach(move -> {
+                    involved.add(ConfigCalls.topic(move.partition().topic()));
+                    move.replicas().forEach(broker -> involved.add(ConfigCalls.broker(broker)));
+                });
         try {
             ThrottleReport all = ThrottleJanitor.of(quorate).observe();
-            return new ThrottleReport(all.left().stream().filter(left -> involved.contains(left.resource())).toList(), all.gaps());
+            return new ThrottleReport(
+                    all.left().stream()
+                            .filter(left -> involved.contains(left.resource()))
+                            .toList(),
+                    all.gaps());
         } catch (ClusterObservationException e) {
             return new ThrottleReport(List.of(), List.of(e.gap()));
         }
@@ -209,6 +228,8 @@ final class Cancellation {
     }
 
     private static List<Integer> originals(OngoingReassignment move) {
-        return move.replicas().stream().filter(broker -> !move.adding().contains(broker)).toList();
+        return move.replicas().stream()
+                .filter(broker -> !move.adding().contains(broker))
+                .toList();
     }
 }

@@ -23,7 +23,10 @@ import org.apache.kafka.common.TopicPartition;
  *     set, because their owner may be about to start more; {@link io.quorate.reassignment.throttle.ThrottleJanitor#sweep} removes them
  */
 public record CancellationResult(
-        List<TopicPartition> cancelled, List<TopicPartition> notInProgress, List<Gap> failures, ThrottleReport throttles)
+        List<TopicPartition> cancelled,
+        List<TopicPartition> notInProgress,
+        List<Gap> failures,
+        ThrottleReport throttles)
         implements OperationResult {
     /**
      * Copies the lists.
@@ -50,7 +53,8 @@ public record CancellationResult(
         lines.add("Reassignments cancelled: " + cancelled.size() + "; not in progress: " + notInProgress.size() + ".");
         failures.forEach(gap -> lines.add("Not cancelled: " + gap.subject() + ": " + gap.cause()));
         if (!throttles.left().isEmpty() || !throttles.gaps().isEmpty()) {
-            lines.add("No throttle was removed; ThrottleJanitor.sweep removes those that you name.\n" + throttles.describe());
+            lines.add("No throttle was removed; ThrottleJanitor.sweep removes those that you name.\n"
+                    + throttles.describe());
         }
         return String.join("\n", lines);
     }
@@ -62,10 +66,15 @@ public record CancellationResult(
                 .put("cancelled", JsonParts.partitions(cancelled))
                 .put("notInProgress", JsonParts.partitions(notInProgress))
                 .put("failures", JsonParts.gaps(failures))
-                .put("throttles", JsonParts.observed(Observed.of(throttles.left(), throttles.gaps()), left -> JsonParts.each(
-                        left, throttle -> JsonObject.of("type", throttle.resource().type().name())
-                                .put("name", throttle.resource().name())
-                                .put("key", throttle.key())
-                                .put("value", throttle.value())))));
+                .put(
+                        "throttles",
+                        JsonParts.observed(
+                                Observed.of(throttles.left(), throttles.gaps()),
+                                left -> JsonParts.each(left, throttle -> JsonObject.of(
+                                                "type",
+                                                throttle.resource().type().name())
+                                        .put("name", throttle.resource().name())
+                                        .put("key", throttle.key())
+                                        .put("value", throttle.value())))));
     }
 }

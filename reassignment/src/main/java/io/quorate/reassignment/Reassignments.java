@@ -197,7 +197,10 @@ public final class Reassignments {
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
     public Observed<List<OngoingReassignment>> list() {
-        return new AdminCalls(quorate.admin(), quorate.callTimeout()).replicas().allOngoing().get();
+        return new AdminCalls(quorate.admin(), quorate.callTimeout())
+                .replicas()
+                .allOngoing()
+                .get();
     }
 
     /**

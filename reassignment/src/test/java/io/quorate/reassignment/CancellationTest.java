@@ -30,8 +30,10 @@ import org.junit.jupiter.api.Test;
 
 class CancellationTest {
     private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
-    private static final OngoingReassignment REPLACES = new OngoingReassignment(ORDERS, List.of(1, 3, 2), List.of(3), List.of(2));
-    private static final OngoingReassignment SHRINKS = new OngoingReassignment(ORDERS, List.of(1, 2), List.of(), List.of(2));
+    private static final OngoingReassignment REPLACES =
+            new OngoingReassignment(ORDERS, List.of(1, 3, 2), List.of(3), List.of(2));
+    private static final OngoingReassignment SHRINKS =
+            new OngoingReassignment(ORDERS, List.of(1, 2), List.of(), List.of(2));
 
     @Test
     void goingBackNeedsEnoughOriginalReplicasInSync() {
@@ -50,21 +52,30 @@ class CancellationTest {
 
     @Test
     void resultsAndPlansAreJson() throws IOException {
-        CancellationResult result = new CancellationResult(List.of(ORDERS), List.of(), List.of(),
-                new ThrottleReport(List.of(), List.of(new Gap("throttle of broker 2", Gap.Kind.UNREACHABLE, "offline"))));
+        CancellationResult result = new CancellationResult(
+                List.of(ORDERS),
+                List.of(),
+                List.of(),
+                new ThrottleReport(
+                        List.of(), List.of(new Gap("throttle of broker 2", Gap.Kind.UNREACHABLE, "offline"))));
         ReassignmentPlan plan = ReassignmentPlanner.plan(
                 States.withTopic(States.cluster(1, 2, 3), "orders", List.of(List.of(1, 2))),
                 ReassignmentRequest.of(ReassignmentGoal.explicitTarget(TargetReplicas.of("orders", 0, List.of(1, 3)))));
 
         assertThat(compact(result.toJson()))
-                .contains("{'success':true,", "'cancelled':[{'topic':'orders','partition':0}]", "'throttles':{'complete':false,");
-        assertThat(compact(plan.toJson())).contains("'moves':[{'topic':'orders','partition':0,'from':[1,2],'to':[1,3]}]", "'problems':[]");
+                .contains(
+                        "{'success':true,",
+                        "'cancelled':[{'topic':'orders','partition':0}]",
+                        "'throttles':{'complete':false,");
+        assertThat(compact(plan.toJson()))
+                .contains("'moves':[{'topic':'orders','partition':0,'from':[1,2],'to':[1,3]}]", "'problems':[]");
     }
 
     private static String compact(String json) throws IOException {
         JsonFactory factory = new JsonFactory();
         StringWriter text = new StringWriter();
-        try (JsonParser parser = factory.createParser(json); var generator = factory.createGenerator(text)) {
+        try (JsonParser parser = factory.createParser(json);
+                var generator = factory.createGenerator(text)) {
             parser.nextToken();
             generator.copyCurrentStructure(parser);
         }
@@ -72,12 +83,20 @@ class CancellationTest {
     }
 
     private static String objection(OngoingReassignment move, List<Integer> isr, String minIsr) {
-        Topic topic = Topic.builder("orders").partition(Partition.builder(0).replicas(move.replicas()).isr(isr).build()).build();
+        Topic topic = Topic.builder("orders")
+                .partition(
+                        Partition.builder(0).replicas(move.replicas()).isr(isr).build())
+                .build();
         ClusterState state = ClusterState.builder("cluster", Instant.EPOCH)
                 .topics(Observed.present(Map.of("orders", topic)))
-                .topicConfigs(Observed.present(minIsr.isEmpty()
-                        ? Map.of()
-                        : Map.of("orders", new ConfigSet(Map.of("min.insync.replicas", new ConfigValue(minIsr, ConfigValue.Source.DYNAMIC_TOPIC))))))
+                .topicConfigs(Observed.present(
+                        minIsr.isEmpty()
+                                ? Map.of()
+                                : Map.of(
+                                        "orders",
+                                        new ConfigSet(Map.of(
+                                                "min.insync.replicas",
+                                                new ConfigValue(minIsr, ConfigValue.Source.DYNAMIC_TOPIC))))))
                 .build();
         return Cancellation.objection(state, move, move.target()).orElse("");
     }

@@ -90,7 +90,11 @@ public record AccessResult(
      */
     @Override
     public String toJson() {
-        return JsonText.lines(JsonParts.result(isSuccess(), describe()).put("report", JsonWriter.embedded(new PlanReport(changes.clusterId(), Map.of("access", explain())).toJson())));
+        return JsonText.lines(JsonParts.result(isSuccess(), describe())
+                .put(
+                        "report",
+                        JsonWriter.embedded(
+                                new PlanReport(changes.clusterId(), Map.of("access", explain())).toJson())));
     }
 
     @Override

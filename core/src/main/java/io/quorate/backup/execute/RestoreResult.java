@@ -72,7 +72,11 @@ public record RestoreResult(RestorePlan plan, List<StepResult> steps, List<Strin
      */
     @Override
     public String toJson() {
-        return JsonText.lines(JsonParts.result(isSuccess(), describe()).put("plan", JsonWriter.embedded(plan.toJson())).put("steps", JsonParts.each(steps, step -> JsonParts.result(step.isSuccess(), step.describe()).put("subject", step.step().subject()))).put("outdated", outdated));
+        return JsonText.lines(JsonParts.result(isSuccess(), describe())
+                .put("plan", JsonWriter.embedded(plan.toJson()))
+                .put("steps", JsonParts.each(steps, step -> JsonParts.result(step.isSuccess(), step.describe())
+                        .put("subject", step.step().subject())))
+                .put("outdated", outdated));
     }
 
     /** {@return whether every write was made and the plan refused nothing; what no backup can restore, such as passwords, is only described} */

@@ -126,6 +126,12 @@ public record RestorePlan(
      * @return the JSON
      */
     public String toJson() {
-        return JsonText.lines(JsonObject.of("targetId", targetId).put("steps", JsonParts.each(steps, step -> JsonObject.of("section", step.section().name()).put("subject", step.subject()).put("outcome", step.outcome().name()).put("detail", step.detail()))).put("kept", kept));
+        return JsonText.lines(JsonObject.of("targetId", targetId)
+                .put("steps", JsonParts.each(steps, step -> JsonObject.of(
+                                "section", step.section().name())
+                        .put("subject", step.subject())
+                        .put("outcome", step.outcome().name())
+                        .put("detail", step.detail())))
+                .put("kept", kept));
     }
 }

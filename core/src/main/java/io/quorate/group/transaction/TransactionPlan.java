@@ -51,8 +51,12 @@ public record TransactionPlan(List<OpenTransaction> ends, List<String> problems)
     }
 
     static JsonObject json(OpenTransaction open) {
-        return JsonParts.partition(open.partition()).put("producerId", open.writer().producerId()).put("transactionalId", open.writer().transactionalId())
-                .put("standing", open.standing().name()).put("firstOffset", open.firstOffset()).put("since", open.since());
+        return JsonParts.partition(open.partition())
+                .put("producerId", open.writer().producerId())
+                .put("transactionalId", open.writer().transactionalId())
+                .put("standing", open.standing().name())
+                .put("firstOffset", open.firstOffset())
+                .put("since", open.since());
     }
 
     static String subject(OpenTransaction open) {
@@ -87,6 +91,8 @@ public record TransactionPlan(List<OpenTransaction> ends, List<String> problems)
      * @return the JSON
      */
     public String toJson() {
-        return JsonText.lines(JsonObject.of("ends", JsonParts.each(ends, TransactionPlan::json)).put("problems", problems).put("text", describe()));
+        return JsonText.lines(JsonObject.of("ends", JsonParts.each(ends, TransactionPlan::json))
+                .put("problems", problems)
+                .put("text", describe()));
     }
 }

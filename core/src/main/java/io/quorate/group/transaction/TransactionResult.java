@@ -54,6 +54,8 @@ public record TransactionResult(List<OpenTransaction> ended, List<Gap> left) imp
      */
     @Override
     public String toJson() {
-        return JsonText.lines(JsonParts.result(isSuccess(), describe()).put("ended", JsonParts.each(ended, TransactionPlan::json)).put("left", JsonParts.gaps(left)));
+        return JsonText.lines(JsonParts.result(isSuccess(), describe())
+                .put("ended", JsonParts.each(ended, TransactionPlan::json))
+                .put("left", JsonParts.gaps(left)));
     }
 }

@@ -42,9 +42,15 @@ public record GroupHealth(
      * @return the JSON
      */
     public String toJson() {
-        return JsonText.lines(JsonObject.of("groupId", groupId).put("status", status.name()).put("reason", reason)
- .put("lag", lag.map(sum -> JsonObject.of("offsets", sum.offsets()).put("exact", sum.isExact()))).put("maxLag", maxLag)
- .put("behind", behind.map(time -> JsonObject.of("atLeast", time.atLeast()).put("exact", time.exact()))).put("members", members));
+        return JsonText.lines(JsonObject.of("groupId", groupId)
+                .put("status", status.name())
+                .put("reason", reason)
+                .put("lag", lag.map(sum -> JsonObject.of("offsets", sum.offsets())
+                        .put("exact", sum.isExact())))
+                .put("maxLag", maxLag)
+                .put("behind", behind.map(time -> JsonObject.of("atLeast", time.atLeast())
+                        .put("exact", time.exact())))
+                .put("members", members));
     }
 
     static GroupHealth unknown(String groupId, String reason) {

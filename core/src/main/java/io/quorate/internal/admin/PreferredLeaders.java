@@ -22,7 +22,8 @@ public final class PreferredLeaders {
     public static List<TopicPartition> due(ClusterState state, Collection<TopicPartition> partitions) {
         return partitions.stream()
                 .filter(name -> Partitions.find(state, name)
-                        .filter(now -> now.leader() != now.preferredLeader() && now.isr().contains(now.preferredLeader()))
+                        .filter(now -> now.leader() != now.preferredLeader()
+                                && now.isr().contains(now.preferredLeader()))
                         .isPresent())
                 .toList();
     }

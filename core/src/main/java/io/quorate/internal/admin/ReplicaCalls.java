@@ -111,9 +111,7 @@ public final class ReplicaCalls {
                 partitions,
                 new Call<TopicPartition, TopicPartition>("ElectLeaders", (batch, timeoutMs) -> {
                             var result = admin.electLeaders(
-                                            type,
-                                            new HashSet<>(batch),
-                                            new ElectLeadersOptions().timeoutMs(timeoutMs))
+                                            type, new HashSet<>(batch), new ElectLeadersOptions().timeoutMs(timeoutMs))
                                     .partitions();
                             return partition -> result.thenApply(errors -> {
                                 Throwable error = errors.getOrDefault(partition, Optional.empty())

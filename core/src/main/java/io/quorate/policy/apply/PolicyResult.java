@@ -39,7 +39,8 @@ public record PolicyResult(ReconcileResult topics, AccessResult access) implemen
      */
     @Override
     public String toJson() {
-        return JsonText.lines(JsonParts.result(isSuccess(), describe()).put("report", JsonWriter.embedded(explain().toJson())));
+        return JsonText.lines(JsonParts.result(isSuccess(), describe())
+                .put("report", JsonWriter.embedded(explain().toJson())));
     }
 
     @Override

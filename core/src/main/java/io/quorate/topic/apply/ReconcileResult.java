@@ -163,7 +163,8 @@ public record ReconcileResult(TopicReport before, TopicChanges changes, List<Ste
      */
     @Override
     public String toJson() {
-        return JsonText.lines(JsonParts.result(isSuccess(), describe()).put("report", JsonWriter.embedded(explain().toJson())));
+        return JsonText.lines(JsonParts.result(isSuccess(), describe())
+                .put("report", JsonWriter.embedded(explain().toJson())));
     }
 
     @Override

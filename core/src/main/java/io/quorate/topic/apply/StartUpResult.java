@@ -125,7 +125,8 @@ public final class StartUpResult implements OperationResult {
      */
     @Override
     public String toJson() {
-        return JsonText.lines(JsonParts.result(isSuccess(), describe()).put("report", JsonWriter.embedded(details().explain().toJson())));
+        return JsonText.lines(JsonParts.result(isSuccess(), describe())
+                .put("report", JsonWriter.embedded(details().explain().toJson())));
     }
 
     private String findings() {

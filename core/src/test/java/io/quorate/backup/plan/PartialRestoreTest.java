@@ -67,7 +67,8 @@ class PartialRestoreTest {
 
         assertThat(plan.writes()).isEmpty();
         assertThat(plan.describe()).contains("is being reassigned", "partition 0 2 instead of 3");
-        assertThat(new RestoreResult(plan, List.of(), List.of()).toJson()).contains("\"plan\": {", "\"outcome\": \"", "is being reassigned");
+        assertThat(new RestoreResult(plan, List.of(), List.of()).toJson())
+                .contains("\"plan\": {", "\"outcome\": \"", "is being reassigned");
     }
 
     @Test

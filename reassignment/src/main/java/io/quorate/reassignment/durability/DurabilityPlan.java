@@ -116,8 +116,12 @@ public final class DurabilityPlan {
      * @return the JSON
      */
     public String toJson() {
-        return JsonText.lines(JsonObject.of("clusterId", clusterId()).put("steps", JsonParts.each(steps(), DurabilityStep::describe)).put("bytes", bytesToCopy())
- .put("problems", JsonParts.each(problems(), problem -> JsonObject.of("text", problem.describe()).put("remedy", problem.remedy()))).put("advice", JsonParts.each(advice(), DurabilityAdvice::describe)));
+        return JsonText.lines(JsonObject.of("clusterId", clusterId())
+                .put("steps", JsonParts.each(steps(), DurabilityStep::describe))
+                .put("bytes", bytesToCopy())
+                .put("problems", JsonParts.each(problems(), problem -> JsonObject.of("text", problem.describe())
+                        .put("remedy", problem.remedy())))
+                .put("advice", JsonParts.each(advice(), DurabilityAdvice::describe)));
     }
 
     @Override

@@ -78,7 +78,15 @@ public record DurabilityResult(
      */
     @Override
     public String toJson() {
-        return JsonText.lines(JsonParts.result(isSuccess(), describe()).put("outcome", outcome.name()).put("took", took)
- .put("checklist", checklist.map(list -> JsonParts.each(list.lines(), line -> JsonObject.of("question", line.question()).put("met", line.met()).put("seen", line.seen())))).put("failure", failure.map(Throwable::getMessage)));
+        return JsonText.lines(JsonParts.result(isSuccess(), describe())
+                .put("outcome", outcome.name())
+                .put("took", took)
+                .put(
+                        "checklist",
+                        checklist.map(
+                                list -> JsonParts.each(list.lines(), line -> JsonObject.of("question", line.question())
+                                        .put("met", line.met())
+                                        .put("seen", line.seen()))))
+                .put("failure", failure.map(Throwable::getMessage)));
     }
 }

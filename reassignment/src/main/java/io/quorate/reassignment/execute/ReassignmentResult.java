@@ -143,8 +143,16 @@ public record ReassignmentResult(
      */
     @Override
     public String toJson() {
-        return JsonText.lines(JsonParts.result(isSuccess(), describe()).put("outcome", outcome.name()).put("took", took).put("moves", new TreeMap<>(progress.moves())).put("copiedBytes", progress.copied().bytes())
- .put("unfinished", JsonParts.each(unfinished, move -> JsonParts.partition(move.partition()).put("state", move.state().name()).put("detail", move.detail())))
- .put("facts", facts).put("owed", owed).put("failure", failure.map(Throwable::getMessage)));
+        return JsonText.lines(JsonParts.result(isSuccess(), describe())
+                .put("outcome", outcome.name())
+                .put("took", took)
+                .put("moves", new TreeMap<>(progress.moves()))
+                .put("copiedBytes", progress.copied().bytes())
+                .put("unfinished", JsonParts.each(unfinished, move -> JsonParts.partition(move.partition())
+                        .put("state", move.state().name())
+                        .put("detail", move.detail())))
+                .put("facts", facts)
+                .put("owed", owed)
+                .put("failure", failure.map(Throwable::getMessage)));
     }
 }

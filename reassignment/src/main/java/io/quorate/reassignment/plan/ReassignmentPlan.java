@@ -177,11 +177,19 @@ public final class ReassignmentPlan {
      */
     public String toJson() {
         return JsonText.lines(JsonObject.of("clusterId", clusterId())
- .put("moves", JsonParts.each(moves(), move -> JsonParts.partition(move.partition()).put("from", move.from()).put("to", move.to())))
- .put("logDirMoves", JsonParts.each(logDirMoves(), move -> JsonObject.of("topic", move.topic()).put("partition", move.partition()).put("broker", move.broker()).put("logDir", move.logDir())))
- .put("bytes", bound().bytes())
- .put("warnings", JsonParts.each(warnings(), warning -> JsonObject.of("kind", warning.kind().name()).put("text", warning.text())))
- .put("problems", JsonParts.each(problems(), PlanProblem::describe)).put("text", describe()));
+                .put("moves", JsonParts.each(moves(), move -> JsonParts.partition(move.partition())
+                        .put("from", move.from())
+                        .put("to", move.to())))
+                .put("logDirMoves", JsonParts.each(logDirMoves(), move -> JsonObject.of("topic", move.topic())
+                        .put("partition", move.partition())
+                        .put("broker", move.broker())
+                        .put("logDir", move.logDir())))
+                .put("bytes", bound().bytes())
+                .put("warnings", JsonParts.each(warnings(), warning -> JsonObject.of(
+                                "kind", warning.kind().name())
+                        .put("text", warning.text())))
+                .put("problems", JsonParts.each(problems(), PlanProblem::describe))
+                .put("text", describe()));
     }
 
     /**

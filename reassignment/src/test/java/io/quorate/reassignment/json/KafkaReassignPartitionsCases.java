@@ -143,14 +143,19 @@ public abstract class KafkaReassignPartitionsCases {
         Reassignments moves = Reassignments.of(Quorate.using(cluster().admin()));
         try (SlowMoves slow = new SlowMoves(cluster())) {
             slow.start();
-            assertThat(tool("--list")).contains("slow-0: replicas: 2,1. adding: 2. removing: 1.", "slow-1: replicas: 1,2. adding: 2.");
+            assertThat(tool("--list"))
+                    .contains("slow-0: replicas: 2,1. adding: 2. removing: 1.", "slow-1: replicas: 1,2. adding: 2.");
             List<OngoingReassignment> listed = moves.list().value().orElseThrow();
-            assertThat(listed).startsWith(
-                    new OngoingReassignment(new TopicPartition("slow", 0), List.of(2, 1), List.of(2), List.of(1)),
-                    new OngoingReassignment(new TopicPartition("slow", 1), List.of(1, 2), List.of(2), List.of()));
+            assertThat(listed)
+                    .startsWith(
+                            new OngoingReassignment(
+                                    new TopicPartition("slow", 0), List.of(2, 1), List.of(2), List.of(1)),
+                            new OngoingReassignment(
+                                    new TopicPartition("slow", 1), List.of(1, 2), List.of(2), List.of()));
             assertThat(moves.verify(slow(0, "[2]")).describe()).contains("slow-0", "in progress");
             assertThat(moves.cancel(List.of()).cancelled()).isEmpty();
-            assertThat(moves.cancel(slow(0, "[3]")).describe()).contains("expected a reassignment to [3], found one to [2]");
+            assertThat(moves.cancel(slow(0, "[3]")).describe())
+                    .contains("expected a reassignment to [3], found one to [2]");
             assertThat(moves.cancel(slow(9, "[2]")).describe()).contains("does not exist");
 
             CancellationResult ofList = moves.cancel(listed.subList(0, 1));
@@ -158,26 +163,43 @@ public abstract class KafkaReassignPartitionsCases {
 
             assertThat(ofList.cancelled()).as(ofList.describe()).containsExactly(new TopicPartition("slow", 0));
             assertThat(ofFile.cancelled()).as(ofFile.describe()).containsExactly(new TopicPartition("slow", 1));
-            assertThat(cluster().admin().listPartitionReassignments().reassignments().get()).containsOnlyKeys(new TopicPartition("slow", 2));
+            assertThat(cluster()
+                            .admin()
+                            .listPartitionReassignments()
+                            .reassignments()
+                            .get())
+                    .containsOnlyKeys(new TopicPartition("slow", 2));
             assertThat(slow.isThrottled()).as("the throttle of slow-2").isTrue();
-            assertThat(ofFile.throttles().left()).as("what slow-2 does not need").map(LeftThrottle::keep).containsExactly(Optional.of("2:2"));
+            assertThat(ofFile.throttles().left())
+                    .as("what slow-2 does not need")
+                    .map(LeftThrottle::keep)
+                    .containsExactly(Optional.of("2:2"));
 
             Path last = Files.writeString(directory.resolve("cancel.json"), slowJson(2, "[2]"));
-            assertThat(tool("--cancel", "--preserve-throttles", "--reassignment-json-file", last.toString())).contains("Successfully cancelled");
+            assertThat(tool("--cancel", "--preserve-throttles", "--reassignment-json-file", last.toString()))
+                    .contains("Successfully cancelled");
             awaitReplicas("slow", List.of(1), List.of(1), List.of(1));
             assertThat(moves.cancel(listed).notInProgress()).hasSize(3);
             assertThat(moves.verify(slow(2, "[2]")).describe()).contains("expected replicas [2], found [1]");
-            assertThat(moves.verify(slow(2, "[1],\"log_dirs\":[\"/elsewhere\"]")).describe()).contains("expected log dir /elsewhere");
-            assertThat(moves.verify(slow(2, "[1],\"log_dirs\":[\"" + cluster().node(1).dataDirectory() + "\"]")).isSuccess()).isTrue();
+            assertThat(moves.verify(slow(2, "[1],\"log_dirs\":[\"/elsewhere\"]"))
+                            .describe())
+                    .contains("expected log dir /elsewhere");
+            assertThat(moves.verify(slow(
+                                    2,
+                                    "[1],\"log_dirs\":[\"" + cluster().node(1).dataDirectory() + "\"]"))
+                            .isSuccess())
+                    .isTrue();
         }
     }
 
     private static PartitionAssignment slow(int partition, String replicas) throws IOException {
-        return PartitionAssignment.read(new ByteArrayInputStream(slowJson(partition, replicas).getBytes(StandardCharsets.UTF_8)));
+        return PartitionAssignment.read(
+                new ByteArrayInputStream(slowJson(partition, replicas).getBytes(StandardCharsets.UTF_8)));
     }
 
     private static String slowJson(int partition, String replicas) {
-        return "{\"version\":1,\"partitions\":[{\"topic\":\"slow\",\"partition\":" + partition + ",\"replicas\":" + replicas + "}]}";
+        return "{\"version\":1,\"partitions\":[{\"topic\":\"slow\",\"partition\":" + partition + ",\"replicas\":"
+                + replicas + "}]}";
     }
 
     /** By name: the other tests of this class have topics on the same cluster, and some come after this one. */

@@ -39,11 +39,16 @@ final class SlowMoves implements AutoCloseable {
 
     void start() throws ExecutionException, InterruptedException {
         setRate(AlterConfigOp.OpType.SET);
-        Everywhere.create(admin, new NewTopic("slow", Map.of(0, List.of(1), 1, List.of(1), 2, List.of(1)))
-                .configs(Map.of(REPLICAS, "0:2,1:2,2:2", "min.insync.replicas", "1")));
+        Everywhere.create(
+                admin,
+                new NewTopic("slow", Map.of(0, List.of(1), 1, List.of(1), 2, List.of(1)))
+                        .configs(Map.of(REPLICAS, "0:2,1:2,2:2", "min.insync.replicas", "1")));
         // A throttled follower still fetches 1 MB of each partition in every quota window, 11 s.
-        try (var producer = new KafkaProducer<>(cluster.clientConfig(), new ByteArraySerializer(), new ByteArraySerializer())) {
-            for (var sent : IntStream.range(0, 45).mapToObj(i -> producer.send(new ProducerRecord<>("slow", i % 3, null, new byte[600_000]))).toList()) {
+        try (var producer =
+                new KafkaProducer<>(cluster.clientConfig(), new ByteArraySerializer(), new ByteArraySerializer())) {
+            for (var sent : IntStream.range(0, 45)
+                    .mapToObj(i -> producer.send(new ProducerRecord<>("slow", i % 3, null, new byte[600_000])))
+                    .toList()) {
                 sent.get();
             }
         }
@@ -67,15 +72,28 @@ final class SlowMoves implements AutoCloseable {
 
     @Override
     public void close() {
-        admin.deleteTopics(List.of("slow")).all().toCompletionStage().toCompletableFuture().join();
+        admin.deleteTopics(List.of("slow"))
+                .all()
+                .toCompletionStage()
+                .toCompletableFuture()
+                .join();
         setRate(AlterConfigOp.OpType.DELETE);
-        Everywhere.await(admin, state -> state.topic("slow").isEmpty() && !"1".equals(value(BROKER, RATE))
-                ? List.of()
-                : List.of("the topic or its throttle is still there"));
+        Everywhere.await(
+                admin,
+                state -> state.topic("slow").isEmpty() && !"1".equals(value(BROKER, RATE))
+                        ? List.of()
+                        : List.of("the topic or its throttle is still there"));
     }
 
     private String value(ConfigResource resource, String key) {
-        return admin.describeConfigs(List.of(resource)).all().toCompletionStage().toCompletableFuture().join().values().stream()
+        return admin
+                .describeConfigs(List.of(resource))
+                .all()
+                .toCompletionStage()
+                .toCompletableFuture()
+                .join()
+                .values()
+                .stream()
                 .flatMap(config -> Stream.ofNullable(config.get(key)))
                 .map(entry -> String.valueOf(entry.value()))
                 .collect(Collectors.joining());
@@ -83,6 +101,9 @@ final class SlowMoves implements AutoCloseable {
 
     private void setRate(AlterConfigOp.OpType operation) {
         admin.incrementalAlterConfigs(Map.of(BROKER, List.of(new AlterConfigOp(new ConfigEntry(RATE, "1"), operation))))
-                .all().toCompletionStage().toCompletableFuture().join();
+                .all()
+                .toCompletionStage()
+                .toCompletableFuture()
+                .join();
     }
 }

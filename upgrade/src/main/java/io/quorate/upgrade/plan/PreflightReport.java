@@ -56,6 +56,13 @@ public record PreflightReport(List<PreflightFinding> findings) {
      * @return the JSON
      */
     public String toJson() {
-        return JsonText.lines(JsonObject.of("passed", isPassed()).put("findings", JsonParts.each(findings, finding -> JsonObject.of("check", finding.check().name()).put("severity", finding.severity().name()).put("blocks", finding.blocks()).put("saw", finding.saw()).put("remedy", finding.remedy()).put("override", finding.override()))));
+        return JsonText.lines(
+                JsonObject.of("passed", isPassed()).put("findings", JsonParts.each(findings, finding -> JsonObject.of(
+                                "check", finding.check().name())
+                        .put("severity", finding.severity().name())
+                        .put("blocks", finding.blocks())
+                        .put("saw", finding.saw())
+                        .put("remedy", finding.remedy())
+                        .put("override", finding.override()))));
     }
 }

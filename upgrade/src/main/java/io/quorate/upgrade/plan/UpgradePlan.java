@@ -195,7 +195,11 @@ public final class UpgradePlan {
      * @return the JSON
      */
     public String toJson() {
-        return JsonText.lines(JsonObject.of("clusterId", clusterId()).put("executable", isExecutable()).put("nodes", new TreeSet<>(nodeIds())).put("preflight", JsonWriter.embedded(preflight().toJson())).put("text", describe()));
+        return JsonText.lines(JsonObject.of("clusterId", clusterId())
+                .put("executable", isExecutable())
+                .put("nodes", new TreeSet<>(nodeIds()))
+                .put("preflight", JsonWriter.embedded(preflight().toJson()))
+                .put("text", describe()));
     }
 
     /**

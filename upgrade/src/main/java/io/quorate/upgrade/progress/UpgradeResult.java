@@ -109,7 +109,18 @@ public record UpgradeResult(
      */
     @Override
     public String toJson() {
-        return JsonText.lines(JsonParts.result(isSuccess(), describe()).put("outcome", outcome.name()).put("runId", runId).put("began", began).put("ended", ended).put("reasons", reasons).put("warnings", warnings)
- .put("timings", JsonParts.each(timings, node -> JsonObject.of("nodeId", node.nodeId()).put("roll", node.roll()).put("began", node.began()).put("stop", node.stop()).put("rejoin", node.rejoin()).put("settle", node.settle()))));
+        return JsonText.lines(JsonParts.result(isSuccess(), describe())
+                .put("outcome", outcome.name())
+                .put("runId", runId)
+                .put("began", began)
+                .put("ended", ended)
+                .put("reasons", reasons)
+                .put("warnings", warnings)
+                .put("timings", JsonParts.each(timings, node -> JsonObject.of("nodeId", node.nodeId())
+                        .put("roll", node.roll())
+                        .put("began", node.began())
+                        .put("stop", node.stop())
+                        .put("rejoin", node.rejoin())
+                        .put("settle", node.settle()))));
     }
 }

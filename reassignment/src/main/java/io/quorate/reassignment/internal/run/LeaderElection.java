@@ -36,7 +36,8 @@ public record LeaderElection(ClusterGateway gateway, RunControl control) {
             ClusterState state = gateway.observe(Set.of(Section.TOPICS), topics::contains);
             List<String> missing = RunControl.unseen(state.topics());
             List<TopicPartition> due = PreferredLeaders.due(state, partitions);
-            Map<TopicPartition, KafkaException> errors = PreferredLeaders.electSome(due, gateway::electPreferredLeaders);
+            Map<TopicPartition, KafkaException> errors =
+                    PreferredLeaders.electSome(due, gateway::electPreferredLeaders);
             errors.values().forEach(CallErrors::throwIfFatal);
             for (TopicPartition name : due) {
                 KafkaException error = errors.get(name);

@@ -105,6 +105,10 @@ public record MigrationPlan(MigrationSurvey survey, MigrationRequest request, Pr
      * @return the JSON
      */
     public String toJson() {
-        return JsonText.lines(JsonObject.of("clusterId", clusterId()).put("executable", isExecutable()).put("nodes", new TreeSet<>(brokerIds())).put("preflight", JsonWriter.embedded(preflight().toJson())).put("text", describe()));
+        return JsonText.lines(JsonObject.of("clusterId", clusterId())
+                .put("executable", isExecutable())
+                .put("nodes", new TreeSet<>(brokerIds()))
+                .put("preflight", JsonWriter.embedded(preflight().toJson()))
+                .put("text", describe()));
     }
 }
