@@ -64,6 +64,13 @@ class TopicStartUpTest {
     }
 
     @Test
+    void theJsonOfAResultHasItsReport() {
+        outcomes.add(StepResult.Outcome.DONE);
+
+        assertThat(start().toJson()).contains("\"report\": {", "\"status\": \"done\"");
+    }
+
+    @Test
     void waitsForTheConfigsOfATopicThatOnlySomeBrokersKnowYet() {
         TopicPolicies policies = TopicPolicies.builder()
                 .topic(TopicPolicy.named("orders")

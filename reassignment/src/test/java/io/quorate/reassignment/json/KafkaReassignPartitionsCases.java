@@ -144,15 +144,15 @@ public abstract class KafkaReassignPartitionsCases {
         try (SlowMoves slow = new SlowMoves(cluster())) {
             slow.start();
             assertThat(tool("--list"))
-                    .contains("slow-0: replicas: 2,1. adding: 2. removing: 1.", "slow-1: replicas: 1,2. adding: 2.");
+                    .contains("held-0: replicas: 2,1. adding: 2. removing: 1.", "held-1: replicas: 1,2. adding: 2.");
             List<OngoingReassignment> listed = moves.list().value().orElseThrow();
             assertThat(listed)
                     .startsWith(
                             new OngoingReassignment(
-                                    new TopicPartition("slow", 0), List.of(2, 1), List.of(2), List.of(1)),
+                                    new TopicPartition("held", 0), List.of(2, 1), List.of(2), List.of(1)),
                             new OngoingReassignment(
-                                    new TopicPartition("slow", 1), List.of(1, 2), List.of(2), List.of()));
-            assertThat(moves.verify(slow(0, "[2]")).describe()).contains("slow-0", "in progress");
+                                    new TopicPartition("held", 1), List.of(1, 2), List.of(2), List.of()));
+            assertThat(moves.verify(slow(0, "[2]")).describe()).contains("held-0", "in progress");
             assertThat(moves.cancel(List.of()).cancelled()).isEmpty();
             assertThat(moves.cancel(slow(0, "[3]")).describe())
                     .contains("expected a reassignment to [3], found one to [2]");
@@ -161,24 +161,24 @@ public abstract class KafkaReassignPartitionsCases {
             CancellationResult ofList = moves.cancel(listed.subList(0, 1));
             CancellationResult ofFile = moves.cancel(slow(1, "[1,2]"));
 
-            assertThat(ofList.cancelled()).as(ofList.describe()).containsExactly(new TopicPartition("slow", 0));
-            assertThat(ofFile.cancelled()).as(ofFile.describe()).containsExactly(new TopicPartition("slow", 1));
+            assertThat(ofList.cancelled()).as(ofList.describe()).containsExactly(new TopicPartition("held", 0));
+            assertThat(ofFile.cancelled()).as(ofFile.describe()).containsExactly(new TopicPartition("held", 1));
             assertThat(cluster()
                             .admin()
                             .listPartitionReassignments()
                             .reassignments()
                             .get())
-                    .containsOnlyKeys(new TopicPartition("slow", 2));
-            assertThat(slow.isThrottled()).as("the throttle of slow-2").isTrue();
+                    .containsOnlyKeys(new TopicPartition("held", 2));
+            assertThat(slow.isThrottled()).as("the throttle of held-2").isTrue();
             assertThat(ofFile.throttles().left())
-                    .as("what slow-2 does not need")
+                    .as("what held-2 does not need")
                     .map(LeftThrottle::keep)
                     .containsExactly(Optional.of("2:2"));
 
             Path last = Files.writeString(directory.resolve("cancel.json"), slowJson(2, "[2]"));
             assertThat(tool("--cancel", "--preserve-throttles", "--reassignment-json-file", last.toString()))
                     .contains("Successfully cancelled");
-            awaitReplicas("slow", List.of(1), List.of(1), List.of(1));
+            awaitReplicas("held", List.of(1), List.of(1), List.of(1));
             assertThat(moves.cancel(listed).notInProgress()).hasSize(3);
             assertThat(moves.verify(slow(2, "[2]")).describe()).contains("expected replicas [2], found [1]");
             assertThat(moves.verify(slow(2, "[1],\"log_dirs\":[\"/elsewhere\"]"))
@@ -198,7 +198,7 @@ public abstract class KafkaReassignPartitionsCases {
     }
 
     private static String slowJson(int partition, String replicas) {
-        return "{\"version\":1,\"partitions\":[{\"topic\":\"slow\",\"partition\":" + partition + ",\"replicas\":"
+        return "{\"version\":1,\"partitions\":[{\"topic\":\"held\",\"partition\":" + partition + ",\"replicas\":"
                 + replicas + "}]}";
     }
 

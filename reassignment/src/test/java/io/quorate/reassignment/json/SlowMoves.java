@@ -22,9 +22,9 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
-/** Somebody else's three reassignments of topic {@code slow} from broker 1 to broker 2, which a throttle holds up for minutes. */
+/** Somebody else's three reassignments of topic {@code held} from broker 1 to broker 2, which a throttle holds up for minutes. */
 final class SlowMoves implements AutoCloseable {
-    private static final ConfigResource TOPIC = new ConfigResource(ConfigResource.Type.TOPIC, "slow");
+    private static final ConfigResource TOPIC = new ConfigResource(ConfigResource.Type.TOPIC, "held");
     private static final ConfigResource BROKER = new ConfigResource(ConfigResource.Type.BROKER, "2");
     private static final String RATE = "follower.replication.throttled.rate";
     private static final String REPLICAS = "follower.replication.throttled.replicas";
@@ -41,25 +41,25 @@ final class SlowMoves implements AutoCloseable {
         setRate(AlterConfigOp.OpType.SET);
         Everywhere.create(
                 admin,
-                new NewTopic("slow", Map.of(0, List.of(1), 1, List.of(1), 2, List.of(1)))
+                new NewTopic("held", Map.of(0, List.of(1), 1, List.of(1), 2, List.of(1)))
                         .configs(Map.of(REPLICAS, "0:2,1:2,2:2", "min.insync.replicas", "1")));
         // A throttled follower still fetches 1 MB of each partition in every quota window, 11 s.
         try (var producer =
                 new KafkaProducer<>(cluster.clientConfig(), new ByteArraySerializer(), new ByteArraySerializer())) {
             for (var sent : IntStream.range(0, 45)
-                    .mapToObj(i -> producer.send(new ProducerRecord<>("slow", i % 3, null, new byte[600_000])))
+                    .mapToObj(i -> producer.send(new ProducerRecord<>("held", i % 3, null, new byte[600_000])))
                     .toList()) {
                 sent.get();
             }
         }
         Everywhere.await(admin, state -> isThrottled() ? List.of() : List.of("no throttle yet"));
         admin.alterPartitionReassignments(Map.of(
-                        new TopicPartition("slow", 0), Optional.of(new NewPartitionReassignment(List.of(2))),
-                        new TopicPartition("slow", 1), Optional.of(new NewPartitionReassignment(List.of(1, 2))),
-                        new TopicPartition("slow", 2), Optional.of(new NewPartitionReassignment(List.of(2)))))
+                        new TopicPartition("held", 0), Optional.of(new NewPartitionReassignment(List.of(2))),
+                        new TopicPartition("held", 1), Optional.of(new NewPartitionReassignment(List.of(1, 2))),
+                        new TopicPartition("held", 2), Optional.of(new NewPartitionReassignment(List.of(2)))))
                 .all()
                 .get();
-        Everywhere.await(admin, state -> state.topic("slow").stream()
+        Everywhere.await(admin, state -> state.topic("held").stream()
                 .flatMap(topic -> topic.partitions().stream())
                 .filter(partition -> !partition.replicas().contains(2))
                 .map(Partition::toString)
@@ -72,7 +72,7 @@ final class SlowMoves implements AutoCloseable {
 
     @Override
     public void close() {
-        admin.deleteTopics(List.of("slow"))
+        admin.deleteTopics(List.of("held"))
                 .all()
                 .toCompletionStage()
                 .toCompletableFuture()
@@ -80,7 +80,7 @@ final class SlowMoves implements AutoCloseable {
         setRate(AlterConfigOp.OpType.DELETE);
         Everywhere.await(
                 admin,
-                state -> state.topic("slow").isEmpty() && !"1".equals(value(BROKER, RATE))
+                state -> state.topic("held").isEmpty() && !"1".equals(value(BROKER, RATE))
                         ? List.of()
                         : List.of("the topic or its throttle is still there"));
     }
