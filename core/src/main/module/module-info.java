@@ -50,6 +50,7 @@ module io.quorate.core {
     exports io.quorate.observe;
     exports io.quorate.policy;
     exports io.quorate.policy.apply;
+    exports io.quorate.records;
     exports io.quorate.result;
     exports io.quorate.time;
     exports io.quorate.topic;

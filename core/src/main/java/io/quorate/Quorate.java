@@ -18,13 +18,18 @@ import io.quorate.observe.ClusterObservationException;
 import io.quorate.observe.ClusterObserver;
 import io.quorate.observe.TieredStorage;
 import io.quorate.policy.apply.PolicyReconciler;
+import io.quorate.records.Records;
 import io.quorate.time.Time;
 import io.quorate.topic.apply.TopicOperations;
 import io.quorate.topic.apply.TopicReconciler;
 import io.quorate.topology.ClusterTopology;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Properties;
 import org.apache.kafka.clients.admin.Admin;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The place to start: one cluster, and what you can do with it.
@@ -46,36 +51,88 @@ import org.apache.kafka.clients.admin.Admin;
  * quorate-reassignment} and to {@code Upgrades.of(quorate, ...)} from {@code quorate-upgrade}. To watch the health of a cluster
  * all the time, start a {@link io.quorate.health.monitor.HealthMonitor}, which has a client of its own.
  *
- * <p>Thread-safe. The caller owns {@code Admin} and closes it.
+ * <p>Thread-safe. Close one from {@code connect}, which owns its clients. With {@link #using}, the caller owns {@code Admin} and closes it.
  */
-public final class Quorate {
+public final class Quorate implements AutoCloseable {
+    static final Duration CALL_TIMEOUT = Duration.ofSeconds(10);
+
     private final Admin admin;
+    private final @Nullable Records records;
     private final Duration callTimeout;
     private final Time time;
     private final boolean assumeVisible;
+    private volatile boolean closed;
 
-    private Quorate(Builder builder) {
+    /** With the settings of its {@code Admin}, it owns that. */
+    Quorate(Builder builder, @Nullable Map<String, ?> settings) {
         this.admin = builder.admin;
         this.callTimeout = builder.callTimeout;
+        this.records = settings == null ? null : Records.using(admin, settings, callTimeout, () -> closed);
         this.time = builder.time;
         this.assumeVisible = builder.assumeVisible;
     }
 
     /**
-     * Returns the entry to a cluster, with default settings.
+     * {@return the entry to a cluster without security settings, as from {@link #connect(Map)}}
+     * @param bootstrapServers {@code HOST:PORT}, or several with commas between them
+     */
+    public static Quorate connect(String bootstrapServers) {
+        return connector().connect(bootstrapServers);
+    }
+
+    /**
+     * Creates clients of a cluster. Does not wait for it: a cluster that is down, or a wrong password, shows in the first call.
+     * Settings for an application's group, transactions, acknowledgements, serializers and interceptors are ignored.
      *
+     * @param settings of Kafka's clients, with {@code bootstrap.servers}
+     * @return the entry; close it
+     * @throws IllegalArgumentException if there is no address, or Kafka's client refuses a setting
+     */
+    public static Quorate connect(Map<String, ?> settings) {
+        return connector().connect(settings);
+    }
+
+    /**
+     * {@return the entry, as from {@link #connect(Map)}}
+     * @param settings of Kafka's clients, with {@code bootstrap.servers}
+     */
+    public static Quorate connect(Properties settings) {
+        return connector().connect(settings);
+    }
+
+    /**
+     * {@return the entry, as from {@link #connect(Map)}; a file that cannot be read is an {@code UncheckedIOException}}
+     * @param commandConfig the file that Kafka's tools take as {@code --command-config}, with {@code bootstrap.servers}
+     */
+    public static Quorate connect(Path commandConfig) {
+        return connector().connect(commandConfig);
+    }
+
+    /**
+     * {@return the entry, as Kafka's tools connect with {@code --bootstrap-server} and {@code --command-config}}
+     * @param bootstrapServers the address, which wins over one in the file
+     * @param commandConfig properties
+     */
+    public static Quorate connect(String bootstrapServers, Path commandConfig) {
+        return connector().connect(bootstrapServers, commandConfig);
+    }
+
+    /** {@return what connects with another call timeout or clock} */
+    public static QuorateConnector connector() {
+        return new QuorateConnector();
+    }
+
+    /**
+     * {@return the entry to a cluster, with default settings}
      * @param admin a client of the cluster; you close it when you are done
-     * @return the entry
      */
     public static Quorate using(Admin admin) {
         return builder(admin).build();
     }
 
     /**
-     * Returns a builder, to set time-outs or the clock.
-     *
+     * {@return a builder, to set time-outs or the clock}
      * @param admin a client of the cluster; you close it when you are done
-     * @return the builder
      */
     public static Builder builder(Admin admin) {
         return new Builder(admin);
@@ -186,6 +243,24 @@ public final class Quorate {
         return TopicOperations.using(admin, callTimeout);
     }
 
+    /** {@return what reads, sends and copies records; throws an {@code IllegalStateException} unless this is from {@code connect}} */
+    public Records records() {
+        if (records == null) {
+            throw new IllegalStateException("Records need a consumer or producer, and an Admin does not reveal its"
+                    + " settings. Use Quorate.connect(...) instead of Quorate.using(admin).");
+        }
+        return records;
+    }
+
+    /** Closes the clients that {@code connect} created, and ends running reads of records. Does nothing after {@link #using}. */
+    @Override
+    public void close() {
+        if (records != null) {
+            closed = true;
+            admin.close(callTimeout);
+        }
+    }
+
     /** {@return what reads consumer groups: members, offsets, lag} */
     public ConsumerGroups groups() {
         return ConsumerGroups.builder(admin).callTimeout(callTimeout).build();
@@ -237,7 +312,7 @@ public final class Quorate {
     /** Builds a {@link Quorate}. Not thread-safe. */
     public static final class Builder {
         private final Admin admin;
-        private Duration callTimeout = Duration.ofSeconds(10);
+        private Duration callTimeout = CALL_TIMEOUT;
         private Time time = Time.system();
         private boolean assumeVisible;
 
@@ -282,7 +357,7 @@ public final class Quorate {
 
         /** {@return the entry} */
         public Quorate build() {
-            return new Quorate(this);
+            return new Quorate(this, null);
         }
     }
 }

@@ -17,7 +17,14 @@ public final class AdminClients {
 
     /** A client that gives up on a frozen broker early enough to try another within the same call. */
     public static Admin create(Map<String, ?> configs, Duration callTimeout) {
-        return new Owned(withTimeouts(configs, callTimeout));
+        return create(configs, callTimeout, Map.of());
+    }
+
+    /** The same with timeouts that the user has stated, which win. */
+    static Admin create(Map<String, ?> configs, Duration callTimeout, Map<String, ?> stated) {
+        Map<String, Object> own = withTimeouts(configs, callTimeout);
+        own.putAll(stated);
+        return new Owned(own);
     }
 
     public static Map<String, Object> withTimeouts(Map<String, ?> configs, Duration callTimeout) {

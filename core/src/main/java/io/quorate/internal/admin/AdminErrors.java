@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Function;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.AuthenticationException;
@@ -180,6 +181,12 @@ public final class AdminErrors {
         return unsupported
                 ? new UnsupportedVersionException("the cluster does not report these configs: " + reason(error), error)
                 : error;
+    }
+
+    /** Adds the missing ACL to an error of a consumer or producer. */
+    public static KafkaException withMissingTopicAcl(KafkaException thrown, AclOperation operation, String topic) {
+        return withMissingAcl(
+                thrown, List.of(RequiredAcl.topic(operation, topic), RequiredAcl.cluster(AclOperation.IDEMPOTENT_WRITE)));
     }
 
     /** Kafka's authorization errors do not name the operation. Adds it, and keeps the error's type. */

@@ -3,15 +3,18 @@ package io.quorate.examples.connection;
 
 import io.quorate.client.AdminPreset;
 import io.quorate.client.ClientConfig;
+import io.quorate.internal.DataFile;
 import io.quorate.internal.TextFile;
 import io.quorate.internal.admin.AdminClients;
+import io.quorate.internal.admin.ClientSettings;
 import java.io.IOException;
-import java.io.StringReader;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Properties;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.KafkaException;
 import org.jspecify.annotations.Nullable;
@@ -23,11 +26,12 @@ import picocli.CommandLine.Spec;
 /** Options that say which cluster. What is wrong with them is a {@link ParameterException}. */
 public final class Connection {
     private static final String CLIENT_ID = "quorate-examples";
+    private static final String API_TIMEOUT = "default.api.timeout.ms";
 
     @Spec(Spec.Target.MIXEE)
     private @Nullable CommandSpec spec;
 
-    @Option(names = "--bootstrap-servers", paramLabel = "HOST:PORT,...", description = "the cluster")
+    @Option(names = {"--bootstrap-server", "--bootstrap-servers"}, paramLabel = "HOST:PORT,...", description = "the cluster")
     private @Nullable String bootstrapServers;
 
     @Option(
@@ -35,6 +39,8 @@ public final class Connection {
             paramLabel = "FILE",
             description = "properties of the Admin client, security settings for example")
     private @Nullable Path commandConfig;
+
+    private @Nullable Map<String, String> file;
 
     /** Made by picocli. */
     public Connection() {}
@@ -46,10 +52,10 @@ public final class Connection {
      * @throws ParameterException if there are properties for a client, and no cluster
      */
     public boolean isGiven() {
-        if (bootstrapServers == null && commandConfig != null) {
-            throw bad("--command-config goes with --bootstrap-servers");
+        if (bootstrapServers == null && commandConfig != null && !file().containsKey(ClientSettings.BOOTSTRAP)) {
+            throw bad("--command-config goes with --bootstrap-servers, unless the file has bootstrap.servers");
         }
-        return bootstrapServers != null;
+        return bootstrapServers != null || commandConfig != null;
     }
 
     /**
@@ -80,29 +86,48 @@ public final class Connection {
     }
 
     private String servers() {
-        if (bootstrapServers == null) {
+        String servers = bootstrapServers == null ? file().get(ClientSettings.BOOTSTRAP) : bootstrapServers;
+        if (servers == null || servers.isBlank()) {
             throw bad("Missing option: --bootstrap-servers");
         }
-        return bootstrapServers;
+        return servers;
     }
 
     private Map<String, Object> settings(ClientConfig.Builder preset) {
         Map<String, Object> settings = new HashMap<>(preset.build().asMap());
         // Half of the default call timeout, so that a call can try another broker if the first one hangs.
         settings.put("request.timeout.ms", "5000");
-        if (commandConfig != null) {
-            Properties properties = new Properties();
+        if (commandConfig == null) {
+            return settings;
+        }
+        Duration usual = Duration.ofMillis(Long.parseLong(String.valueOf(settings.get(API_TIMEOUT))));
+        // The client refuses timeouts that do not fit together, so ours give way to those of the file.
+        settings.keySet().removeAll(List.of(API_TIMEOUT, "request.timeout.ms", "metadata.recovery.rebootstrap.trigger.ms"));
+        settings.putAll(file());
+        settings.put(ClientSettings.BOOTSTRAP, servers());
+        try {
+            ClientSettings stated = new ClientSettings(settings);
+            Duration timeout = stated.callTimeout(usual);
+            Map<String, Object> fitting = stated.forAdmin(Collections.min(List.of(timeout, Duration.ofSeconds(10))));
+            fitting.merge(API_TIMEOUT, (int) timeout.toMillis(), (one, other) -> Math.max((int) one, (int) other));
+            return fitting;
+        } catch (IllegalArgumentException e) {
+            throw bad("--command-config " + commandConfig + ": " + e.getMessage());
+        }
+    }
+
+    /** Reads the file once, because it may be a pipe. */
+    private Map<String, String> file() {
+        if (file == null) {
             try {
-                properties.load(new StringReader(TextFile.readProperties(commandConfig)));
+                file = commandConfig == null ? Map.of() : DataFile.parse(TextFile.readProperties(commandConfig));
             } catch (IOException e) {
                 throw bad("--command-config " + commandConfig + " was not read: " + TextFile.why(e));
             } catch (IllegalArgumentException e) {
                 throw bad("--command-config " + commandConfig + " was not read: " + e.getMessage());
             }
-            properties.stringPropertyNames().forEach(key -> settings.put(key, properties.getProperty(key)));
-            settings.put("bootstrap.servers", servers());
         }
-        return settings;
+        return file;
     }
 
     private Admin open(Map<String, Object> settings) {

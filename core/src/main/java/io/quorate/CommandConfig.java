@@ -1,0 +1,59 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate;
+
+import io.quorate.client.ClientConfigFile;
+import io.quorate.internal.DataFile;
+import io.quorate.internal.TextFile;
+import io.quorate.internal.admin.ClientSettings;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Properties;
+import org.apache.kafka.clients.admin.AdminClientConfig;
+
+/** Reads a file as Kafka's tools read {@code --command-config}: as properties, whatever its name and its keys. */
+final class CommandConfig {
+    private CommandConfig() {}
+
+    static Map<String, Object> read(Path file) {
+        Map<String, Object> settings;
+        try {
+            settings = new HashMap<>(DataFile.parse(TextFile.readProperties(file)));
+        } catch (IOException e) {
+            throw new UncheckedIOException("Did not read " + file + ": " + TextFile.why(e), e);
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException("Did not read " + file + ": " + e.getMessage(), e);
+        }
+        if (Collections.disjoint(settings.keySet(), AdminClientConfig.configNames()) && isOfAnApplication(file)) {
+            // Its security settings would be ignored, and its placeholders have defaults that may name another cluster.
+            throw new IllegalArgumentException("Did not connect: " + file
+                    + " configures an application, not Kafka's tools. Read it with ClientConfigFile,"
+                    + " and pass the settings of one of its clients to Quorate.connect.");
+        }
+        return settings;
+    }
+
+    private static boolean isOfAnApplication(Path file) {
+        try {
+            // A pipe can be read only once.
+            return Files.isRegularFile(file)
+                    && ClientConfigFile.read(file).clients().stream()
+                            .anyMatch(client -> client.config().containsKey(ClientSettings.BOOTSTRAP)
+                                    || client.config().containsKey("security.protocol"));
+        } catch (IllegalArgumentException e) {
+            return false; // Kafka's tools accept an empty file, and one with unknown keys
+        }
+    }
+
+    /** With the defaults of the properties, and with values that are not strings. */
+    static Map<String, Object> of(Properties properties) {
+        Map<String, Object> settings = new HashMap<>();
+        properties.stringPropertyNames().forEach(key -> settings.put(key, properties.getProperty(key)));
+        properties.forEach((key, value) -> settings.put(key.toString(), value));
+        return settings;
+    }
+}

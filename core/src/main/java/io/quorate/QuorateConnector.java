@@ -1,0 +1,127 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate;
+
+import static java.util.Objects.requireNonNull;
+
+import io.quorate.internal.Durations;
+import io.quorate.internal.admin.ClientSettings;
+import io.quorate.time.Time;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Properties;
+import org.apache.kafka.clients.admin.Admin;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Connects with the settings of {@link Quorate.Builder}. Not thread-safe.
+ *
+ * <pre>{@code
+ * Quorate.connector().callTimeout(Duration.ofSeconds(30)).connect("kafka-1:9093", Path.of("client.properties"))
+ * }</pre>
+ */
+public final class QuorateConnector {
+    private @Nullable Duration callTimeout;
+    private Time time = Time.system();
+    private boolean assumeVisible;
+
+    QuorateConnector() {}
+
+    /**
+     * Sets how long a single call to the cluster may take. If not set: the settings' {@code default.api.timeout.ms}; without that, 10 s
+     * or twice their {@code request.timeout.ms}, whichever is longer.
+     *
+     * @param timeout more than zero
+     * @return this connector
+     * @throws IllegalArgumentException if it is not more than zero
+     */
+    public QuorateConnector callTimeout(Duration timeout) {
+        this.callTimeout = Durations.positive("callTimeout", timeout);
+        return this;
+    }
+
+    /**
+     * Sets the clock, for tests. If not set, {@link Time#system()}.
+     *
+     * @param clock the clock
+     * @return this connector
+     */
+    public QuorateConnector time(Time clock) {
+        this.time = requireNonNull(clock, "clock");
+        return this;
+    }
+
+    /**
+     * Acknowledges what {@link Quorate.Builder#assumeAllTopicsVisible()} does.
+     *
+     * @return this connector
+     */
+    public QuorateConnector assumeAllTopicsVisible() {
+        this.assumeVisible = true;
+        return this;
+    }
+
+    /**
+     * Connects as {@link Quorate#connect(String)} does.
+     *
+     * @param bootstrapServers {@code HOST:PORT}, or several with commas between them
+     * @return the entry; close it
+     */
+    public Quorate connect(String bootstrapServers) {
+        return connect(Map.of(ClientSettings.BOOTSTRAP, requireNonNull(bootstrapServers, "bootstrapServers")));
+    }
+
+    /**
+     * Connects as {@link Quorate#connect(Map)} does.
+     *
+     * @param settings of Kafka's clients, with {@code bootstrap.servers}
+     * @return the entry; close it
+     */
+    public Quorate connect(Map<String, ?> settings) {
+        ClientSettings clients = new ClientSettings(settings);
+        Duration timeout = callTimeout == null ? clients.callTimeout(Quorate.CALL_TIMEOUT) : callTimeout;
+        Admin admin = clients.admin(timeout);
+        try {
+            Quorate.Builder builder =
+                    Quorate.builder(admin).callTimeout(timeout).time(time);
+            return new Quorate(assumeVisible ? builder.assumeAllTopicsVisible() : builder, settings);
+        } catch (RuntimeException e) {
+            admin.close(Duration.ZERO);
+            throw e;
+        }
+    }
+
+    /**
+     * Connects as {@link Quorate#connect(Properties)} does.
+     *
+     * @param settings of Kafka's clients, with {@code bootstrap.servers}
+     * @return the entry; close it
+     */
+    public Quorate connect(Properties settings) {
+        return connect(CommandConfig.of(settings));
+    }
+
+    /**
+     * Connects as {@link Quorate#connect(Path)} does.
+     *
+     * @param commandConfig properties, with {@code bootstrap.servers}
+     * @return the entry; close it
+     */
+    public Quorate connect(Path commandConfig) {
+        return connect(CommandConfig.read(commandConfig));
+    }
+
+    /**
+     * Connects as {@link Quorate#connect(String, Path)} does.
+     *
+     * @param bootstrapServers the address, which wins over one in the file
+     * @param commandConfig properties
+     * @return the entry; close it
+     */
+    public Quorate connect(String bootstrapServers, Path commandConfig) {
+        Map<String, Object> settings = new HashMap<>(CommandConfig.read(commandConfig));
+        settings.put(ClientSettings.BOOTSTRAP, requireNonNull(bootstrapServers, "bootstrapServers"));
+        return connect(settings);
+    }
+}

@@ -1,0 +1,187 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.internal.admin;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.config.AbstractConfig;
+import org.apache.kafka.common.config.ConfigDef;
+
+/**
+ * The settings that a user gave for all clients, and what each kind of client gets of them. The same file often serves applications
+ * too, so settings that would make a reader join a group or a writer lose records are replaced. Immutable.
+ */
+public final class ClientSettings {
+    /** The key of the address. */
+    public static final String BOOTSTRAP = "bootstrap.servers";
+
+    private static final String REQUEST = "request.timeout.ms";
+    private static final String API = "default.api.timeout.ms";
+    private static final String DELIVERY = "delivery.timeout.ms";
+    private static final String LINGER = "linger.ms";
+    private static final String IDEMPOTENCE = "enable.idempotence";
+    private static final String IN_FLIGHT = "max.in.flight.requests.per.connection";
+    private static final String REBOOTSTRAP = "metadata.recovery.rebootstrap.trigger.ms";
+    private static final List<String> OF_APPLICATIONS = List.of(
+            "group.",
+            "transaction.",
+            "transactional.id",
+            "interceptor.classes",
+            "partition.assignment.strategy",
+            "key.serializer",
+            "value.serializer",
+            "key.deserializer",
+            "value.deserializer",
+            "bootstrap.controllers");
+
+    private final Map<String, Object> given = new HashMap<>();
+
+    /** With the variables of config providers filled in. Clients get them as given, so that they read a rotated secret anew. */
+    private final Map<String, Object> resolved;
+
+    /** Throws an {@code IllegalArgumentException} if the settings have no address, or a config provider fails. */
+    public ClientSettings(Map<String, ?> settings) {
+        settings.forEach((key, value) -> {
+            if (value != null && OF_APPLICATIONS.stream().noneMatch(key::startsWith)) {
+                given.put(key, value);
+            }
+        });
+        resolved = create(() -> new AbstractConfig(new ConfigDef(), given, false).originals());
+        Object address = resolved.getOrDefault(BOOTSTRAP, "");
+        if (address.toString().isBlank() || (address instanceof Collection<?> list && list.isEmpty())) {
+            throw new IllegalArgumentException(
+                    "Did not connect: " + BOOTSTRAP + " is not set. Give the address of a broker as HOST:PORT.");
+        }
+    }
+
+    /** The call timeout that the settings ask for: their API timeout, or enough for two requests. */
+    public Duration callTimeout(Duration usual) {
+        return Duration.ofMillis(millis(API)
+                .orElse(Math.max(usual.toMillis(), Math.min(Integer.MAX_VALUE, 2 * millis(REQUEST).orElse(0L)))));
+    }
+
+    /** How long a read or write may make no progress: enough for a broker to be fenced and its leaders to move. */
+    public static Duration patience(Duration callTimeout) {
+        return Duration.ofMillis(Math.min(Integer.MAX_VALUE, 3 * capped(callTimeout)));
+    }
+
+    /** Creates the Admin, which the caller closes. */
+    public Admin admin(Duration callTimeout) {
+        return create(() -> AdminClients.create(given, Duration.ofMillis(capped(callTimeout)), stated(callTimeout)));
+    }
+
+    /** The settings with timeouts that fit together: those that are stated, and otherwise those of a call timeout. */
+    public Map<String, Object> forAdmin(Duration callTimeout) {
+        Map<String, Object> own = AdminClients.withTimeouts(given, callTimeout);
+        own.putAll(stated(callTimeout));
+        return own;
+    }
+
+    private Map<String, Object> stated(Duration callTimeout) {
+        long request = millis(REQUEST).orElse(Math.max(1, capped(callTimeout) / 2));
+        // The client refuses an API timeout below the request timeout. Each call brings its own anyway.
+        return withRequestTimeout(Map.of(API, (int) Math.max(request, capped(callTimeout))), request);
+    }
+
+    /** For a consumer of bytes that has no group, creates no topic and never moves its position by itself. */
+    public Map<String, Object> forConsumer(Duration callTimeout, IsolationLevel isolation, Duration fetchWait) {
+        Map<String, Object> own = withRequestTimeout(given, millis(REQUEST).orElse(capped(callTimeout)));
+        own.put("enable.auto.commit", false);
+        own.put("allow.auto.create.topics", false);
+        own.put("auto.offset.reset", "none");
+        own.put("isolation.level", isolation.name().toLowerCase(Locale.ROOT));
+        own.put("fetch.min.bytes", 1);
+        own.put("fetch.max.wait.ms", (int) fetchWait.toMillis());
+        // For each broker. Kafka's 50 MB would fill a small heap; a larger batch is still returned.
+        own.putIfAbsent("fetch.max.bytes", 4 << 20);
+        return own;
+    }
+
+    /** For a producer of bytes whose acknowledgement means that all in-sync replicas have the record. */
+    public Map<String, Object> forProducer(Duration callTimeout) {
+        long linger = 5;
+        long patience = patience(callTimeout).toMillis();
+        long request = millis(REQUEST)
+                .orElse(Math.min(
+                        capped(callTimeout), Math.max(1, millis(DELIVERY).orElse(patience) - linger)));
+        long delivery = Math.max(millis(DELIVERY).orElse(patience), request + linger);
+        Map<String, Object> own = withRequestTimeout(given, request);
+        own.put(DELIVERY, (int) Math.min(Integer.MAX_VALUE, delivery));
+        own.put(LINGER, (int) linger);
+        own.putIfAbsent("max.block.ms", patience);
+        own.put("acks", "all");
+        own.remove("retries");
+        // Some services, and principals without IDEMPOTENT_WRITE before Kafka 2.8, cannot write idempotently.
+        boolean idempotent =
+                !String.valueOf(resolved.get(IDEMPOTENCE)).strip().equalsIgnoreCase("false");
+        own.put(IDEMPOTENCE, idempotent);
+        own.put(IN_FLIGHT, idempotent ? 5 : 1);
+        // The topic's max.message.bytes decides what is too large, so that what could be read can be copied.
+        own.putIfAbsent("max.request.size", 16 << 20);
+        own.putIfAbsent("buffer.memory", 16L << 20);
+        return own;
+    }
+
+    private Map<String, Object> withRequestTimeout(Map<String, ?> settings, long millis) {
+        Map<String, Object> own = new HashMap<>(settings);
+        own.put(REQUEST, (int) millis);
+        own = AdminClients.leavingFrozenBrokers(own);
+        if (given.containsKey(REBOOTSTRAP)) {
+            own.put(REBOOTSTRAP, given.get(REBOOTSTRAP));
+        }
+        return own;
+    }
+
+    private static long capped(Duration timeout) {
+        return timeout.compareTo(Duration.ofMillis(Integer.MAX_VALUE)) > 0
+                ? Integer.MAX_VALUE
+                : Math.max(1, timeout.toMillis());
+    }
+
+    private Optional<Long> millis(String key) {
+        Object value = resolved.get(key);
+        if (value == null) {
+            return Optional.empty();
+        }
+        String text = value.toString().strip();
+        long millis = text.matches("\\+?\\d{1,10}") ? Long.parseLong(text) : -1;
+        if (millis < 0 || millis > Integer.MAX_VALUE) {
+            throw new IllegalArgumentException(
+                    "Did not connect: expected a number of milliseconds for " + key + ", found '" + text + "'.");
+        }
+        return millis == 0 ? Optional.empty() : Optional.of(millis);
+    }
+
+    /** Creates a client. Kafka reports a bad setting as "Failed to construct", with the reason among the causes. */
+    public static <T> T create(Supplier<T> client) {
+        try {
+            return client.get();
+        } catch (KafkaException | IllegalArgumentException e) {
+            List<String> reasons = new ArrayList<>();
+            for (Throwable cause = e; cause != null; cause = cause.getCause()) {
+                if (Stream.of(cause.getStackTrace())
+                        .anyMatch(frame -> frame.getClassName().endsWith(".JaasConfig"))) {
+                    throw invalidJaas();
+                }
+                reasons.add(String.valueOf(cause.getMessage()));
+            }
+            throw new IllegalArgumentException("Did not connect: " + String.join(": ", reasons), e);
+        }
+    }
+
+    /** Without the cause: Kafka's parser quotes the word at which it stopped, which may be part of the password. */
+    private static IllegalArgumentException invalidJaas() {
+        return new IllegalArgumentException("Did not connect: sasl.jaas.config is not valid."
+                + " Expected: LoginModuleClass required name=\"value\" ...;");
+    }
+}

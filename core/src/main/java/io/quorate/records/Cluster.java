@@ -1,0 +1,73 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.records;
+
+import io.quorate.cluster.Gap;
+import io.quorate.cluster.Partition;
+import io.quorate.cluster.Topic;
+import io.quorate.internal.admin.AdminCalls;
+import io.quorate.internal.admin.AdminErrors;
+import io.quorate.internal.admin.ClientSettings;
+import io.quorate.internal.admin.Reply;
+import io.quorate.internal.poll.Poller;
+import io.quorate.time.Time;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.BooleanSupplier;
+import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.TopicPartitionInfo;
+import org.apache.kafka.common.Uuid;
+
+/** The cluster as readers and writers need it. Thread-safe. */
+record Cluster(AdminCalls calls, ClientSettings settings, BooleanSupplier closed) {
+    /** Brokers learn of a new topic a moment after its creation has returned. */
+    private static final Duration NEW_TOPIC = Duration.ofSeconds(1);
+
+    Duration patience() {
+        return ClientSettings.patience(calls.callTimeout());
+    }
+
+    void requireOpen() {
+        if (closed.getAsBoolean()) {
+            throw new IllegalStateException("Cannot read or write records: this Quorate has been closed.");
+        }
+    }
+
+    /** Asks through Admin, because a consumer or producer that asks may create the topic. */
+    Reply<Topic> topic(String name) {
+        return Poller.every(Duration.ofMillis(100), Time.system())
+                .timeout(NEW_TOPIC)
+                .until(
+                        "topic " + name,
+                        () -> calls.topics()
+                                .describe(List.of(name), Cluster::leaders)
+                                .only(),
+                        reply -> reply.error().filter(Cluster::isMissing).isEmpty())
+                .last();
+    }
+
+    static boolean isMissing(KafkaException error) {
+        return AdminErrors.classify(error) == AdminErrors.Kind.NOT_FOUND;
+    }
+
+    static Gap gap(String topic, KafkaException error) {
+        return isMissing(error)
+                ? new Gap(Gap.topicSubject(topic), Gap.Kind.VANISHED, "it does not exist; check the name and the cluster")
+                : AdminErrors.gap(Gap.topicSubject(topic), error);
+    }
+
+    private static Topic leaders(TopicDescription description) {
+        Topic.Builder topic = Topic.builder(description.name())
+                .id(Objects.requireNonNullElse(description.topicId(), Uuid.ZERO_UUID));
+        for (TopicPartitionInfo info : description.partitions()) {
+            Node leader = info.leader();
+            topic.partition(Partition.builder(info.partition())
+                    .leader(leader == null || leader.isEmpty() ? Partition.NO_LEADER : leader.id())
+                    .isr(info.isr().stream().map(Node::id).toList())
+                    .build());
+        }
+        return (description.isInternal() ? topic.internal() : topic).build();
+    }
+}

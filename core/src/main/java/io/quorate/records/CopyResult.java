@@ -1,0 +1,75 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.records;
+
+import io.quorate.cluster.Gap;
+import io.quorate.result.OperationResult;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.stream.Stream;
+
+/** How far a copy came. Immutable. */
+public final class CopyResult implements OperationResult {
+    private final String topic;
+    private final ReadResult<?, ?> read;
+    private final long copied;
+    private final long unknown;
+    private final List<Gap> failures;
+
+    CopyResult(String topic, ReadResult<?, ?> read, long copied, long unknown, List<Gap> failures) {
+        this.topic = topic;
+        this.read = read;
+        this.copied = copied;
+        this.unknown = unknown;
+        this.failures = List.copyOf(failures);
+    }
+
+    /** {@return how many records the brokers acknowledged} */
+    public long copied() {
+        return copied;
+    }
+
+    /** {@return how many more records may have been written without an acknowledgement} */
+    public long outcomeUnknown() {
+        return unknown;
+    }
+
+    /**
+     * Returns where to go on with {@link RecordQuery#fromOffsets}. After a failed write, that may repeat records that were in flight.
+     *
+     * @return by partition of the source, the first offset that was neither copied nor left out by the query or as a gap
+     */
+    public SortedMap<Integer, Long> nextOffsets() {
+        return read.nextOffsets();
+    }
+
+    /** {@return by partition of the source, how many offsets lay behind an open transaction and were not copied} */
+    public SortedMap<Integer, Long> heldBack() {
+        return read.heldBack();
+    }
+
+    /** {@return what could not be read, then the first records that could not be written} */
+    public List<Gap> gaps() {
+        return Stream.concat(read.gaps().stream(), failures.stream()).toList();
+    }
+
+    @Override
+    public boolean isSuccess() {
+        return gaps().isEmpty();
+    }
+
+    @Override
+    public String describe() {
+        return "Copied " + ReadResult.records(copied) + " from topic " + topic
+                + (isSuccess() ? "." : "; the copy is incomplete.")
+                + (unknown == 0 ? "" : " " + unknown + " more may have been written.")
+                + read.details()
+                + ReadResult.lines(
+                        failures.stream().map(gap -> "Not copied: " + gap.describe()).toList())
+                + (isSuccess() || nextOffsets().isEmpty() ? "" : "\nTo go on, copy from the offsets " + nextOffsets() + ".");
+    }
+
+    @Override
+    public String toString() {
+        return describe();
+    }
+}

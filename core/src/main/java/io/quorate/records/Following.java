@@ -1,0 +1,122 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.records;
+
+import static java.util.Objects.requireNonNull;
+
+import io.quorate.cluster.Gap;
+import io.quorate.cluster.Topic;
+import io.quorate.internal.admin.AdminErrors;
+import io.quorate.internal.admin.OffsetQuery;
+import io.quorate.time.Time;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Follows a topic. To a consumer, a partition that is offline, deleted or new looks like one without new records, so the cluster is
+ * asked at intervals.
+ */
+final class Following {
+    private static final Logger LOG = LoggerFactory.getLogger(Following.class);
+
+    private final Reading<?, ?> reading;
+    private final Map<TopicPartition, Long> failingSince = new HashMap<>();
+    private int partitionCount;
+
+    Following(Reading<?, ?> reading) {
+        this.reading = reading;
+        this.partitionCount = reading.partitionCount();
+    }
+
+    void until(BooleanSupplier stop, Scan.Sink sink) {
+        if (reading.isStopped()) {
+            return;
+        }
+        // A follower that starts at the end is owed every later record.
+        reading.spans.forEach(span -> span.pinned |= !reading.selection.hasStart());
+        long interval = Math.min(reading.cluster.patience().toNanos() / 6, TimeUnit.SECONDS.toNanos(5));
+        BooleanSupplier closed = reading.cluster.closed();
+        try (Scan scan = Scan.open(reading, Scan.Mode.FOLLOW, Long.MAX_VALUE)) {
+            scan.add(reading.spans);
+            long checked = Time.system().nanos();
+            int logged = 0;
+            while (scan.isReading() && !closed.getAsBoolean() && !stop.getAsBoolean()) {
+                // The result may be hours away.
+                for (; logged < reading.gaps.size(); logged++) {
+                    LOG.warn("Not read: {}", reading.gaps.get(logged).describe());
+                }
+                scan.poll(sink);
+                if (!reading.isStopped() && Time.system().nanos() - checked >= interval) {
+                    checkTopic(scan);
+                    checkPartitions(reading.cluster.patience());
+                    checked = Time.system().nanos();
+                }
+            }
+        }
+        if (!closed.getAsBoolean()) {
+            if (!failingSince.isEmpty()) {
+                checkPartitions(Duration.ZERO);
+            }
+            reading.confirmTopic();
+        }
+    }
+
+    private void checkTopic(Scan scan) {
+        Topic now;
+        try {
+            now = reading.cluster.topic(reading.selection.topic).get();
+        } catch (KafkaException e) {
+            if (!AdminErrors.isTransient(e) && !reading.cluster.closed().getAsBoolean()) {
+                reading.gap(Cluster.gap(reading.selection.topic, e));
+                reading.stop();
+            }
+            return;
+        }
+        if (reading.isSameTopic(now) && reading.selection.partitions == null && reading.selection.untilOffset == null) {
+            for (; partitionCount < now.partitionCount(); partitionCount++) {
+                Span span =
+                        new Span(now.topicPartition(partitionCount), 0, Long.MAX_VALUE);
+                span.available = 0;
+                span.pinned = true;
+                reading.spans.add(span);
+                scan.add(List.of(span));
+            }
+        }
+    }
+
+    private void checkPartitions(Duration patience) {
+        if (reading.isStopped()) {
+            return;
+        }
+        Map<TopicPartition, Span> open = new LinkedHashMap<>();
+        reading.spans.stream().filter(Span::isOpen).forEach(span -> open.put(span.partition, span));
+        long asked = Time.system().nanos();
+        reading.cluster
+                .calls()
+                .leaders(List.of())
+                .offsets(OffsetQuery.end(reading.selection.isolation), open.keySet())
+                .forEach((partition, reply) -> {
+                    Span span = requireNonNull(open.get(partition));
+                    Optional<KafkaException> error = reply.error();
+                    if (error.isEmpty()) {
+                        failingSince.remove(partition);
+                        span.available = reply.get();
+                    } else if (Time.system().nanos() - failingSince.computeIfAbsent(partition, any -> asked)
+                                    >= patience.toNanos()
+                            && !reading.cluster.closed().getAsBoolean()) {
+                        failingSince.remove(partition);
+                        Gap gap = AdminErrors.gap("", error.get());
+                        reading.fail(span, gap.kind(), gap.cause());
+                    }
+                });
+    }
+}

@@ -1,0 +1,104 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.records;
+
+import io.quorate.cluster.Gap;
+import io.quorate.result.OperationResult;
+import java.util.Collections;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+
+/**
+ * What a read found, and what it could not read. Immutable, except for the records themselves.
+ *
+ * @param <K> the type of keys
+ * @param <V> the type of values
+ */
+public final class ReadResult<K, V> implements OperationResult {
+    private static final int MAX_LINES = 20;
+
+    private final String topic;
+    private final List<ConsumerRecord<K, V>> records;
+    private final long count;
+    private final long unreadable;
+    private final SortedMap<Integer, Long> nextOffsets;
+    private final SortedMap<Integer, Long> heldBack;
+    private final List<Gap> gaps;
+
+    ReadResult(Reading<K, V> reading, List<ConsumerRecord<K, V>> records, SortedMap<Integer, Long> nextOffsets) {
+        this.topic = reading.selection.topic;
+        this.records = List.copyOf(records);
+        this.count = reading.count;
+        this.unreadable = reading.unreadable;
+        this.nextOffsets = Collections.unmodifiableSortedMap(new TreeMap<>(nextOffsets));
+        this.heldBack = Collections.unmodifiableSortedMap(new TreeMap<>(reading.heldBack));
+        this.gaps = List.copyOf(reading.gaps);
+    }
+
+    /** {@return the records of {@link Records#first} and {@link Records#last}, oldest first; other reads keep none} */
+    public List<ConsumerRecord<K, V>> records() {
+        return records;
+    }
+
+    /** {@return how many records were selected} */
+    public long count() {
+        return count;
+    }
+
+    /** {@return how many records the deserializers could not read} */
+    public long unreadable() {
+        return unreadable;
+    }
+
+    /** {@return by partition, where to go on with {@link RecordQuery#fromOffsets}; without partitions whose offsets are unknown} */
+    public SortedMap<Integer, Long> nextOffsets() {
+        return nextOffsets;
+    }
+
+    /** {@return by partition, how many offsets of the range lay behind an open transaction and were not read; this is no gap} */
+    public SortedMap<Integer, Long> heldBack() {
+        return heldBack;
+    }
+
+    /** {@return what could not be read, and why; the first thousand} */
+    public List<Gap> gaps() {
+        return gaps;
+    }
+
+    @Override
+    public boolean isSuccess() {
+        return gaps.isEmpty();
+    }
+
+    @Override
+    public String describe() {
+        return "Read " + records(count) + " of topic " + topic + (isSuccess() ? "." : "; the result is incomplete.")
+                + details();
+    }
+
+    /** A line for each thing that was left out, each after a line break. */
+    String details() {
+        return lines(gaps.stream().map(gap -> "Not read: " + gap.describe()).toList())
+                + (unreadable == 0 ? "" : "\n" + records(unreadable) + " could not be deserialized.")
+                + lines(heldBack.entrySet().stream()
+                        .map(held -> "An open transaction holds back " + held.getValue() + " offsets of " + topic + "-"
+                                + held.getKey() + ".")
+                        .toList());
+    }
+
+    static String lines(List<String> lines) {
+        return lines.stream().limit(MAX_LINES).map(line -> "\n" + line).collect(Collectors.joining())
+                + (lines.size() > MAX_LINES ? "\n... and " + (lines.size() - MAX_LINES) + " more" : "");
+    }
+
+    static String records(long count) {
+        return count + (count == 1 ? " record" : " records");
+    }
+
+    @Override
+    public String toString() {
+        return describe();
+    }
+}

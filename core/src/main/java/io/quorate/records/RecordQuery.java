@@ -1,0 +1,245 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.records;
+
+import static java.util.Objects.requireNonNull;
+
+import io.quorate.internal.RecordTime;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.IntFunction;
+import java.util.function.Predicate;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.serialization.Deserializer;
+import org.apache.kafka.common.serialization.StringDeserializer;
+
+/**
+ * Which records of a topic to read, and how. Without further settings: all committed records of all partitions.
+ *
+ * <pre>{@code
+ * RecordQuery.text("orders").from(Instant.parse("2026-03-01T08:00:00Z")).filter(order -> "4711".equals(order.key()))
+ * }</pre>
+ *
+ * <p>A start is inclusive and an end exclusive. Bounds by offset and by time both apply. Immutable: each method returns a new query.
+ *
+ * @param <K> the type of keys
+ * @param <V> the type of values
+ */
+public final class RecordQuery<K, V> {
+    private final Selection selection;
+    private final Decoding<K, V> decoding;
+
+    private RecordQuery(Selection selection, Decoding<K, V> decoding) {
+        this.selection = selection;
+        this.decoding = decoding;
+    }
+
+    /**
+     * Returns a query for keys and values as they are stored.
+     *
+     * @param topic its name
+     * @return the query
+     */
+    public static RecordQuery<byte[], byte[]> bytes(String topic) {
+        return new RecordQuery<>(new Selection(topic), new Decoding<>(raw -> raw, any -> true, null));
+    }
+
+    /**
+     * Returns a query for keys and values as UTF-8 text.
+     *
+     * @param topic its name
+     * @return the query
+     */
+    public static RecordQuery<String, String> text(String topic) {
+        return of(topic, new StringDeserializer(), new StringDeserializer());
+    }
+
+    /**
+     * Returns a query with your deserializers, which you configure and close. A null key or value, as in a tombstone, stays null.
+     *
+     * @param <K> the type of keys
+     * @param <V> the type of values
+     * @param topic its name
+     * @param keys reads keys
+     * @param values reads values
+     * @return the query
+     */
+    public static <K, V> RecordQuery<K, V> of(String topic, Deserializer<K> keys, Deserializer<V> values) {
+        return new RecordQuery<>(
+                new Selection(topic), Decoding.with(requireNonNull(keys, "keys"), requireNonNull(values, "values")));
+    }
+
+    /**
+     * Reads only some partitions. One that does not exist is an error.
+     *
+     * @param partitions their numbers; an empty set selects nothing
+     * @return the new query
+     */
+    public RecordQuery<K, V> partitions(Set<Integer> partitions) {
+        partitions.forEach(partition -> atLeast(0, "partition", partition));
+        return with(next -> next.partitions = new TreeSet<>(partitions));
+    }
+
+    /** {@return a query that starts at the oldest record; only {@link Records#follow} would otherwise start at the end} */
+    public RecordQuery<K, V> fromBeginning() {
+        return with(next -> {
+            next.fromBeginning = true;
+            next.fromOffset = null;
+            next.fromTime = null;
+        });
+    }
+
+    /**
+     * Starts at the same offset in each partition. An offset before the start or beyond the end of a log is an error.
+     *
+     * @param offset the first offset
+     * @return the new query
+     */
+    public RecordQuery<K, V> fromOffset(long offset) {
+        atLeast(0, "offset", offset);
+        return with(next -> next.fromOffset = partition -> Optional.of(offset));
+    }
+
+    /**
+     * Starts at an offset for each partition, for example at {@link ReadResult#nextOffsets()}. A selected partition without one is an
+     * error.
+     *
+     * @param offsets the first offset, by partition
+     * @return the new query
+     */
+    public RecordQuery<K, V> fromOffsets(Map<Integer, Long> offsets) {
+        return with(next -> next.fromOffset = lookUp(offsets));
+    }
+
+    /**
+     * Ends before the same offset in each partition, or at the end of the log if that comes first.
+     *
+     * @param offset the first offset that is not read
+     * @return the new query
+     */
+    public RecordQuery<K, V> untilOffset(long offset) {
+        atLeast(0, "offset", offset);
+        return with(next -> next.untilOffset = partition -> Optional.of(offset));
+    }
+
+    /**
+     * Ends before an offset for each partition. A selected partition without one is an error.
+     *
+     * @param offsets the first offset that is not read, by partition
+     * @return the new query
+     */
+    public RecordQuery<K, V> untilOffsets(Map<Integer, Long> offsets) {
+        return with(next -> next.untilOffset = lookUp(offsets));
+    }
+
+    /**
+     * Selects records with this timestamp or a later one.
+     *
+     * @param time the earliest timestamp
+     * @return the new query
+     */
+    public RecordQuery<K, V> from(Instant time) {
+        return with(next -> next.fromTime = RecordTime.millis(time));
+    }
+
+    /**
+     * Selects records with an earlier timestamp. Timestamps need not rise with offsets, so the log is still read to its end: add
+     * {@link #untilOffsets} to read less.
+     *
+     * @param time the first timestamp that is not selected
+     * @return the new query
+     */
+    public RecordQuery<K, V> until(Instant time) {
+        return with(next -> next.untilTime = RecordTime.millis(time));
+    }
+
+    /**
+     * Selects only records that pass a test, and those of earlier calls. Tombstones are tested too: their value is null.
+     *
+     * @param test runs on the calling thread
+     * @return the new query
+     */
+    public RecordQuery<K, V> filter(Predicate<? super ConsumerRecord<K, V>> test) {
+        return new RecordQuery<>(
+                selection, new Decoding<>(decoding.decode(), decoding.filter().and(test), decoding.onUnreadable()));
+    }
+
+    /**
+     * Ends the read after a number of selected records, taken in the order of their arrival.
+     *
+     * @param records zero or more
+     * @return the new query
+     */
+    public RecordQuery<K, V> limit(long records) {
+        atLeast(0, "limit", records);
+        return with(next -> next.limit = records);
+    }
+
+    /**
+     * Gives up, with a gap, after reading this many bytes of keys and values, selected or not. If not set, 1 GiB for {@link
+     * Records#last}, and no limit otherwise.
+     *
+     * @param bytes more than zero
+     * @return the new query
+     */
+    public RecordQuery<K, V> scanLimit(long bytes) {
+        atLeast(1, "scanLimit", bytes);
+        return with(next -> next.scanLimit = bytes);
+    }
+
+    /** {@return a query that also reads the records of open and aborted transactions} */
+    public RecordQuery<K, V> includeUncommitted() {
+        return with(next -> next.isolation = IsolationLevel.READ_UNCOMMITTED);
+    }
+
+    /**
+     * Hands records that the deserializers cannot read to you, and goes on. If not set, such a record is a gap.
+     *
+     * @param handler gets the record as it is stored, and what the deserializer threw
+     * @return the new query
+     */
+    public RecordQuery<K, V> onUnreadable(BiConsumer<ConsumerRecord<byte[], byte[]>, RuntimeException> handler) {
+        return new RecordQuery<>(
+                selection, new Decoding<>(decoding.decode(), decoding.filter(), requireNonNull(handler, "handler")));
+    }
+
+    /**
+     * Reads what can be read, and lists the rest in {@link ReadResult#gaps()}. If not set, a read stops at its first gap and throws.
+     *
+     * @return the new query
+     */
+    public RecordQuery<K, V> allowPartial() {
+        return with(next -> next.allowPartial = true);
+    }
+
+    Selection selection() {
+        return selection;
+    }
+
+    Decoding<K, V> decoding() {
+        return decoding;
+    }
+
+    private RecordQuery<K, V> with(Consumer<Selection> change) {
+        Selection next = selection.copy();
+        change.accept(next);
+        return new RecordQuery<>(next, decoding);
+    }
+
+    private static IntFunction<Optional<Long>> lookUp(Map<Integer, Long> offsets) {
+        Map<Integer, Long> copy = Map.copyOf(offsets);
+        copy.values().forEach(offset -> atLeast(0, "offset", offset));
+        return partition -> Optional.ofNullable(copy.get(partition));
+    }
+
+    static void atLeast(long least, String name, long value) {
+        if (value < least) {
+            throw new IllegalArgumentException(name + " must be at least " + least + ", but is " + value);
+        }
+    }
+}

@@ -1,0 +1,237 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.records;
+
+import static java.util.Objects.requireNonNull;
+
+import io.quorate.error.OperationInterruptedException;
+import io.quorate.internal.Durations;
+import io.quorate.internal.admin.AdminCalls;
+import io.quorate.internal.admin.ClientSettings;
+import io.quorate.result.OperationFailedException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.header.Headers;
+import org.apache.kafka.common.header.internals.RecordHeaders;
+import org.apache.kafka.common.serialization.Serializer;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads, sends and copies records. Get it from {@code Quorate.connect(...).records()}.
+ *
+ * <pre>{@code
+ * records.last(RecordQuery.text("orders"), 10).records().forEach(System.out::println);
+ * records.send("orders", "4711", "paid").throwIfFailed();
+ * records.copy(RecordQuery.bytes("orders.DLT"), "orders").throwIfFailed();
+ * }</pre>
+ *
+ * <p>Nothing here joins a group, commits an offset or creates a topic. Reading needs READ on the topic, and writing WRITE.
+ *
+ * <p>A read covers the records that are there when it starts. It is complete, or throws an {@link OperationFailedException} that holds the
+ * {@link ReadResult} so far; see {@link RecordQuery#allowPartial()}. It gives up on a partition that is offline at the start, or makes no
+ * progress for three call timeouts. A query that does not fit the topic's partitions is an {@code IllegalArgumentException}. A write
+ * returns its failures, so check its result. An interrupt ends any call with an {@link OperationInterruptedException}.
+ *
+ * <p>Thread-safe. Each call opens its own consumer or producer and closes it, so send many records in one call.
+ */
+public final class Records {
+    private final Cluster cluster;
+
+    private Records(Cluster cluster) {
+        this.cluster = cluster;
+    }
+
+    /**
+     * Returns the operations for an {@code Admin} of your own. Most programs use {@code Quorate.records()} instead.
+     *
+     * @param admin a client of the cluster; the caller closes it
+     * @param clientSettings for consumers and producers of the same cluster, with {@code bootstrap.servers}
+     * @param callTimeout how long a single call to the cluster may take, more than zero
+     * @param closed whether the {@code Admin} is being closed, which ends running reads
+     * @return the operations
+     * @throws IllegalArgumentException if the settings have no address
+     */
+    public static Records using(
+            Admin admin, Map<String, ?> clientSettings, Duration callTimeout, BooleanSupplier closed) {
+        return new Records(new Cluster(
+                new AdminCalls(admin, Durations.positive("callTimeout", callTimeout)),
+                new ClientSettings(clientSettings),
+                requireNonNull(closed, "closed")));
+    }
+
+    /**
+     * Reads the first records that a query selects: the first of each partition by offset, merged by timestamp.
+     *
+     * @param <K> the type of keys
+     * @param <V> the type of values
+     * @param query which records
+     * @param count how many at most, of all partitions together
+     * @return the result, with the records
+     * @throws OperationFailedException if the result is incomplete
+     */
+    public <K, V> ReadResult<K, V> first(RecordQuery<K, V> query, int count) {
+        RecordQuery.atLeast(0, "count", count);
+        return checked(query, new FirstAndLast<>(located(query, Scan.Mode.BOUNDED), count).first());
+    }
+
+    /**
+     * Reads the last records that a query selects: the last of each partition by offset, merged by timestamp. Searches backwards, so the
+     * size of the topic does not matter, unless a filter selects few records.
+     *
+     * @param <K> the type of keys
+     * @param <V> the type of values
+     * @param query which records
+     * @param count how many at most, of all partitions together
+     * @return the result, with the records, oldest first
+     * @throws OperationFailedException if the result is incomplete
+     */
+    public <K, V> ReadResult<K, V> last(RecordQuery<K, V> query, int count) {
+        RecordQuery.atLeast(0, "count", count);
+        return checked(query, new FirstAndLast<>(located(query, Scan.Mode.BOUNDED), count).last());
+    }
+
+    /**
+     * Streams the records that a query selects, each partition in the order of its offsets. Keeps none of them.
+     *
+     * @param <K> the type of keys
+     * @param <V> the type of values
+     * @param query which records
+     * @param action runs on the calling thread; what it throws ends the read and is passed on
+     * @return the result, without the records
+     * @throws OperationFailedException if the result is incomplete
+     */
+    public <K, V> ReadResult<K, V> forEach(RecordQuery<K, V> query, Consumer<? super ConsumerRecord<K, V>> action) {
+        requireNonNull(action, "action");
+        Reading<K, V> reading = located(query, Scan.Mode.BOUNDED);
+        streaming(reading, action).toTheEnd();
+        return checked(query, new ReadResult<>(reading, List.of(), reading.nextOffsets()));
+    }
+
+    /**
+     * Streams records as they arrive, also in partitions that are added meanwhile. Starts at the end, unless the query has a start.
+     * Returns when told to stop, at the query's limit or end offsets, or when the {@code Quorate} is closed.
+     *
+     * @param <K> the type of keys
+     * @param <V> the type of values
+     * @param query which records
+     * @param action runs on the calling thread; what it throws ends the read and is passed on
+     * @param stop asked before each poll, so several times a second while the cluster answers
+     * @return the result, without the records
+     * @throws OperationFailedException if records were missed, or a partition stays offline
+     */
+    public <K, V> ReadResult<K, V> follow(
+            RecordQuery<K, V> query, Consumer<? super ConsumerRecord<K, V>> action, BooleanSupplier stop) {
+        requireNonNull(action, "action");
+        requireNonNull(stop, "stop");
+        Reading<K, V> reading = located(query, Scan.Mode.FOLLOW);
+        new Following(reading).until(stop, streaming(reading, action));
+        return checked(query, new ReadResult<>(reading, List.of(), reading.nextOffsets()));
+    }
+
+    /**
+     * Sends one record of UTF-8 text.
+     *
+     * @param topic its name
+     * @param key the key, or null
+     * @param value the value, or null for a tombstone
+     * @return the result, with one delivery
+     */
+    public SendResult send(String topic, @Nullable String key, @Nullable String value) {
+        return send(List.of(new ProducerRecord<>(topic, key, value)), new StringSerializer(), new StringSerializer());
+    }
+
+    /**
+     * Sends records with {@code acks=all}, in order within each partition, and waits for the outcome of each. This is no transaction.
+     * Sends nothing if a topic or partition does not exist, a topic is internal (its name starts with {@code __}), or a record for a
+     * topic that is known to be compacted has no key.
+     *
+     * @param records with their topics, and optionally partitions, timestamps and headers
+     * @return the result, with a delivery for each record
+     */
+    public SendResult send(List<ProducerRecord<byte[], byte[]>> records) {
+        cluster.requireOpen();
+        return Writing.sendAll(cluster, List.copyOf(records));
+    }
+
+    /**
+     * Serializes all records, then sends them as {@link #send(List)} does. If a serializer throws, that is passed on and nothing is
+     * sent. A null key or value stays null.
+     *
+     * @param <K> the type of keys
+     * @param <V> the type of values
+     * @param records with their topics, and optionally partitions, timestamps and headers
+     * @param keys writes keys; you configure and close it
+     * @param values writes values; you configure and close it
+     * @return the result, with a delivery for each record
+     */
+    public <K, V> SendResult send(List<ProducerRecord<K, V>> records, Serializer<K> keys, Serializer<V> values) {
+        List<ProducerRecord<byte[], byte[]>> serialized = new ArrayList<>();
+        for (ProducerRecord<K, V> record : records) {
+            String topic = record.topic();
+            Headers headers = new RecordHeaders(record.headers().toArray());
+            byte[] key = record.key() == null ? null : keys.serialize(topic, headers, record.key());
+            byte[] value = record.value() == null ? null : values.serialize(topic, headers, record.value());
+            serialized.add(new ProducerRecord<>(topic, record.partition(), record.timestamp(), key, value, headers));
+        }
+        return send(serialized);
+    }
+
+    /**
+     * Copies the records that a query selects, with the bytes of their keys, values and headers. They get new timestamps, so that
+     * retention does not delete them at once, and are partitioned by key. The end of the source is fixed first, so the target may be
+     * the source. Stops at the first record that cannot be written. The source is not changed: a second call copies them again.
+     *
+     * @param query which records
+     * @param topic the target, which must exist and not be internal
+     * @return how far the copy came
+     */
+    public CopyResult copy(RecordQuery<?, ?> query, String topic) {
+        requireNonNull(topic, "topic");
+        return new Copying<>(
+                        new Reading<>(cluster, query),
+                        raw -> new ProducerRecord<>(topic, null, null, raw.key(), raw.value(), raw.headers()))
+                .to(topic);
+    }
+
+    /**
+     * Copies as {@link #copy(RecordQuery, String)} does, but you make each new record: to keep its timestamp or partition, change its
+     * headers, or choose its topic. A target is checked when its first record comes.
+     *
+     * @param query which records
+     * @param mapping gets a record as it is stored; what it throws ends the copy, and is a gap of the result
+     * @return how far the copy came
+     */
+    public CopyResult copy(
+            RecordQuery<?, ?> query, Function<ConsumerRecord<byte[], byte[]>, ProducerRecord<byte[], byte[]>> mapping) {
+        return new Copying<>(new Reading<>(cluster, query), requireNonNull(mapping, "mapping")).run();
+    }
+
+    private <K, V> Reading<K, V> located(RecordQuery<K, V> query, Scan.Mode mode) {
+        Reading<K, V> reading = new Reading<>(cluster, query);
+        reading.locate(mode);
+        return reading;
+    }
+
+    private static <K, V> Streaming<K, V> streaming(
+            Reading<K, V> reading, Consumer<? super ConsumerRecord<K, V>> action) {
+        return new Streaming<>(reading, (raw, decoded) -> {
+            action.accept(decoded);
+            return true;
+        });
+    }
+
+    private static <K, V> ReadResult<K, V> checked(RecordQuery<K, V> query, ReadResult<K, V> result) {
+        if (!query.selection().allowPartial) {
+            result.throwIfFailed();
+        }
+        return result;
+    }
+}

@@ -1,0 +1,254 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.records;
+
+import static java.util.Objects.requireNonNull;
+
+import io.quorate.cluster.Gap;
+import io.quorate.error.OperationInterruptedException;
+import io.quorate.internal.Consumers;
+import io.quorate.internal.admin.AdminErrors;
+import io.quorate.internal.admin.ClientSettings;
+import io.quorate.internal.admin.LeaderCalls;
+import io.quorate.internal.admin.OffsetQuery;
+import io.quorate.time.Time;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import org.apache.kafka.clients.consumer.Consumer;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.ConsumerRecords;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.LogTruncationException;
+import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.errors.InterruptException;
+import org.apache.kafka.common.serialization.ByteArrayDeserializer;
+
+/**
+ * Reads spans with a consumer. A span ends when the consumer's position reaches its end: the last offsets may be transaction markers,
+ * aborted or compacted away, and an empty poll says nothing. Not thread-safe.
+ */
+final class Scan implements AutoCloseable {
+    private static final Duration POLL = Duration.ofMillis(100);
+
+    enum Mode {
+        /** A fetch at the end of a log holds up the next one to that broker, so it is kept short. */
+        BOUNDED(20),
+        FOLLOW(250);
+
+        private final long fetchWaitMillis;
+
+        Mode(long fetchWaitMillis) {
+            this.fetchWaitMillis = fetchWaitMillis;
+        }
+    }
+
+    interface Sink {
+        /** Returns whether the record has been dealt with. If not, the read must have been stopped. */
+        boolean accept(Span span, ConsumerRecord<byte[], byte[]> record);
+    }
+
+    private final Reading<?, ?> reading;
+    private final Consumer<byte[], byte[]> consumer;
+    private final long scanLimit;
+    private final Map<TopicPartition, Span> open = new LinkedHashMap<>();
+    private long bytes;
+    private long stalledNanos;
+
+    Scan(Reading<?, ?> reading, Consumer<byte[], byte[]> consumer, long usualScanLimit) {
+        this.reading = reading;
+        this.consumer = consumer;
+        this.scanLimit = Objects.requireNonNullElse(reading.selection.scanLimit, usualScanLimit);
+    }
+
+    static Scan open(Reading<?, ?> reading, Mode mode, long usualScanLimit) {
+        Map<String, Object> settings = reading.cluster
+                .settings()
+                .forConsumer(
+                        reading.cluster.calls().callTimeout(),
+                        reading.selection.isolation,
+                        Duration.ofMillis(mode.fetchWaitMillis));
+        return new Scan(
+                reading,
+                ClientSettings.create(
+                        () -> new KafkaConsumer<>(settings, new ByteArrayDeserializer(), new ByteArrayDeserializer())),
+                usualScanLimit);
+    }
+
+    /** Reads the spans to their ends. */
+    void read(Collection<Span> spans, Sink sink) {
+        add(spans);
+        while (isReading()) {
+            reading.cluster.requireOpen();
+            poll(sink);
+        }
+    }
+
+    void add(Collection<Span> spans) {
+        List<Span> added = spans.stream().filter(Span::isOpen).toList();
+        if (!added.isEmpty()) {
+            added.forEach(span -> open.put(span.partition, span));
+            consumer.assign(List.copyOf(open.keySet()));
+            added.forEach(span -> consumer.seek(span.partition, span.next));
+        }
+    }
+
+    boolean isReading() {
+        return !reading.isStopped() && !open.isEmpty();
+    }
+
+    void poll(Sink sink) {
+        long start = Time.system().nanos();
+        ConsumerRecords<byte[], byte[]> records = fetch();
+        // Time in the caller's code is no stall.
+        stalledNanos += Time.system().nanos() - start;
+        for (TopicPartition partition : records.isEmpty() ? open.keySet() : records.partitions()) {
+            Span span = requireNonNull(open.get(partition));
+            long before = span.next;
+            if (!reading.isStopped() && span.isOpen() && deliver(span, records.records(partition), sink)) {
+                span.next = Math.max(span.next, Math.min(span.end, position(partition)));
+            }
+            if (span.next > before) {
+                stalledNanos = 0;
+            }
+        }
+        if (records.isEmpty() && !reading.isStopped()) {
+            giveUpIfStalled();
+        }
+        // Unlike a pause, this drops what has been fetched for them.
+        if (open.values().removeIf(span -> !span.isOpen())) {
+            consumer.assign(List.copyOf(open.keySet()));
+        }
+    }
+
+    /** Returns whether the read goes on. */
+    private boolean deliver(Span span, List<ConsumerRecord<byte[], byte[]>> records, Sink sink) {
+        for (ConsumerRecord<byte[], byte[]> record : records) {
+            if (record.offset() >= span.end) {
+                span.next = span.end;
+                return true;
+            }
+            if (bytes >= scanLimit) {
+                reading.gap(new Gap(
+                        "the rest of topic " + record.topic(),
+                        Gap.Kind.NOT_ASKED,
+                        "gave up after " + bytes + " bytes; narrow the query, or raise its scanLimit"));
+                reading.stop();
+                return false;
+            }
+            bytes += Math.max(0, record.serializedKeySize()) + (long) Math.max(0, record.serializedValueSize());
+            span.pinned = true;
+            if (sink.accept(span, record)) {
+                span.next = record.offset() + 1;
+            }
+            if (reading.isStopped()) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private ConsumerRecords<byte[], byte[]> fetch() {
+        try {
+            return consumer.poll(POLL);
+        } catch (InterruptException e) {
+            throw interrupted();
+        } catch (OffsetOutOfRangeException e) {
+            outOfRange(e);
+        } catch (KafkaException e) {
+            if (!AdminErrors.isTransient(e)) {
+                String topic = reading.selection.topic;
+                reading.gap(AdminErrors.gap(
+                        Gap.topicSubject(topic), AdminErrors.withMissingTopicAcl(e, AclOperation.READ, topic)));
+                reading.stop();
+            }
+        }
+        return ConsumerRecords.empty();
+    }
+
+    /** -1 while the consumer validates its position with a new leader. */
+    private long position(TopicPartition partition) {
+        try {
+            return consumer.position(partition, Duration.ZERO);
+        } catch (InterruptException e) {
+            throw interrupted();
+        } catch (OffsetOutOfRangeException e) {
+            outOfRange(e);
+            return -1;
+        } catch (KafkaException e) {
+            return -1; // a lasting error comes again from poll, or ends as a stall
+        }
+    }
+
+    private void outOfRange(OffsetOutOfRangeException error) {
+        LeaderCalls leaders = reading.cluster.calls().leaders(List.of());
+        leaders.offsets(OffsetQuery.START, error.partitions()).forEach((partition, reply) -> {
+            Span span = open.get(partition);
+            if (span == null || !span.isOpen()) {
+                return;
+            }
+            Optional<KafkaException> failure = reply.error();
+            long position = error.offsetOutOfRangePartitions().getOrDefault(partition, span.next);
+            if (failure.isPresent()) {
+                Gap gap = Cluster.gap(partition.topic(), failure.get());
+                reading.fail(span, gap.kind(), "the offset is no longer in the log; " + gap.cause());
+            } else if (error instanceof LogTruncationException || reply.get() <= position) {
+                reading.fail(span, Gap.Kind.VANISHED, "the log was truncated, or the topic was created again");
+            } else {
+                reading.deleted(span, reply.get());
+                consumer.seek(partition, reply.get());
+                stalledNanos = 0;
+            }
+        });
+    }
+
+    private void giveUpIfStalled() {
+        List<TopicPartition> behind = open.values().stream()
+                .filter(span -> span.isOpen() && span.next < span.available)
+                .map(span -> span.partition)
+                .toList();
+        Duration patience = reading.cluster.patience();
+        if (behind.isEmpty()) {
+            stalledNanos = 0;
+        } else if (stalledNanos >= patience.toNanos()) {
+            stalledNanos = 0;
+            reading.cluster
+                    .calls()
+                    .leaders(List.of())
+                    .offsets(OffsetQuery.END, behind)
+                    .forEach((partition, reply) -> reading.fail(
+                            requireNonNull(open.get(partition)),
+                            reply.error().filter(Cluster::isMissing).isPresent()
+                                    ? Gap.Kind.VANISHED
+                                    : Gap.Kind.UNREACHABLE,
+                            "no progress for " + patience.toMillis() + " ms; "
+                                    + reply.error()
+                                            .map(AdminErrors::reason)
+                                            .orElseGet(() -> "the log ends at " + reply.get()
+                                                    + ". Check quotas and the network, or raise callTimeout")));
+        }
+    }
+
+    private OperationInterruptedException interrupted() {
+        return new OperationInterruptedException("records of topic " + reading.selection.topic);
+    }
+
+    @Override
+    public void close() {
+        // An interrupted thread could not close the consumer.
+        boolean interrupted = Thread.interrupted();
+        try {
+            Consumers.close(consumer, Duration.ofSeconds(1));
+        } finally {
+            if (interrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+}

@@ -1,0 +1,96 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.records;
+
+import static java.util.Objects.requireNonNull;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
+
+/** The settings of a {@link RecordQuery} that do not depend on its types. Never changed once a query holds it. */
+final class Selection {
+    final String topic;
+    @Nullable SortedSet<Integer> partitions;
+    boolean fromBeginning;
+    @Nullable IntFunction<Optional<Long>> fromOffset;
+    @Nullable IntFunction<Optional<Long>> untilOffset;
+    @Nullable Long fromTime;
+    @Nullable Long untilTime;
+    long limit = Long.MAX_VALUE;
+    @Nullable Long scanLimit;
+    IsolationLevel isolation = IsolationLevel.READ_COMMITTED;
+    boolean allowPartial;
+
+    Selection(String topic) {
+        if (requireNonNull(topic, "topic").isBlank()) {
+            throw new IllegalArgumentException("The name of the topic is empty");
+        }
+        this.topic = topic;
+    }
+
+    Selection copy() {
+        Selection copy = new Selection(topic);
+        copy.partitions = partitions;
+        copy.fromBeginning = fromBeginning;
+        copy.fromOffset = fromOffset;
+        copy.untilOffset = untilOffset;
+        copy.fromTime = fromTime;
+        copy.untilTime = untilTime;
+        copy.limit = limit;
+        copy.scanLimit = scanLimit;
+        copy.isolation = isolation;
+        copy.allowPartial = allowPartial;
+        return copy;
+    }
+
+    boolean hasStart() {
+        return fromBeginning || fromOffset != null || fromTime != null;
+    }
+
+    boolean includesTime(long timestamp) {
+        return (fromTime == null || timestamp >= fromTime) && (untilTime == null || timestamp < untilTime);
+    }
+
+    /** The selected partitions of a topic with this many. Throws if the query does not fit the topic or itself. */
+    List<TopicPartition> partitionsOf(int count) {
+        List<Integer> numbers =
+                partitions == null ? IntStream.range(0, count).boxed().toList() : List.copyOf(partitions);
+        List<String> problems = new ArrayList<>();
+        if (fromTime != null && untilTime != null && fromTime > untilTime) {
+            problems.add("the start time is after the end time");
+        }
+        for (int number : numbers) {
+            Optional<Long> from = fromOffset == null ? Optional.of(0L) : fromOffset.apply(number);
+            Optional<Long> until = untilOffset == null ? Optional.of(Long.MAX_VALUE) : untilOffset.apply(number);
+            if (number >= count) {
+                problems.add("partition " + number + " does not exist (the partition count is " + count + ")");
+            } else if (from.isEmpty() || until.isEmpty()) {
+                problems.add("partition " + number + " has no " + (from.isEmpty() ? "start" : "end")
+                        + " offset (add one, or choose the partitions)");
+            } else if (from.get() > until.get()) {
+                problems.add(
+                        "partition " + number + " starts at offset " + from.get() + ", after its end " + until.get());
+            }
+        }
+        if (!problems.isEmpty()) {
+            throw new IllegalArgumentException("Did not read topic " + topic + ": " + String.join("; ", problems) + ".");
+        }
+        return numbers.stream().map(number -> new TopicPartition(topic, number)).toList();
+    }
+
+    Optional<Long> firstOffset(int partition) {
+        return fromOffset == null ? Optional.empty() : fromOffset.apply(partition);
+    }
+
+    long endOffset(int partition) {
+        return untilOffset == null
+                ? Long.MAX_VALUE
+                : untilOffset.apply(partition).orElse(Long.MAX_VALUE);
+    }
+}

@@ -1,0 +1,96 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.records;
+
+import io.quorate.cluster.Gap;
+import io.quorate.result.OperationResult;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.producer.RecordMetadata;
+import org.jspecify.annotations.Nullable;
+
+/** What became of each record that was to be sent. Immutable. */
+public final class SendResult implements OperationResult {
+    private final List<Delivery> deliveries;
+
+    SendResult(List<Delivery> deliveries) {
+        this.deliveries = List.copyOf(deliveries);
+    }
+
+    /** What became of one record: it was written, it was not, or the outcome is unknown. Immutable. */
+    public static final class Delivery {
+        private final @Nullable RecordMetadata metadata;
+        private final @Nullable Gap failure;
+        private final boolean unknown;
+
+        private Delivery(@Nullable RecordMetadata metadata, @Nullable Gap failure, boolean unknown) {
+            this.metadata = metadata;
+            this.failure = failure;
+            this.unknown = unknown;
+        }
+
+        static Delivery written(RecordMetadata metadata) {
+            return new Delivery(metadata, null, false);
+        }
+
+        static Delivery notWritten(Gap why) {
+            return new Delivery(null, why, false);
+        }
+
+        static Delivery unknown(Gap why) {
+            return new Delivery(null, why, true);
+        }
+
+        /** {@return the partition, offset and timestamp, if the brokers acknowledged the record} */
+        public Optional<RecordMetadata> metadata() {
+            return Optional.ofNullable(metadata);
+        }
+
+        /** {@return why the record was not acknowledged, if it was not} */
+        public Optional<Gap> failure() {
+            return Optional.ofNullable(failure);
+        }
+
+        /** {@return whether the record may have been written without an acknowledgement, so that sending it again may duplicate it} */
+        public boolean isOutcomeUnknown() {
+            return unknown;
+        }
+
+        /** {@return where the record was written, or why not} */
+        public String describe() {
+            return failure == null
+                    ? "written to " + metadata
+                    : (unknown ? "may have been written: " : "not written: ") + failure.describe();
+        }
+
+        @Override
+        public String toString() {
+            return describe();
+        }
+    }
+
+    /** {@return one for each record, in the order in which they were given} */
+    public List<Delivery> deliveries() {
+        return deliveries;
+    }
+
+    @Override
+    public boolean isSuccess() {
+        return deliveries.stream().allMatch(delivery -> delivery.failure().isEmpty());
+    }
+
+    @Override
+    public String describe() {
+        List<String> failures = IntStream.range(0, deliveries.size())
+                .filter(index -> deliveries.get(index).failure().isPresent())
+                .mapToObj(index -> "Record " + index + ": " + deliveries.get(index).describe())
+                .toList();
+        return "Wrote " + (deliveries.size() - failures.size()) + " of " + ReadResult.records(deliveries.size()) + "."
+                + ReadResult.lines(failures);
+    }
+
+    @Override
+    public String toString() {
+        return describe();
+    }
+}

@@ -1,0 +1,35 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.records;
+
+import org.apache.kafka.common.TopicPartition;
+
+/** The offsets of a partition that are still to be read. Not thread-safe. */
+final class Span {
+    final TopicPartition partition;
+
+    /** Everything before this offset has been dealt with. */
+    long next;
+
+    /** The first offset that is not wanted. */
+    long end;
+
+    /** How far the log is known to reach. A follower waits there without being stalled. */
+    long available;
+
+    /** Whether records that retention deletes at {@link #next} would be missed, as opposed to the log just starting later. */
+    boolean pinned;
+
+    /** Whether the rest was given up, with a gap. */
+    boolean failed;
+
+    Span(TopicPartition partition, long next, long end) {
+        this.partition = partition;
+        this.next = next;
+        this.end = end;
+        this.available = end;
+    }
+
+    boolean isOpen() {
+        return !failed && next < end;
+    }
+}

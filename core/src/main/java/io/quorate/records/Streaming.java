@@ -1,0 +1,49 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.records;
+
+import java.util.function.BiPredicate;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+
+/** Hands on each selected record as it arrives, and keeps none. */
+final class Streaming<K, V> implements Scan.Sink {
+    private final Reading<K, V> reading;
+    private final BiPredicate<ConsumerRecord<byte[], byte[]>, ConsumerRecord<K, V>> action;
+    private boolean started;
+
+    /** The action gets a record as it is stored and as it was deserialized. It returns false to stop before that record. */
+    Streaming(Reading<K, V> reading, BiPredicate<ConsumerRecord<byte[], byte[]>, ConsumerRecord<K, V>> action) {
+        this.reading = reading;
+        this.action = action;
+    }
+
+    /** Reads up to the ends that the logs have now. */
+    void toTheEnd() {
+        if (!reading.isStopped()) {
+            try (Scan scan = Scan.open(reading, Scan.Mode.BOUNDED, Long.MAX_VALUE)) {
+                scan.read(reading.spans, this);
+            }
+            reading.confirmTopic();
+        }
+    }
+
+    @Override
+    public boolean accept(Span span, ConsumerRecord<byte[], byte[]> raw) {
+        if (!started) {
+            started = true;
+            reading.spans.forEach(any -> any.pinned = true);
+        }
+        Reading.Found<K, V> found = reading.select(raw);
+        if (found == null) {
+            return true;
+        }
+        ConsumerRecord<K, V> record = reading.take(found);
+        if (record == null) {
+            return !reading.isStopped();
+        }
+        boolean accepted = action.test(raw, record);
+        if (!accepted || reading.count >= reading.selection.limit) {
+            reading.stop();
+        }
+        return accepted;
+    }
+}

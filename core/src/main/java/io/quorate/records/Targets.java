@@ -1,0 +1,81 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.records;
+
+import io.quorate.cluster.Gap;
+import io.quorate.cluster.Topic;
+import io.quorate.internal.admin.Reply;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.config.ConfigResource;
+
+/** Checks where records are to go before a producer sees them, which would create a missing topic. For one operation. */
+final class Targets {
+    private static final String CLEANUP_POLICY = "cleanup.policy";
+
+    private final Cluster cluster;
+    private final Map<String, Reply<Topic>> topics = new HashMap<>();
+    private final Map<String, Boolean> compacted = new HashMap<>();
+
+    Targets(Cluster cluster) {
+        this.cluster = cluster;
+    }
+
+    /** Why nothing may be written to a topic. */
+    Optional<Gap> objection(String name) {
+        // Brokers do not mark all of their topics as internal, for example __remote_log_metadata.
+        if (name.startsWith("__")) {
+            return internal(name);
+        }
+        Reply<Topic> topic = topic(name);
+        return topic.error()
+                .map(error -> Cluster.gap(name, error))
+                .or(() -> topic.get().isInternal() ? internal(name) : Optional.empty());
+    }
+
+    /** Why a record cannot be written. */
+    Optional<Gap> objection(ProducerRecord<byte[], byte[]> record) {
+        String name = record.topic();
+        Optional<Gap> objection = objection(name);
+        if (objection.isPresent()) {
+            return objection;
+        }
+        Topic topic = topic(name).get();
+        Integer partition = record.partition();
+        if (partition != null && partition >= topic.partitionCount()) {
+            return refusal(
+                    name,
+                    "partition " + partition + " does not exist; the partition count is " + topic.partitionCount());
+        }
+        // The broker would reject the valid records of the same batch too.
+        return record.key() == null && compacted.computeIfAbsent(name, this::isCompacted)
+                ? refusal(name, "it is compacted, so each record needs a key")
+                : Optional.empty();
+    }
+
+    private Reply<Topic> topic(String name) {
+        return topics.computeIfAbsent(name, cluster::topic);
+    }
+
+    /** Without DESCRIBE_CONFIGS, the check is left to the broker. */
+    private boolean isCompacted(String name) {
+        Reply<Boolean> reply = cluster.calls()
+                .configs()
+                .describe(new ConfigResource(ConfigResource.Type.TOPIC, name))
+.map(config -> {
+                    ConfigEntry policy = config.get(CLEANUP_POLICY);
+                    return policy != null && String.valueOf(policy.value()).contains("compact");
+                });
+        return reply.error().isEmpty() && reply.get();
+    }
+
+    private static Optional<Gap> internal(String name) {
+        return refusal(name, "it is internal to Kafka, and a foreign record can corrupt the state of the brokers");
+    }
+
+    private static Optional<Gap> refusal(String name, String cause) {
+        return Optional.of(new Gap(Gap.topicSubject(name), Gap.Kind.FAILED, cause));
+    }
+}

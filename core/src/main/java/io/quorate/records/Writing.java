@@ -1,0 +1,138 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.records;
+
+import io.quorate.cluster.Gap;
+import io.quorate.error.OperationInterruptedException;
+import io.quorate.internal.admin.AdminErrors;
+import io.quorate.internal.admin.ClientSettings;
+import io.quorate.records.SendResult.Delivery;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.Producer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.errors.InterruptException;
+import org.apache.kafka.common.errors.OutOfOrderSequenceException;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
+
+/**
+ * The producer of one operation. None is kept for the next: it would go on asking for its topics, and so create one again that has been
+ * deleted.
+ */
+final class Writing implements AutoCloseable {
+    private final Producer<byte[], byte[]> producer;
+
+    Writing(Cluster cluster) {
+        Map<String, Object> settings =
+                cluster.settings().forProducer(cluster.calls().callTimeout());
+        producer = ClientSettings.create(
+                () -> new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer()));
+    }
+
+    /** Sends all records, or none if one of them is known to be invalid. */
+    static SendResult sendAll(Cluster cluster, List<ProducerRecord<byte[], byte[]>> records) {
+        Targets targets = new Targets(cluster);
+        List<Optional<Gap>> objections =
+                records.stream().map(targets::objection).toList();
+        Map<Integer, Delivery> deliveries = new ConcurrentHashMap<>();
+        // The index of the record because of which the others are not sent.
+        AtomicInteger obstacle = new AtomicInteger(-1);
+        for (int index = 0; index < records.size(); index++) {
+            Optional<Gap> objection = objections.get(index);
+            if (objection.isPresent()) {
+                deliveries.put(index, Delivery.notWritten(objection.get()));
+                obstacle.compareAndSet(-1, index);
+            }
+        }
+        if (obstacle.get() < 0 && !records.isEmpty()) {
+            try (Writing writing = new Writing(cluster)) {
+                for (int index = 0; index < records.size() && obstacle.get() < 0; index++) {
+                    int sent = index;
+                    writing.send(records.get(index), delivery -> {
+                        deliveries.put(sent, delivery);
+                        // Each further record could wait just as long.
+                        if (delivery.failure()
+                                .filter(gap -> gap.kind() != Gap.Kind.FAILED)
+                                .isPresent()) {
+                            obstacle.compareAndSet(-1, sent);
+                        }
+                    });
+                }
+                writing.flush();
+            }
+        }
+        return new SendResult(IntStream.range(0, records.size())
+                .mapToObj(index -> deliveries.computeIfAbsent(
+                        index,
+                        any -> Delivery.notWritten(new Gap(
+                                Gap.topicSubject(records.get(index).topic()),
+                                Gap.Kind.NOT_ASKED,
+                                "not sent because of record " + obstacle.get()))))
+                .toList());
+    }
+
+    /** The listener is called once, on any thread, before {@link #flush} returns. */
+    @SuppressWarnings("FutureReturnValueIgnored") // the callback has the outcome
+    void send(ProducerRecord<byte[], byte[]> record, Consumer<Delivery> listener) {
+        String topic = record.topic();
+        try {
+            producer.send(
+                    record,
+                    (metadata, error) ->
+                            listener.accept(error == null ? Delivery.written(metadata) : failed(topic, error)));
+        } catch (InterruptException e) {
+            throw interrupted();
+        } catch (KafkaException e) {
+            listener.accept(Delivery.notWritten(gap(topic, e)));
+        }
+    }
+
+    /** Waits for all outcomes, at most for the delivery timeout. */
+    void flush() {
+        try {
+            producer.flush();
+        } catch (InterruptException e) {
+            throw interrupted();
+        }
+    }
+
+    static Delivery failed(String topic, Exception error) {
+        // The producer retries, so these may follow an attempt that was written.
+        boolean unknown = AdminErrors.isTransient(error)
+                || AdminErrors.isUnknownServerError(error)
+                || Cluster.isMissing(new KafkaException(error))
+                || error instanceof OutOfOrderSequenceException;
+        Gap gap = gap(topic, error instanceof KafkaException known ? known : new KafkaException(error));
+        return unknown ? Delivery.unknown(gap) : Delivery.notWritten(gap);
+    }
+
+    private static Gap gap(String topic, KafkaException error) {
+        return AdminErrors.gap(
+                Gap.topicSubject(topic), AdminErrors.withMissingTopicAcl(error, AclOperation.WRITE, topic));
+    }
+
+    private static OperationInterruptedException interrupted() {
+        return new OperationInterruptedException("the acknowledgement of records, some of which may have been written");
+    }
+
+    @Override
+    public void close() {
+        // An interrupted thread could not close the producer.
+        boolean interrupted = Thread.interrupted();
+        try {
+            producer.close(Duration.ZERO);
+        } finally {
+            if (interrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+}
