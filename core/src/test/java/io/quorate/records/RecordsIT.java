@@ -36,6 +36,7 @@ import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.config.types.Password;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
@@ -119,7 +120,7 @@ class RecordsIT {
         Path file = Files.write(
                 directory.resolve("client.properties"),
                 KAFKA.cluster().clientConfig().entrySet().stream()
-                        .map(entry -> PropertiesText.entry(entry.getKey(), entry.getValue().toString()))
+                        .map(entry -> PropertiesText.entry(entry.getKey(), entry.getValue() instanceof Password secret ? secret.value() : entry.getValue().toString()))
                         .toList());
         kafka.create("theirs", Map.of(), 1, 2);
         kafka.create("ours", Map.of(), 1, 2);
