@@ -30,7 +30,8 @@ class ConnectTest {
                 directory.resolve("application.properties"), "spring.kafka.bootstrap-servers=${KAFKA:127.0.0.1:1}");
 
         assertThatThrownBy(() -> Quorate.connect(" ")).hasMessageContaining("bootstrap.servers is not set");
-        assertThatThrownBy(() -> Quorate.connect(new Properties())).hasMessageContaining("bootstrap.servers is not set");
+        assertThatThrownBy(() -> Quorate.connect(new Properties()))
+                .hasMessageContaining("bootstrap.servers is not set");
         assertThatThrownBy(() -> Quorate.connect(file)).hasMessageContaining("bootstrap.servers is not set");
         assertThatThrownBy(() -> Quorate.connect(ADDRESS, spring)).hasMessageContaining("configures an application");
     }
@@ -71,7 +72,8 @@ class ConnectTest {
         defaults.setProperty("bootstrap.servers", ADDRESS);
         Properties settings = new Properties(defaults);
         settings.setProperty("config.providers", "file");
-        settings.setProperty("config.providers.file.class", "org.apache.kafka.common.config.provider.FileConfigProvider");
+        settings.setProperty(
+                "config.providers.file.class", "org.apache.kafka.common.config.provider.FileConfigProvider");
         settings.setProperty("request.timeout.ms", "${file:" + values + ":timeout}");
 
         try (Quorate stated = Quorate.connect(settings);

@@ -54,13 +54,14 @@ record Cluster(AdminCalls calls, ClientSettings settings, BooleanSupplier closed
 
     static Gap gap(String topic, KafkaException error) {
         return isMissing(error)
-                ? new Gap(Gap.topicSubject(topic), Gap.Kind.VANISHED, "it does not exist; check the name and the cluster")
+                ? new Gap(
+                        Gap.topicSubject(topic), Gap.Kind.VANISHED, "it does not exist; check the name and the cluster")
                 : AdminErrors.gap(Gap.topicSubject(topic), error);
     }
 
     private static Topic leaders(TopicDescription description) {
-        Topic.Builder topic = Topic.builder(description.name())
-                .id(Objects.requireNonNullElse(description.topicId(), Uuid.ZERO_UUID));
+        Topic.Builder topic =
+                Topic.builder(description.name()).id(Objects.requireNonNullElse(description.topicId(), Uuid.ZERO_UUID));
         for (TopicPartitionInfo info : description.partitions()) {
             Node leader = info.leader();
             topic.partition(Partition.builder(info.partition())

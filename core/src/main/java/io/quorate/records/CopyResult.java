@@ -63,9 +63,12 @@ public final class CopyResult implements OperationResult {
                 + (isSuccess() ? "." : "; the copy is incomplete.")
                 + (unknown == 0 ? "" : " " + unknown + " more may have been written.")
                 + read.details()
-                + ReadResult.lines(
-                        failures.stream().map(gap -> "Not copied: " + gap.describe()).toList())
-                + (isSuccess() || nextOffsets().isEmpty() ? "" : "\nTo go on, copy from the offsets " + nextOffsets() + ".");
+                + ReadResult.lines(failures.stream()
+                        .map(gap -> "Not copied: " + gap.describe())
+                        .toList())
+                + (isSuccess() || nextOffsets().isEmpty()
+                        ? ""
+                        : "\nTo go on, copy from the offsets " + nextOffsets() + ".");
     }
 
     @Override

@@ -31,9 +31,7 @@ final class Copying<K, V> {
     private final List<Gap> failures = new CopyOnWriteArrayList<>();
     private final Map<Integer, Long> firstFailed = new ConcurrentHashMap<>();
 
-    Copying(
-            Reading<K, V> reading,
-            Function<ConsumerRecord<byte[], byte[]>, ProducerRecord<byte[], byte[]>> mapping) {
+    Copying(Reading<K, V> reading, Function<ConsumerRecord<byte[], byte[]>, ProducerRecord<byte[], byte[]>> mapping) {
         this.reading = reading;
         this.targets = new Targets(reading.cluster);
         this.mapping = mapping;
@@ -55,8 +53,10 @@ final class Copying<K, V> {
                 } catch (OperationInterruptedException e) {
                     throw e;
                 } catch (RuntimeException e) {
-                    // From the caller's filter or mapping, say. Records have been written, so the caller needs the offsets.
-                    failures.add(new Gap("the rest of topic " + reading.selection.topic, Gap.Kind.FAILED, e.toString()));
+                    // From the caller's filter or mapping, say. Records have been written, so the caller needs the
+                    // offsets.
+                    failures.add(
+                            new Gap("the rest of topic " + reading.selection.topic, Gap.Kind.FAILED, e.toString()));
                 }
                 writing.flush();
             }

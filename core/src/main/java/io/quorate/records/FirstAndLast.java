@@ -56,8 +56,7 @@ final class FirstAndLast<K, V> {
     ReadResult<K, V> last() {
         SortedMap<Integer, Long> next = new TreeMap<>();
         reading.spans.forEach(span -> next.put(span.partition.partition(), Math.max(span.next, span.end)));
-        List<Found<K, V>> found =
-                best(SCAN_LIMIT_OF_LAST, this::lastOfEach, byTime().reversed());
+        List<Found<K, V>> found = best(SCAN_LIMIT_OF_LAST, this::lastOfEach, byTime().reversed());
         Collections.reverse(found);
         List<ConsumerRecord<K, V>> records = new ArrayList<>();
         found.forEach(one -> Optional.ofNullable(reading.take(one)).ifPresent(records::add));
@@ -146,7 +145,8 @@ final class FirstAndLast<K, V> {
                 }
                 return true;
             });
-            newestFirst.forEach((partition, some) -> requireNonNull(all.get(partition)).addAll(some));
+            newestFirst.forEach(
+                    (partition, some) -> requireNonNull(all.get(partition)).addAll(some));
             left.removeIf(span -> !span.isOpen()
                     || requireNonNull(windows.get(span.partition)).failed
                     || requireNonNull(all.get(span.partition)).size() == wanted);

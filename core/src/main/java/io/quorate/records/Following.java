@@ -83,8 +83,7 @@ final class Following {
         }
         if (reading.isSameTopic(now) && reading.selection.partitions == null && reading.selection.untilOffset == null) {
             for (; partitionCount < now.partitionCount(); partitionCount++) {
-                Span span =
-                        new Span(now.topicPartition(partitionCount), 0, Long.MAX_VALUE);
+                Span span = new Span(now.topicPartition(partitionCount), 0, Long.MAX_VALUE);
                 span.available = 0;
                 span.pinned = true;
                 reading.spans.add(span);

@@ -39,7 +39,9 @@ final class Reading<K, V> {
 
     /** A record that is selected, or one of which that cannot be told because it is unreadable. */
     record Found<K, V>(
-            ConsumerRecord<byte[], byte[]> raw, @Nullable ConsumerRecord<K, V> decoded, @Nullable Gap problem) {}
+            ConsumerRecord<byte[], byte[]> raw,
+            @Nullable ConsumerRecord<K, V> decoded,
+            @Nullable Gap problem) {}
 
     Reading(Cluster cluster, RecordQuery<K, V> query) {
         this.cluster = cluster;
@@ -121,7 +123,8 @@ final class Reading<K, V> {
             gap(new Gap(
                     subject(span.partition),
                     Gap.Kind.VANISHED,
-                    "offsets " + span.next + " to " + (next - 1) + " have been deleted; the log starts at " + logStart));
+                    "offsets " + span.next + " to " + (next - 1) + " have been deleted; the log starts at "
+                            + logStart));
         }
         span.next = next;
     }
@@ -149,7 +152,8 @@ final class Reading<K, V> {
     }
 
     /** Null if the record is not selected. */
-    @Nullable Found<K, V> select(ConsumerRecord<byte[], byte[]> raw) {
+    @Nullable
+    Found<K, V> select(ConsumerRecord<byte[], byte[]> raw) {
         if (!selection.includesTime(raw.timestamp())) {
             return null;
         }
@@ -170,7 +174,8 @@ final class Reading<K, V> {
     }
 
     /** Counts a record that belongs to the result. Null, with a gap, if it is unreadable. */
-    @Nullable ConsumerRecord<K, V> take(Found<K, V> found) {
+    @Nullable
+    ConsumerRecord<K, V> take(Found<K, V> found) {
         Gap problem = found.problem();
         if (problem != null) {
             unreadable++;
@@ -187,7 +192,9 @@ final class Reading<K, V> {
             return true;
         }
         gap(new Gap(
-                Gap.topicSubject(selection.topic), Gap.Kind.VANISHED, "it was deleted and created again during the read"));
+                Gap.topicSubject(selection.topic),
+                Gap.Kind.VANISHED,
+                "it was deleted and created again during the read"));
         stop();
         return false;
     }

@@ -16,14 +16,29 @@ import org.jspecify.annotations.Nullable;
 /** The settings of a {@link RecordQuery} that do not depend on its types. Never changed once a query holds it. */
 final class Selection {
     final String topic;
-    @Nullable SortedSet<Integer> partitions;
+
+    @Nullable
+    SortedSet<Integer> partitions;
+
     boolean fromBeginning;
-    @Nullable IntFunction<Optional<Long>> fromOffset;
-    @Nullable IntFunction<Optional<Long>> untilOffset;
-    @Nullable Long fromTime;
-    @Nullable Long untilTime;
+
+    @Nullable
+    IntFunction<Optional<Long>> fromOffset;
+
+    @Nullable
+    IntFunction<Optional<Long>> untilOffset;
+
+    @Nullable
+    Long fromTime;
+
+    @Nullable
+    Long untilTime;
+
     long limit = Long.MAX_VALUE;
-    @Nullable Long scanLimit;
+
+    @Nullable
+    Long scanLimit;
+
     IsolationLevel isolation = IsolationLevel.READ_COMMITTED;
     boolean allowPartial;
 
@@ -79,7 +94,8 @@ final class Selection {
             }
         }
         if (!problems.isEmpty()) {
-            throw new IllegalArgumentException("Did not read topic " + topic + ": " + String.join("; ", problems) + ".");
+            throw new IllegalArgumentException(
+                    "Did not read topic " + topic + ": " + String.join("; ", problems) + ".");
         }
         return numbers.stream().map(number -> new TopicPartition(topic, number)).toList();
     }

@@ -83,7 +83,8 @@ public final class SendResult implements OperationResult {
     public String describe() {
         List<String> failures = IntStream.range(0, deliveries.size())
                 .filter(index -> deliveries.get(index).failure().isPresent())
-                .mapToObj(index -> "Record " + index + ": " + deliveries.get(index).describe())
+                .mapToObj(index ->
+                        "Record " + index + ": " + deliveries.get(index).describe())
                 .toList();
         return "Wrote " + (deliveries.size() - failures.size()) + " of " + ReadResult.records(deliveries.size()) + "."
                 + ReadResult.lines(failures);

@@ -64,7 +64,7 @@ final class Targets {
         Reply<Boolean> reply = cluster.calls()
                 .configs()
                 .describe(new ConfigResource(ConfigResource.Type.TOPIC, name))
-.map(config -> {
+                .map(config -> {
                     ConfigEntry policy = config.get(CLEANUP_POLICY);
                     return policy != null && String.valueOf(policy.value()).contains("compact");
                 });

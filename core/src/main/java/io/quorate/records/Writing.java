@@ -21,14 +21,23 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.InterruptException;
 import org.apache.kafka.common.errors.OutOfOrderSequenceException;
+import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The producer of one operation. None is kept for the next: it would go on asking for its topics, and so create one again that has been
  * deleted.
  */
 final class Writing implements AutoCloseable {
+    /** Time in the producer's buffer counts towards the delivery timeout, so a full one would expire on a slow link. */
+    private static final int MAX_UNFLUSHED_BYTES = 1 << 20;
+
+    private static final int RECORD_OVERHEAD = 16;
+
     private final Producer<byte[], byte[]> producer;
+    private final AtomicInteger pending = new AtomicInteger();
+    private long unflushedBytes;
 
     Writing(Cluster cluster) {
         Map<String, Object> settings =
@@ -84,21 +93,40 @@ final class Writing implements AutoCloseable {
     void send(ProducerRecord<byte[], byte[]> record, Consumer<Delivery> listener) {
         String topic = record.topic();
         try {
-            producer.send(
-                    record,
-                    (metadata, error) ->
-                            listener.accept(error == null ? Delivery.written(metadata) : failed(topic, error)));
+            producer.send(record, (metadata, error) -> {
+                try {
+                    listener.accept(error == null ? Delivery.written(metadata) : failed(topic, error));
+                } finally {
+                    pending.decrementAndGet();
+                }
+            });
+            pending.incrementAndGet();
         } catch (InterruptException e) {
             throw interrupted();
         } catch (KafkaException e) {
             listener.accept(Delivery.notWritten(gap(topic, e)));
         }
+        unflushedBytes += RECORD_OVERHEAD + size(record.key()) + size(record.value());
+        for (Header header : record.headers()) {
+            unflushedBytes += header.key().length() + size(header.value());
+        }
+        if (unflushedBytes >= MAX_UNFLUSHED_BYTES) {
+            flush();
+        }
+    }
+
+    private static long size(byte @Nullable [] bytes) {
+        return bytes == null ? 0 : bytes.length;
     }
 
     /** Waits for all outcomes, at most for the delivery timeout. */
     void flush() {
+        unflushedBytes = 0;
         try {
-            producer.flush();
+            // A flush may return before the parts of a batch that was split for its size.
+            do {
+                producer.flush();
+            } while (pending.get() > 0);
         } catch (InterruptException e) {
             throw interrupted();
         }

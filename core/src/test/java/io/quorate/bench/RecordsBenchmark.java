@@ -49,8 +49,7 @@ public final class RecordsBenchmark {
             fill(cluster, "small", 1000);
             Records records = quorate.records();
 
-            List<Double> reads = medians(
-                    rounds, count, List.of(() -> raw(cluster, count), () -> streamed(records)));
+            List<Double> reads = medians(rounds, count, List.of(() -> raw(cluster, count), () -> streamed(records)));
             List<Double> lasts = medians(
                     rounds,
                     10,
@@ -127,12 +126,21 @@ public final class RecordsBenchmark {
                 .createTopics(List.of(new NewTopic(topic, PARTITIONS, (short) 1)))
                 .all());
         Map<String, Object> settings = new HashMap<>(cluster.clientConfig());
-        settings.putAll(Map.of("linger.ms", 20, "batch.size", 1 << 17, "buffer.memory", 8 << 20, "max.in.flight.requests.per.connection", 1));
+        settings.putAll(Map.of(
+                "linger.ms",
+                20,
+                "batch.size",
+                1 << 17,
+                "buffer.memory",
+                8 << 20,
+                "max.in.flight.requests.per.connection",
+                1));
         byte[] value = new byte[200];
         try (KafkaProducer<byte[], byte[]> producer =
                 new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer())) {
             for (int number = 0; number < count; number++) {
-                Future<RecordMetadata> sent = producer.send(new ProducerRecord<>(topic, number % PARTITIONS, null, value));
+                Future<RecordMetadata> sent =
+                        producer.send(new ProducerRecord<>(topic, number % PARTITIONS, null, value));
                 if (number == count - 1) {
                     Live.get(sent);
                 }

@@ -41,7 +41,8 @@ record RawKafka(TestCluster cluster) {
 
     private boolean answers(String topic, int partitions) {
         Map<TopicPartition, OffsetSpec> ends = new HashMap<>();
-        IntStream.range(0, partitions).forEach(index -> ends.put(new TopicPartition(topic, index), OffsetSpec.latest()));
+        IntStream.range(0, partitions)
+                .forEach(index -> ends.put(new TopicPartition(topic, index), OffsetSpec.latest()));
         return cluster.admin()
                 .listOffsets(ends)
                 .all()

@@ -57,7 +57,8 @@ class RecordQueryTest {
     void aTimeoutIsNeitherSuccessNorFailure() {
         assertThat(Writing.failed("orders", new TimeoutException("expired")).isOutcomeUnknown())
                 .isTrue();
-        assertThat(Writing.failed("orders", new RecordTooLargeException("large")).isOutcomeUnknown())
+        assertThat(Writing.failed("orders", new RecordTooLargeException("large"))
+                        .isOutcomeUnknown())
                 .isFalse();
     }
 }

@@ -12,9 +12,9 @@ import io.quorate.internal.PropertiesText;
 import io.quorate.observe.Live;
 import io.quorate.result.OperationFailedException;
 import io.quorate.testkit.cluster.NodeSpec;
-import io.quorate.testkit.security.Security;
 import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.testkit.junit.TestClusterExtension;
+import io.quorate.testkit.security.Security;
 import io.quorate.time.Time;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -120,7 +120,11 @@ class RecordsIT {
         Path file = Files.write(
                 directory.resolve("client.properties"),
                 KAFKA.cluster().clientConfig().entrySet().stream()
-                        .map(entry -> PropertiesText.entry(entry.getKey(), entry.getValue() instanceof Password secret ? secret.value() : entry.getValue().toString()))
+                        .map(entry -> PropertiesText.entry(
+                                entry.getKey(),
+                                entry.getValue() instanceof Password secret
+                                        ? secret.value()
+                                        : entry.getValue().toString()))
                         .toList());
         kafka.create("theirs", Map.of(), 1, 2);
         kafka.create("ours", Map.of(), 1, 2);
@@ -153,10 +157,18 @@ class RecordsIT {
         String print = Stream.of("partition", "offset", "headers", "key")
                 .map(field -> " --formatter-property print." + field + "=true")
                 .collect(Collectors.joining());
-        assertThat(kafka.tool("consumer.ConsoleConsumer", file, "", "--topic ours --from-beginning --max-messages 12" + print))
+        assertThat(kafka.tool(
+                        "consumer.ConsoleConsumer",
+                        file,
+                        "",
+                        "--topic ours --from-beginning --max-messages 12" + print))
                 .hasSize(12)
                 .containsExactlyInAnyOrderElementsOf(theirs);
-        assertThat(kafka.tool("consumer.ConsoleConsumer", file, "", "--topic ours --partition 1 --offset 1 --max-messages 2" + print))
+        assertThat(kafka.tool(
+                        "consumer.ConsoleConsumer",
+                        file,
+                        "",
+                        "--topic ours --partition 1 --offset 1 --max-messages 2" + print))
                 .hasSize(2)
                 .isEqualTo(range);
     }
@@ -172,7 +184,8 @@ class RecordsIT {
         RecordQuery<String, String> times = RecordQuery.text("times");
 
         assertThat(values(records.first(times, 3))).containsExactly("10", "11", "12");
-        assertThat(values(records.first(times.fromOffsets(records.first(times, 3).nextOffsets()), 2)))
+        assertThat(values(
+                        records.first(times.fromOffsets(records.first(times, 3).nextOffsets()), 2)))
                 .containsExactly("13", "14");
         assertThat(values(records.last(times, 2))).containsExactly("13", "15");
         assertThat(values(records.last(times.partitions(Set.of(0)), 2))).containsExactly("14", "2");
@@ -184,9 +197,11 @@ class RecordsIT {
         assertThat(all(times.from(Instant.MAX))).isEmpty();
         assertThat(all(times.partitions(Set.of()))).isEmpty();
         assertThat(all(times.limit(2))).hasSize(2);
-        assertThatThrownBy(() -> all(times.fromOffset(4))).hasMessageContaining("beyond the end of the log, which is 3");
+        assertThatThrownBy(() -> all(times.fromOffset(4)))
+                .hasMessageContaining("beyond the end of the log, which is 3");
         assertThatThrownBy(() -> records.last(times.scanLimit(1), 5)).hasMessageContaining("scanLimit");
-        assertThat(Live.get(KAFKA.cluster().admin().listGroups().all()).toString()).doesNotContain("billing");
+        assertThat(Live.get(KAFKA.cluster().admin().listGroups().all()).toString())
+                .doesNotContain("billing");
     }
 
     @Test
@@ -239,7 +254,8 @@ class RecordsIT {
     void recordsThatAreDeletedDuringAReadAreAGap() {
         kafka.create("expiring", Map.of(), 1);
         try (KafkaProducer<String, String> producer = kafka.producer(Map.of("linger.ms", 0))) {
-            IntStream.range(0, 10).forEach(number -> Live.get(producer.send(new ProducerRecord<>("expiring", "" + number))));
+            IntStream.range(0, 10)
+                    .forEach(number -> Live.get(producer.send(new ProducerRecord<>("expiring", "" + number))));
         }
         RecordQuery<String, String> expiring = RecordQuery.text("expiring");
         List<String> seen = new ArrayList<>();
@@ -285,13 +301,19 @@ class RecordsIT {
         StringSerializer text = new StringSerializer();
 
         assertThatThrownBy(() -> all(RecordQuery.text("kpet"))).hasMessageContaining("does not exist");
-        assertThat(records.send(List.of(new ProducerRecord<>("kept", "a"), new ProducerRecord<>("kpet", "b")), text, text)
+        assertThat(records.send(
+                                List.of(new ProducerRecord<>("kept", "a"), new ProducerRecord<>("kpet", "b")),
+                                text,
+                                text)
                         .describe())
                 .contains("Wrote 0 of 2", "not sent because of record 1", "does not exist");
-        assertThat(records.send(List.of(new ProducerRecord<>("kept", 1, "k", "a")), text, text).describe())
+        assertThat(records.send(List.of(new ProducerRecord<>("kept", 1, "k", "a")), text, text)
+                        .describe())
                 .contains("partition 1 does not exist");
         assertThat(records.send("__consumer_offsets", "k", "v").describe()).contains("Wrote 0", "internal");
-        assertThat(records.copy(RecordQuery.bytes("kept"), "__transaction_state").isSuccess()).isFalse();
+        assertThat(records.copy(RecordQuery.bytes("kept"), "__transaction_state")
+                        .isSuccess())
+                .isFalse();
         assertThat(all(RecordQuery.text("kept"))).isEmpty();
         assertThat(Live.get(KAFKA.cluster().admin().listTopics().names())).doesNotContain("kpet");
     }
@@ -313,7 +335,8 @@ class RecordsIT {
         assertThat(rest.isSuccess()).isTrue();
         ReadResult<String, String> copies = records.first(RecordQuery.text("small"), 9);
         assertThat(values(copies)).containsExactly("a", null);
-        assertThat(copies.records().get(0).headers().lastHeader("cause").value()).containsExactly(7);
+        assertThat(copies.records().get(0).headers().lastHeader("cause").value())
+                .containsExactly(7);
 
         assertThat(records.copy(dead, "dead").copied()).isEqualTo(2);
         assertThat(all(RecordQuery.text("dead"))).hasSize(4);
@@ -329,7 +352,10 @@ class RecordsIT {
 
         records.follow(RecordQuery.text("live").limit(2), record -> seen.add(record.value()), () -> {
             if (!started.getAndSet(true)) {
-                Live.get(KAFKA.cluster().admin().createPartitions(Map.of("live", NewPartitions.increaseTo(2))).all());
+                Live.get(KAFKA.cluster()
+                        .admin()
+                        .createPartitions(Map.of("live", NewPartitions.increaseTo(2)))
+                        .all());
                 kafka.fill("live", 0, 3, 4);
                 kafka.fill("live", 1, 4, 5);
             }
@@ -345,10 +371,12 @@ class RecordsIT {
         RecordQuery<String, String> quiet = RecordQuery.text("quiet");
         Quorate other = connect(Map.of());
 
-        assertThat(other.records().follow(quiet, any -> {}, () -> {
+        assertThat(other.records()
+                        .follow(quiet, any -> {}, () -> {
                             other.close();
                             return false;
-                        }).isSuccess())
+                        })
+                        .isSuccess())
                 .isTrue();
         assertThatThrownBy(() -> records.follow(quiet, any -> {}, () -> {
                     Thread.currentThread().interrupt();
@@ -369,7 +397,9 @@ class RecordsIT {
 
         try (Quorate ops = Quorate.connect(KAFKA.cluster().principal("ops"))) {
             Live.until(
-                    () -> ops.records().last(RecordQuery.text("secret").allowPartial(), 1).describe(),
+                    () -> ops.records()
+                            .last(RecordQuery.text("secret").allowPartial(), 1)
+                            .describe(),
                     text -> text.contains("Missing ACL: READ on topic secret"));
             Live.until(
                     () -> ops.records().send("secret", "k", "v").describe(),
@@ -388,11 +418,14 @@ class RecordsIT {
         RecordQuery<String, String> half = RecordQuery.text("half");
         List<Gap> gaps;
         try (Quorate impatient = connect(Map.of("max.partition.fetch.bytes", 1, "default.api.timeout.ms", 3000))) {
-            gaps = impatient.records().forEach(half.partitions(Set.of(1)).allowPartial(), record -> {
+            gaps = impatient
+                    .records()
+                    .forEach(half.partitions(Set.of(1)).allowPartial(), record -> {
                         if (record.offset() == 0) {
                             KAFKA.cluster().stop(2);
                         }
-                    }).gaps();
+                    })
+                    .gaps();
         }
 
         assertThat(gaps).singleElement().asString().contains("half-1", "UNREACHABLE");

@@ -186,7 +186,8 @@ public final class AdminErrors {
     /** Adds the missing ACL to an error of a consumer or producer. */
     public static KafkaException withMissingTopicAcl(KafkaException thrown, AclOperation operation, String topic) {
         return withMissingAcl(
-                thrown, List.of(RequiredAcl.topic(operation, topic), RequiredAcl.cluster(AclOperation.IDEMPOTENT_WRITE)));
+                thrown,
+                List.of(RequiredAcl.topic(operation, topic), RequiredAcl.cluster(AclOperation.IDEMPOTENT_WRITE)));
     }
 
     /** Kafka's authorization errors do not name the operation. Adds it, and keeps the error's type. */

@@ -29,6 +29,7 @@ public final class ClientSettings {
     private static final String API = "default.api.timeout.ms";
     private static final String DELIVERY = "delivery.timeout.ms";
     private static final String LINGER = "linger.ms";
+    private static final String FETCH_WAIT = "fetch.max.wait.ms";
     private static final String IDEMPOTENCE = "enable.idempotence";
     private static final String IN_FLIGHT = "max.in.flight.requests.per.connection";
     private static final String REBOOTSTRAP = "metadata.recovery.rebootstrap.trigger.ms";
@@ -67,7 +68,9 @@ public final class ClientSettings {
     /** The call timeout that the settings ask for: their API timeout, or enough for two requests. */
     public Duration callTimeout(Duration usual) {
         return Duration.ofMillis(millis(API)
-                .orElse(Math.max(usual.toMillis(), Math.min(Integer.MAX_VALUE, 2 * millis(REQUEST).orElse(0L)))));
+                .orElse(Math.max(
+                        usual.toMillis(),
+                        Math.min(Integer.MAX_VALUE, 2 * millis(REQUEST).orElse(0L)))));
     }
 
     /** How long a read or write may make no progress: enough for a broker to be fenced and its leaders to move. */
@@ -95,13 +98,15 @@ public final class ClientSettings {
 
     /** For a consumer of bytes that has no group, creates no topic and never moves its position by itself. */
     public Map<String, Object> forConsumer(Duration callTimeout, IsolationLevel isolation, Duration fetchWait) {
-        Map<String, Object> own = withRequestTimeout(given, millis(REQUEST).orElse(capped(callTimeout)));
+        long request = millis(REQUEST).orElse(capped(callTimeout));
+        Map<String, Object> own = withRequestTimeout(given, request);
         own.put("enable.auto.commit", false);
         own.put("allow.auto.create.topics", false);
         own.put("auto.offset.reset", "none");
         own.put("isolation.level", isolation.name().toLowerCase(Locale.ROOT));
         own.put("fetch.min.bytes", 1);
-        own.put("fetch.max.wait.ms", (int) fetchWait.toMillis());
+        // Brokers before 3.8 need a longer wait to read from remote storage, so a stated one is kept.
+        own.put(FETCH_WAIT, (int) Math.min(request / 2, millis(FETCH_WAIT).orElse(fetchWait.toMillis())));
         // For each broker. Kafka's 50 MB would fill a small heap; a larger batch is still returned.
         own.putIfAbsent("fetch.max.bytes", 4 << 20);
         return own;
@@ -122,10 +127,12 @@ public final class ClientSettings {
         own.put("acks", "all");
         own.remove("retries");
         // Some services, and principals without IDEMPOTENT_WRITE before Kafka 2.8, cannot write idempotently.
-        boolean idempotent =
-                !String.valueOf(resolved.get(IDEMPOTENCE)).strip().equalsIgnoreCase("false");
+        boolean idempotent = !String.valueOf(resolved.get(IDEMPOTENCE)).strip().equalsIgnoreCase("false");
         own.put(IDEMPOTENCE, idempotent);
-        own.put(IN_FLIGHT, idempotent ? 5 : 1);
+        // A broker accepts any sequence from a producer that it does not know. If the first batch fails, as on a new
+        // partition, the
+        // second would overtake it, and the first could never be written.
+        own.put(IN_FLIGHT, 1);
         // The topic's max.message.bytes decides what is too large, so that what could be read can be copied.
         own.putIfAbsent("max.request.size", 16 << 20);
         own.putIfAbsent("buffer.memory", 16L << 20);

@@ -31,7 +31,10 @@ public final class Connection {
     @Spec(Spec.Target.MIXEE)
     private @Nullable CommandSpec spec;
 
-    @Option(names = {"--bootstrap-server", "--bootstrap-servers"}, paramLabel = "HOST:PORT,...", description = "the cluster")
+    @Option(
+            names = {"--bootstrap-server", "--bootstrap-servers"},
+            paramLabel = "HOST:PORT,...",
+            description = "the cluster")
     private @Nullable String bootstrapServers;
 
     @Option(
@@ -102,7 +105,8 @@ public final class Connection {
         }
         Duration usual = Duration.ofMillis(Long.parseLong(String.valueOf(settings.get(API_TIMEOUT))));
         // The client refuses timeouts that do not fit together, so ours give way to those of the file.
-        settings.keySet().removeAll(List.of(API_TIMEOUT, "request.timeout.ms", "metadata.recovery.rebootstrap.trigger.ms"));
+        settings.keySet()
+                .removeAll(List.of(API_TIMEOUT, "request.timeout.ms", "metadata.recovery.rebootstrap.trigger.ms"));
         settings.putAll(file());
         settings.put(ClientSettings.BOOTSTRAP, servers());
         try {
