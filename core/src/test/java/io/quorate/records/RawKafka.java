@@ -26,8 +26,16 @@ import org.apache.kafka.common.serialization.StringSerializer;
 
 /** Kafka's own clients and tools on a test cluster. */
 record RawKafka(TestCluster cluster) {
-    /** Creates a topic with a partition on each of the brokers, and waits until all brokers know it. */
+    /** Creates a topic with a partition on each of the brokers, and waits until both brokers know it. */
     void create(String topic, Map<String, String> configs, int... brokers) {
+        createAndAwaitLeaders(topic, configs, brokers);
+        if (brokers.length == 1) {
+            // A broker learns of topics in the order of their creation.
+            createAndAwaitLeaders("after-" + topic, Map.of(), 2);
+        }
+    }
+
+    private void createAndAwaitLeaders(String topic, Map<String, String> configs, int... brokers) {
         Map<Integer, List<Integer>> replicas = new HashMap<>();
         for (int partition = 0; partition < brokers.length; partition++) {
             replicas.put(partition, List.of(brokers[partition]));

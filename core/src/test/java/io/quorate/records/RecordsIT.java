@@ -18,6 +18,7 @@ import io.quorate.testkit.security.Security;
 import io.quorate.time.Time;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -416,17 +417,17 @@ class RecordsIT {
             kafka.fill("half", 1, number, number + 1);
         }
         RecordQuery<String, String> half = RecordQuery.text("half");
-        List<Gap> gaps;
-        try (Quorate impatient = connect(Map.of("max.partition.fetch.bytes", 1, "default.api.timeout.ms", 3000))) {
-            gaps = impatient
-                    .records()
-                    .forEach(half.partitions(Set.of(1)).allowPartial(), record -> {
-                        if (record.offset() == 0) {
-                            KAFKA.cluster().stop(2);
-                        }
-                    })
-                    .gaps();
-        }
+        Map<String, Object> batchByBatch = new HashMap<>(KAFKA.cluster().clientConfig());
+        batchByBatch.put("max.partition.fetch.bytes", 1);
+        Records impatient = Records.using(KAFKA.cluster().admin(), batchByBatch, Duration.ofSeconds(3), () -> false);
+
+        List<Gap> gaps = impatient
+                .forEach(half.partitions(Set.of(1)).allowPartial(), record -> {
+                    if (record.offset() == 0) {
+                        KAFKA.cluster().stop(2);
+                    }
+                })
+                .gaps();
 
         assertThat(gaps).singleElement().asString().contains("half-1", "UNREACHABLE");
         assertThatThrownBy(() -> records.last(half, 10)).hasMessageContainingAll("half-1", "incomplete");
