@@ -58,6 +58,7 @@ public final class Floors {
         "io.quorate.election",
         "io.quorate.health.monitor",
         "io.quorate.health.probe",
+        "io.quorate.records",
         "io.quorate..apply..",
         "io.quorate..execute..",
         "io.quorate..throttle..",
