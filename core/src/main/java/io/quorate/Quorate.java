@@ -19,6 +19,7 @@ import io.quorate.observe.ClusterObserver;
 import io.quorate.observe.TieredStorage;
 import io.quorate.policy.apply.PolicyReconciler;
 import io.quorate.time.Time;
+import io.quorate.topic.apply.RecordDeletion;
 import io.quorate.topic.apply.TopicOperations;
 import io.quorate.topic.apply.TopicReconciler;
 import io.quorate.topology.ClusterTopology;
@@ -184,6 +185,11 @@ public final class Quorate {
     /** {@return single operations on single topics: list, configs, partitions, offsets, delete} */
     public TopicOperations topicOperations() {
         return TopicOperations.using(admin, callTimeout);
+    }
+
+    /** {@return what deletes the oldest records of partitions by a plan} */
+    public RecordDeletion recordDeletion() {
+        return RecordDeletion.using(admin, callTimeout, time);
     }
 
     /** {@return what reads consumer groups: members, offsets, lag} */

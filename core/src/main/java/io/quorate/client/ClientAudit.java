@@ -43,7 +43,7 @@ public final class ClientAudit {
     private final ClientRole role;
     private final ClientGoal goal;
     private final @Nullable ClusterState cluster;
-    private final Set<String> topics;
+    private final Optional<Set<String>> topics;
     private final Map<String, String> groupConfig;
     private final @Nullable Duration recordTime;
     private final boolean ownClassPath;
@@ -181,7 +181,7 @@ public final class ClientAudit {
         return Optional.ofNullable(cluster);
     }
 
-    Set<String> topics() {
+    Optional<Set<String>> topics() {
         return topics;
     }
 
@@ -202,7 +202,7 @@ public final class ClientAudit {
         private final ClientRole role;
         private ClientGoal goal = ClientGoal.UNSTATED;
         private @Nullable ClusterState cluster;
-        private Set<String> topics = Set.of();
+        private Optional<Set<String>> topics = Optional.empty();
         private Map<String, String> groupConfig = Map.of();
         private @Nullable Duration recordTime;
         private boolean ownClassPath;
@@ -238,11 +238,11 @@ public final class ClientAudit {
          * Sets the topics that the client writes or reads. If not set, all topics of the cluster that are not internal, and what
          * is wrong with them is an error only if the goal forbids loss.
          *
-         * @param names their names
+         * @param names their names; an empty set selects none
          * @return this builder
          */
         public Builder topics(Set<String> names) {
-            this.topics = Set.copyOf(names);
+            this.topics = Optional.of(Set.copyOf(names));
             return this;
         }
 

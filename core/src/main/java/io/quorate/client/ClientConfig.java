@@ -3,6 +3,7 @@ package io.quorate.client;
 
 import io.quorate.cluster.ClusterFeatures;
 import io.quorate.cluster.ClusterState;
+import io.quorate.internal.TextTable;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -114,25 +115,10 @@ public final class ClientConfig {
      * @return text, which ends with a line break
      */
     public String explain() {
-        StringBuilder text = new StringBuilder();
-        List<String[]> rows = new ArrayList<>();
-        rows.add(new String[] {"setting", "value", "default", "why", "source"});
-        settings.forEach(setting -> rows.add(new String[] {
-            setting.key(), setting.shownValue(), byDefault(setting.key()), setting.reason(), setting.source()
-        }));
-        int[] widths = new int[rows.get(0).length];
-        rows.forEach(row -> {
-            for (int i = 0; i < row.length; i++) {
-                widths[i] = Math.max(widths[i], row[i].length());
-            }
-        });
-        for (String[] row : rows) {
-            StringBuilder line = new StringBuilder();
-            for (int i = 0; i < row.length; i++) {
-                line.append(("%-" + widths[i] + "s  ").formatted(row[i]));
-            }
-            text.append(line.toString().stripTrailing()).append('\n');
-        }
+        TextTable table = new TextTable("setting", "value", "default", "why", "source");
+        settings.forEach(setting -> table.row(
+                setting.key(), setting.shownValue(), byDefault(setting.key()), setting.reason(), setting.source()));
+        StringBuilder text = new StringBuilder(table.text());
         leftOut.forEach(
                 key -> text.append("left out: ").append(key).append(", which these kafka-clients do not know\n"));
         return text.append(audit().describe()).toString();

@@ -101,8 +101,8 @@ final class Survivals {
             survives.add(kept + IF_DURABLE);
             return;
         }
-        boolean named = !context.audit().topics().isEmpty();
-        Set<String> topics = named ? context.audit().topics() : ServerRules.userTopics(cluster);
+        boolean named = context.audit().topics().isPresent();
+        Set<String> topics = context.audit().topics().orElseGet(() -> ServerRules.userTopics(cluster));
         Optional<String> fragile =
                 topics.stream().filter(topic -> canLose(cluster, topic)).min(String::compareTo);
         int spare =

@@ -68,8 +68,8 @@ final class TopicRules {
         }
         boolean writes = context.config().role() == ClientRole.PRODUCER
                 || context.config().role() == ClientRole.STREAMS;
-        boolean named = !context.audit().topics().isEmpty();
-        Set<String> topics = named ? context.audit().topics() : ServerRules.userTopics(cluster);
+        boolean named = context.audit().topics().isPresent();
+        Set<String> topics = context.audit().topics().orElseGet(() -> ServerRules.userTopics(cluster));
         Map<Flaw, Set<String>> flaws = new EnumMap<>(Flaw.class);
         if (writes && !named) {
             visibilityGap(cluster).ifPresent(gap -> ServerRules.unchecked(context, gap.subject(), gap.cause()));

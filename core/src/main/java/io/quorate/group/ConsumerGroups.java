@@ -110,10 +110,36 @@ public final class ConsumerGroups {
         return observe(cluster.topics().orElse(Map.of()).values());
     }
 
+    /**
+     * Reads one group of any type, whatever {@link Builder#groups} says.
+     *
+     * @param groupId its id
+     * @return the group; unavailable with a {@code VANISHED} gap if it does not exist
+     * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
+     */
+    public Observed<ConsumerGroup> observe(String groupId) {
+        return oneGroup().read(groupId);
+    }
+
+    /**
+     * Reads one group of any type, and returns it as a table for people.
+     *
+     * @param groupId its id
+     * @return its state; a row for each partition with commit, log end, lag and owner; and what could not be read
+     * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
+     */
+    public String describeTable(String groupId) {
+        return oneGroup().table(groupId);
+    }
+
+    private OneGroup oneGroup() {
+        return new OneGroup(calls, new GroupReader(calls, readCommitted, partitionCounts));
+    }
+
     private Observed<Map<String, ConsumerGroup>> observe(Collection<Topic> topics) {
         LeaderCalls leaders = calls.leaders(topics);
         GroupReader groupReader = new GroupReader(calls, readCommitted, partitionCounts);
-        Observed<Map<String, ListedGroup>> listed = groupReader.list(groups, everyType, leaders);
+        Observed<Map<String, ListedGroup>> listed = GroupReader.list(calls, groups, everyType, leaders);
         return listed.value()
                 .map(found -> groupReader.read(found, listed.gaps(), leaders))
                 .orElseGet(() -> Observed.unavailable(listed.gaps().get(0)));

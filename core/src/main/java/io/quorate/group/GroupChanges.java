@@ -8,15 +8,16 @@ import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.Recheck;
 import io.quorate.internal.admin.ShareOffsets;
+import io.quorate.result.OperationResult;
 import io.quorate.time.Time;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -24,7 +25,6 @@ import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ConsumerGroupDescription;
 import org.apache.kafka.clients.admin.MemberDescription;
-import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 
@@ -45,10 +45,12 @@ public final class GroupChanges {
 
     private final AdminCalls calls;
     private final ResetReader resets;
+    private final ResetRun run;
 
     private GroupChanges(Builder builder) {
         this.calls = new AdminCalls(builder.admin, builder.callTimeout);
         this.resets = new ResetReader(calls, builder.time);
+        this.run = new ResetRun(calls, builder.time);
     }
 
     /**
@@ -79,13 +81,7 @@ public final class GroupChanges {
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
     public ResetPlan plan(ResetRequest request) {
-        ResetPlan plan = ResetDecision.of(request, resets.read(request));
-        if (!plan.problems().isEmpty()) {
-            return plan;
-        }
-        Observed<ResetOrigin> origin = ResetOrigin.read(calls, plan);
-        return new ResetPlan(
-                request.withOrigin(origin.value()), plan.changes(), ResetOrigin.unreadable(origin), plan.notes());
+        return run.plan(request);
     }
 
     /**
@@ -97,56 +93,45 @@ public final class GroupChanges {
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
     public ResetResult apply(ResetPlan plan) {
-        List<ResetProblem> problems = new ArrayList<>(plan.problems());
-        if (problems.isEmpty()) {
-            plan.request()
-                    .origin()
-                    .ifPresent(origin -> problems.addAll(origin.differences(ResetOrigin.read(calls, plan))));
-        }
-        if (!problems.isEmpty()) {
-            return new ResetResult(plan, List.of(), problems);
-        }
-        SeenForReset now = resets.readAgain(plan);
-        problems.addAll(ResetDecision.since(plan, now));
-        return problems.isEmpty() ? write(plan, now.isShare()) : new ResetResult(plan, List.of(), problems);
+        return run.apply(plan);
     }
 
-    private ResetResult write(ResetPlan plan, boolean share) {
-        String group = plan.request().groupId();
-        Map<OffsetChange, KafkaException> failures = AdminCalls.writeAndRecheck(
-                plan.changes(),
-                changes -> AdminCalls.byKey(
-                        changes,
-                        OffsetChange::partition,
-                        share
-                                ? ShareOffsets.write(
-                                        calls,
-                                        group,
-                                        changes.stream()
-                                                .collect(Collectors.toMap(OffsetChange::partition, OffsetChange::to)))
-                                : calls.groups()
-                                        .commit(
-                                                group,
-                                                changes.stream()
-                                                        .collect(Collectors.toMap(
-                                                                OffsetChange::partition,
-                                                                change -> new OffsetAndMetadata(change.to()))))),
-                changes -> recheck(resets.commits(group), (commits, change) -> {
-                    long now = commits.getOrDefault(change.partition(), -1L);
-                    return Recheck.of(now == change.to(), now == change.from().orElse(-1));
-                }));
-        List<ResetProblem> problems = new ArrayList<>();
-        failures.forEach((change, error) -> problems.add(new ResetProblem(
-                ResetProblem.Kind.NOT_WRITTEN, change.partition().toString(), AdminErrors.reason(error))));
-        return new ResetResult(
-                plan,
-                plan.changes().stream()
-                        .filter(change -> !failures.containsKey(change))
-                        .toList(),
-                problems);
+    /**
+     * Plans a reset of every classic and consumer group that has commits; share and Streams groups are left out. Changes nothing.
+     *
+     * @param target where they should continue
+     * @return a plan for each group, by id; if groups may be missing from the listing, also a refused one for the group {@code *}
+     * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
+     */
+    public List<ResetPlan> planAll(ResetTarget target) {
+        return run.planAll(target);
     }
 
-    private static <K, S> Function<K, Recheck> recheck(Observed<S> state, BiFunction<S, K, Recheck> check) {
+    /**
+     * Plans resets of several groups, for example those of {@link OffsetsCsv#read(java.nio.file.Path)}. Changes nothing.
+     *
+     * @param targets where each group should continue, by group id
+     * @return a plan for each group, by id
+     * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
+     */
+    public List<ResetPlan> planAll(Map<String, ? extends ResetTarget> targets) {
+        return new TreeMap<String, ResetTarget>(targets).entrySet().stream()
+                .map(one -> plan(ResetRequest.builder(one.getKey(), one.getValue()).build()))
+                .toList();
+    }
+
+    /**
+     * Applies plans in turn. A group that is refused does not stop the others.
+     *
+     * @param plans the plans
+     * @return a success if every plan was applied in full
+     * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
+     */
+    public OperationResult applyAll(List<ResetPlan> plans) {
+        return OperationResult.allOf(plans.stream().map(this::apply).toList());
+    }
+
+    static <K, S> Function<K, Recheck> recheck(Observed<S> state, BiFunction<S, K, Recheck> check) {
         return key -> state.isComplete() ? check.apply(state.value().orElseThrow(), key) : Recheck.UNKNOWN;
     }
 

@@ -8,7 +8,8 @@ import org.apache.kafka.common.TopicPartition;
  * What a reset changes in one partition.
  *
  * @param partition the partition
- * @param from the commit that is there; empty if there is none
+ * @param from the commit that is there; empty if there is none. For a share group, its start offset plus the number of later offsets
+ *     that it is done with
  * @param to the next offset that the group should read
  * @param logStart the first offset of the log when the plan was made
  * @param logEnd the end of the log when the plan was made
@@ -16,12 +17,12 @@ import org.apache.kafka.common.TopicPartition;
 public record OffsetChange(TopicPartition partition, OptionalLong from, long to, long logStart, long logEnd) {
     /**
      * Returns how many offsets the group will never read, of those that are still in the log. Offsets, not records: compaction
-     * and transactions leave holes.
+     * and transactions leave holes. Without a commit, they are counted from the start of the log.
      *
      * @return 0 or more
      */
     public long skipped() {
-        long begin = Math.max(from.orElse(to), logStart);
+        long begin = Math.max(from.orElse(logStart), logStart);
         return Math.max(0, to - begin);
     }
 

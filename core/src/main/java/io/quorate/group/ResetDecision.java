@@ -3,13 +3,13 @@ package io.quorate.group;
 
 import io.quorate.cluster.Observed;
 import io.quorate.internal.ByPartition;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.stream.Collectors;
-import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
@@ -17,16 +17,21 @@ import org.jspecify.annotations.Nullable;
 final class ResetDecision {
     private final ResetRequest request;
     private final SeenForReset seen;
+    private final boolean inFuture;
+    private final Map<TopicPartition, Long> done = new HashMap<>();
     private final List<OffsetChange> changes = new ArrayList<>();
     private final List<ResetProblem> problems = new ArrayList<>();
 
-    private ResetDecision(ResetRequest request, SeenForReset seen) {
+    private ResetDecision(ResetRequest request, SeenForReset seen, boolean inFuture) {
+        this.inFuture = inFuture;
         this.request = request;
         this.seen = seen;
     }
 
-    static ResetPlan of(ResetRequest request, SeenForReset seen) {
-        ResetDecision decision = new ResetDecision(request, seen);
+    static ResetPlan of(ResetRequest request, SeenForReset seen, Instant now) {
+        boolean inFuture = (request.target() instanceof ResetTarget.Timestamp at && at.time().isAfter(now))
+                || (request.target() instanceof ResetTarget.Ago ago && ago.ago().isNegative());
+        ResetDecision decision = new ResetDecision(request, seen, inFuture);
         decision.group();
         if (seen.commits().value().isEmpty()) {
             decision.problem(
@@ -37,52 +42,25 @@ final class ResetDecision {
             decision.problem(
                     ResetProblem.Kind.NOTHING_MEANT,
                     "group " + request.groupId(),
-                    "it has no commits" + (seen.commits().isComplete() ? "" : " that this principal may see")
-                            + "; say which topics or partitions are meant");
+                    decision.whyNothing() + "; say which topics or partitions are meant");
         } else {
             seen.logs().keySet().stream().sorted(ByPartition.ORDER).forEach(decision::partition);
         }
-        return new ResetPlan(request, decision.changes, decision.problems, decision.notes());
+        return new ResetPlan(request.withDone(decision.done), decision.changes, decision.problems, ResetNotes.of(request, seen, decision.done));
     }
 
-    private List<String> notes() {
-        List<String> notes = new ArrayList<>();
-        if (seen.commits().value().isPresent()) {
-            seen.commits()
-                    .gaps()
-                    .forEach(gap ->
-                            notes.add("the group may have more commits, which are not reset, in " + gap.describe()));
+    private String whyNothing() {
+        if (request.selects()) {
+            return "the request selects no topic and no partition";
         }
-        if (!seen.leftOut().isEmpty()) {
-            notes.add("left out, since the group has no commit there: "
-                    + seen.leftOut().stream()
-                            .sorted(ByPartition.ORDER)
-                            .map(TopicPartition::toString)
-                            .collect(Collectors.joining(", "))
-                    + ". It begins there as auto.offset.reset of its clients says, and with latest it skips what is there. Name"
-                    + " the topics in the request to take them in");
-        }
-        Optional<SeenForReset.Standing> standing = seen.group().value().flatMap(found -> found);
-        // By name: old clients do not have the type.
-        if (standing.filter(found -> found.type().name().equals("STREAMS")).isPresent()) {
-            notes.add(
-                    "state stores and internal topics of the application stay as they are, and would count again what it reads"
-                            + " again: reset them, too (kafka-streams-groups.sh --reset-offsets, and KafkaStreams.cleanUp)");
-        }
-        boolean expires = standing.filter(found ->
-                        found.type() == GroupType.CLASSIC && !found.protocol().isEmpty())
-                .isPresent();
-        if (request.target() instanceof ResetTarget.Current && expires) {
-            notes.add("this does not keep the commits: those of a classic group that had members expire"
-                    + " offsets.retention.minutes after the last member has left, whenever they were written. Let a member join"
-                    + " before, or keep a backup");
-        }
-        return notes;
+        return request.target() instanceof ResetTarget.Offsets
+                ? "the target has no offsets"
+                : "it has no commits" + (seen.commits().isComplete() ? "" : " that this principal may see");
     }
 
     /** What has changed since a plan was made: the group, a commit, or a log that is shorter now. */
     static List<ResetProblem> since(ResetPlan plan, SeenForReset seen) {
-        ResetDecision decision = new ResetDecision(plan.request(), seen);
+        ResetDecision decision = new ResetDecision(plan.request(), seen, false);
         decision.group();
         Map<TopicPartition, Long> commits = seen.commits().orElse(Map.of());
         if (seen.commits().value().isEmpty()) {
@@ -94,14 +72,21 @@ final class ResetDecision {
         }
         for (OffsetChange change : plan.changes()) {
             OptionalLong now = number(commits.get(change.partition()));
-            if (!now.equals(change.from())) {
+            OptionalLong planned = plan.request().stored(change);
+            if (!now.equals(planned)) {
                 decision.problem(
                         ResetProblem.Kind.MOVED_SINCE,
                         change.partition().toString(),
-                        "its commit was " + shown(change.from()) + " and is " + shown(now) + " now; plan again");
+                        "its commit was " + shown(planned) + " and is " + shown(now) + " now; plan again");
             }
-            decision.range(change.partition())
-                    .filter(range -> change.to() < range.start() || change.to() > range.end())
+            Optional<SeenForReset.Range> log = decision.range(change.partition());
+            if (now.equals(planned) && log.filter(range -> range.done() > plan.request().done(change.partition())).isPresent()) {
+                decision.problem(
+                        ResetProblem.Kind.MOVED_SINCE,
+                        change.partition().toString(),
+                        "the group has acknowledged more records since; plan again");
+            }
+            log.filter(range -> change.to() < range.start() || change.to() > range.end())
                     .ifPresent(range -> decision.outOfRange(change.partition(), change.to(), range));
         }
         return decision.problems;
@@ -173,7 +158,11 @@ final class ResetDecision {
         if (to != wanted && request.outOfRange() == ResetRequest.OutOfRange.REFUSE) {
             outOfRange(partition, wanted, range);
         } else {
-            changes.add(new OffsetChange(partition, from, to, range.start(), range.end()));
+            if (range.done() > 0) {
+                done.put(partition, range.done());
+            }
+            OptionalLong reached = from.isPresent() ? OptionalLong.of(from.getAsLong() + range.done()) : from;
+            changes.add(new OffsetChange(partition, reached, to, range.start(), range.end()));
         }
     }
 
@@ -200,7 +189,7 @@ final class ResetDecision {
         } else if (target instanceof ResetTarget.Current) {
             return shifted(partition, from, 0);
         }
-        return atTime(partition, range);
+        return atTime(partition, from, range);
     }
 
     private Optional<Long> ofBackup(TopicPartition partition, ResetTarget.Offsets each) {
@@ -225,7 +214,7 @@ final class ResetDecision {
         return Optional.of(wanted);
     }
 
-    private Optional<Long> atTime(TopicPartition partition, SeenForReset.Range range) {
+    private Optional<Long> atTime(TopicPartition partition, OptionalLong from, SeenForReset.Range range) {
         Observed<Long> found = seen.atTime().get(partition);
         if (found == null || found.value().isEmpty()) {
             problem(
@@ -244,10 +233,21 @@ final class ResetDecision {
         if (hasOneOffsetOnly || request.outOfRange() == ResetRequest.OutOfRange.CLAMP) {
             return Optional.of(range.end());
         }
+        // A quiet partition is normal. A time that finds nothing anywhere and only skips records is more likely a mistake.
+        boolean skips = from.orElse(range.start()) + range.done() < range.end();
+        if (!inFuture && (!skips || findsARecord())) {
+            return Optional.of(range.end());
+        }
         problem(
                 ResetProblem.Kind.AFTER_LAST_RECORD,
                 partition.toString(),
-                "every record is older than that; use latest for it, or clamp");
+                inFuture
+                        ? "the time is in the future; correct it, use latest, or clamp"
+                        : "every record is older than that, and unread ones would be skipped; use latest, or clamp");
         return Optional.empty();
+    }
+
+    private boolean findsARecord() {
+        return seen.atTime().values().stream().anyMatch(found -> found.orElse(-1L) >= 0);
     }
 }

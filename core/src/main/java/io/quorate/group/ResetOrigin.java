@@ -60,7 +60,7 @@ record ResetOrigin(String clusterId, Map<String, Uuid> topicIds) {
                 .toList();
     }
 
-    static List<ResetProblem> unreadable(Observed<ResetOrigin> observed) {
+    static List<ResetProblem> unreadable(Observed<?> observed) {
         return observed.gaps().stream()
                 .map(gap -> new ResetProblem(ResetProblem.Kind.UNREADABLE, gap.subject(), gap.cause()))
                 .toList();

@@ -23,7 +23,7 @@ public record ResetProblem(Kind kind, String subject, String detail) {
         WRONG_TYPE,
         /** The offset is not in the log. */
         OUT_OF_RANGE,
-        /** No record is that young. */
+        /** The time is in the future, or after the last record of every partition. */
         AFTER_LAST_RECORD,
         /** There is no commit to count from. */
         NO_COMMIT,

@@ -44,11 +44,13 @@ final class ResetReader {
     }
 
     SeenForReset read(ResetRequest request) {
-        Observed<Map<TopicPartition, Long>> commits = commits(request.groupId());
+        Observed<Map<TopicPartition, GroupCommits.Commit>> positions = positions(request.groupId());
+        Observed<Map<TopicPartition, Long>> commits = offsets(positions);
         Map<TopicPartition, Observed<SeenForReset.Range>> logs = new TreeMap<>(ByPartition.ORDER);
         LeaderCalls leaders = calls.leaders(List.of());
         Set<TopicPartition> meant = meant(leaders, request, commits.orElse(Map.of()), logs);
         ranges(leaders, meant, logs);
+        countDone(positions, logs);
         return new SeenForReset(
                 group(request.groupId(), commits.gaps()),
                 withHidden(request, commits),
@@ -65,16 +67,37 @@ final class ResetReader {
                 logs);
         String groupId = plan.request().groupId();
         // The group last: nobody may have joined while the rest was read.
-        Observed<Map<TopicPartition, Long>> commits = commits(groupId);
-        return new SeenForReset(group(groupId, commits.gaps()), commits, logs, Map.of());
+        Observed<Map<TopicPartition, GroupCommits.Commit>> positions = positions(groupId);
+        countDone(positions, logs);
+        return new SeenForReset(group(groupId, positions.gaps()), offsets(positions), logs, Map.of());
+    }
+
+    /**
+     * The stored start offset of a share group trails its acknowledgements; only its lag tells how many there are. While records are
+     * written, the count is too high if the lag was read before the log (for a plan), and too low if after it (to check a plan).
+     */
+    private static void countDone(
+            Observed<Map<TopicPartition, GroupCommits.Commit>> positions,
+            Map<TopicPartition, Observed<SeenForReset.Range>> logs) {
+        positions.orElse(Map.of()).forEach((partition, position) -> {
+            if (position.commit().isPresent()
+                    && position.lag().isPresent()
+                    && logs.get(partition) instanceof Observed.Present<SeenForReset.Range> log) {
+                SeenForReset.Range range = log.content();
+                long done = range.end()
+                        - position.commit().get().offset()
+                        - Math.max(0, position.lag().getAsLong());
+                logs.put(
+                        partition,
+                        Observed.present(new SeenForReset.Range(range.start(), range.end(), Math.max(0, done))));
+            }
+        });
     }
 
     /** A reset of all commits misses those in topics that the principal may not describe. */
     private Observed<Map<TopicPartition, Long>> withHidden(
             ResetRequest request, Observed<Map<TopicPartition, Long>> commits) {
-        if (commits.value().isEmpty()
-                || !request.topics().isEmpty()
-                || !request.partitions().isEmpty()) {
+        if (commits.value().isEmpty() || request.selects()) {
             return commits;
         }
         return Observed.of(
@@ -100,7 +123,7 @@ final class ResetReader {
 
     /** Where nobody said which partitions are meant, those without a commit are easily forgotten. */
     private Set<TopicPartition> leftOut(LeaderCalls leaders, ResetRequest request, Set<TopicPartition> meant) {
-        if (!request.topics().isEmpty() || !request.partitions().isEmpty()) {
+        if (request.selects()) {
             return Set.of();
         }
         Set<String> topics = meant.stream().map(TopicPartition::topic).collect(Collectors.toSet());
@@ -124,7 +147,7 @@ final class ResetReader {
                         .gaps()
                         .forEach(gap -> logs.put(new TopicPartition(topic, 0), Observed.unavailable(gap)));
             }
-        } else if (meant.isEmpty()) {
+        } else if (!request.selects()) {
             meant.addAll(
                     request.target() instanceof ResetTarget.Offsets each
                             ? each.offsets().keySet()
@@ -199,6 +222,10 @@ final class ResetReader {
     }
 
     Observed<Map<TopicPartition, Long>> commits(String groupId) {
+        return offsets(positions(groupId));
+    }
+
+    private Observed<Map<TopicPartition, GroupCommits.Commit>> positions(String groupId) {
         ListedGroup group = listed(groupId);
         Optional<KafkaException> offline =
                 group.phase() == GroupPhase.DEAD ? calls.groups().offlineCoordinator(groupId) : Optional.empty();
@@ -207,8 +234,11 @@ final class ResetReader {
         }
         Supplier<Observed<Map<TopicPartition, GroupCommits.Commit>>> asked =
                 new GroupCommits(calls).ask(Map.of(groupId, group)).get(groupId);
-        Observed<Map<TopicPartition, GroupCommits.Commit>> commits =
-                Objects.requireNonNull(asked, "asked").get();
+        return Objects.requireNonNull(asked, "asked").get();
+    }
+
+    private static Observed<Map<TopicPartition, Long>> offsets(
+            Observed<Map<TopicPartition, GroupCommits.Commit>> commits) {
         return commits.value()
                 .map(found -> {
                     Map<TopicPartition, Long> offsets = new HashMap<>();

@@ -3,8 +3,10 @@ package io.quorate.group;
 
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
@@ -17,12 +19,18 @@ public final class ResetRequest {
     private final Set<TopicPartition> partitions;
     private final OutOfRange outOfRange;
     private final boolean create;
+    private final boolean selects;
 
     /** Set in the request of a plan, whose own components are fixed. */
     private final Optional<ResetOrigin> origin;
 
-    private ResetRequest(Builder builder, Optional<ResetOrigin> origin) {
+    /** Likewise: how many offsets after its start offset a share group was done with, where there are any. */
+    private final Map<TopicPartition, Long> done;
+
+    private ResetRequest(Builder builder, Optional<ResetOrigin> origin, Map<TopicPartition, Long> done) {
         this.origin = origin;
+        this.done = Map.copyOf(done);
+        this.selects = builder.selects;
         this.groupId = builder.groupId;
         this.target = builder.target;
         this.topics = builder.topics;
@@ -87,11 +95,36 @@ public final class ResetRequest {
         return origin;
     }
 
+    /** Whether topics or partitions were set, even to none. */
+    boolean selects() {
+        return selects;
+    }
+
+    long done(TopicPartition partition) {
+        return done.getOrDefault(partition, 0L);
+    }
+
+    /** The commit that the brokers had stored when a change was planned. */
+    OptionalLong stored(OffsetChange change) {
+        return change.from().isPresent()
+                ? OptionalLong.of(change.from().getAsLong() - done(change.partition()))
+                : change.from();
+    }
+
     ResetRequest withOrigin(Optional<ResetOrigin> plannedFor) {
+        return new ResetRequest(copy(), plannedFor, done);
+    }
+
+    ResetRequest withDone(Map<TopicPartition, Long> offsets) {
+        return new ResetRequest(copy(), origin, offsets);
+    }
+
+    private Builder copy() {
         Builder copy =
                 builder(groupId, target).topics(topics).partitions(partitions).outOfRange(outOfRange);
         copy.create = create;
-        return new ResetRequest(copy, plannedFor);
+        copy.selects = selects;
+        return copy;
     }
 
     @Override
@@ -105,7 +138,7 @@ public final class ResetRequest {
     }
 
     private List<Object> values() {
-        return List.of(groupId, target, topics, partitions, outOfRange, create);
+        return List.of(groupId, target, topics, partitions, outOfRange, create, selects);
     }
 
     /** Builds a {@link ResetRequest}. Not thread-safe. */
@@ -116,6 +149,7 @@ public final class ResetRequest {
         private Set<String> topics = Set.of();
         private OutOfRange outOfRange = OutOfRange.REFUSE;
         private boolean create;
+        private boolean selects;
 
         private Builder(String groupId, ResetTarget target) {
             this.groupId = Objects.requireNonNull(groupId, "groupId");
@@ -124,30 +158,32 @@ public final class ResetRequest {
 
         /**
          * Means all partitions of these topics. If not set, and no partitions are, those that the group has commits for, or that
-         * the target names.
+         * the target names. An empty set selects nothing, and a plan that selects nothing is refused.
          *
          * @param names the topics
          * @return this builder
          */
         public Builder topics(Set<String> names) {
             this.topics = Set.copyOf(names);
+            this.selects = true;
             return this;
         }
 
         /**
-         * Means these partitions. If not set, see {@link #topics}.
+         * Means these partitions. If not set, or empty, see {@link #topics}.
          *
          * @param some the partitions
          * @return this builder
          */
         public Builder partitions(Set<TopicPartition> some) {
             this.partitions.addAll(some);
+            this.selects = true;
             return this;
         }
 
         /**
-         * Sets what to do about offsets that are not in the log, and about times after the last record. If not set, {@link
-         * OutOfRange#REFUSE}.
+         * Sets what to do about offsets that are not in the log, about a time in the future, and about a time after the last record
+         * of every partition that would skip records. If not set, {@link OutOfRange#REFUSE}.
          *
          * @param what refuse or clamp
          * @return this builder
@@ -170,7 +206,7 @@ public final class ResetRequest {
 
         /** {@return the request} */
         public ResetRequest build() {
-            return new ResetRequest(this, Optional.empty());
+            return new ResetRequest(this, Optional.empty(), Map.of());
         }
     }
 }

@@ -14,7 +14,7 @@ import org.apache.kafka.common.TopicPartition;
  * @param group who it is; a present empty one if there is no such group
  * @param commits where it is
  * @param logs where the logs begin and end, for each partition that is meant
- * @param leftOut partitions without a commit, of topics that the group has commits in, where nobody said which are meant
+ * @param leftOut the other partitions of the topics that are reset, where nobody said which are meant
  * @param atTime the first offset that is not older than the target's time, -1 if all are; only where the target is a time
  */
 record SeenForReset(
@@ -46,5 +46,10 @@ record SeenForReset(
         }
     }
 
-    record Range(long start, long end) {}
+    /** {@code done}: how many offsets after its start offset a share group is done with. */
+    record Range(long start, long end, long done) {
+        Range(long start, long end) {
+            this(start, end, 0);
+        }
+    }
 }

@@ -70,7 +70,7 @@ public sealed interface TransactionFinding extends HealthFinding {
 
         @Override
         public String remedy() {
-            return "Abort them with Quorate.transactionChanges(), or with kafka-transactions.sh abort.";
+            return "Abort them with Quorate.transactionChanges().";
         }
     }
 }

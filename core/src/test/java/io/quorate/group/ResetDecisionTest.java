@@ -38,7 +38,7 @@ class ResetDecisionTest {
                 Set.of(new TopicPartition("orders", 2), new TopicPartition("orders", 1)),
                 seen.atTime());
 
-        ResetPlan plan = ResetDecision.of(request(new ResetTarget.Earliest()), grown);
+        ResetPlan plan = decide(request(new ResetTarget.Earliest()), grown);
 
         assertThat(plan.problems()).isEmpty();
         assertThat(plan.describe()).contains("left out", "orders-1, orders-2", "auto.offset.reset");
@@ -51,19 +51,19 @@ class ResetDecisionTest {
         var newer = new SeenForReset.Standing(GroupType.CONSUMER, GroupPhase.EMPTY, 0, "consumer");
         ResetRequest current = request(new ResetTarget.Current());
 
-        assertThat(ResetDecision.of(current, seen(members, 40L, 60L)).notes())
+        assertThat(decide(current, seen(members, 40L, 60L)).notes())
                 .singleElement()
                 .asString()
                 .contains("offsets.retention.minutes");
-        assertThat(ResetDecision.of(current, seen(commitsOnly, 40L, 60L)).notes())
+        assertThat(decide(current, seen(commitsOnly, 40L, 60L)).notes())
                 .isEmpty();
-        assertThat(ResetDecision.of(current, seen(newer, 40L, 60L)).notes()).isEmpty();
+        assertThat(decide(current, seen(newer, 40L, 60L)).notes()).isEmpty();
     }
 
     @ParameterizedTest(name = "{0} from 40 in a log of 10 to 100 is {1}: skips {2}, reads {3} again")
     @MethodSource
     void everyTargetIsAnOffsetAndShowsWhatItCosts(ResetTarget target, long to, long skipped, long again) {
-        ResetPlan plan = ResetDecision.of(request(target), seen(EMPTY, 40L, 60L));
+        ResetPlan plan = decide(request(target), seen(EMPTY, 40L, 60L));
 
         assertThat(plan.problems()).isEmpty();
         assertThat(plan.changes()).singleElement().satisfies(change -> {
@@ -99,9 +99,9 @@ class ResetDecisionTest {
                 .outOfRange(ResetRequest.OutOfRange.CLAMP)
                 .build();
 
-        assertThat(kinds(ResetDecision.of(request(target), seen(EMPTY, 40L, -1L))))
+        assertThat(kinds(decide(request(target), seen(EMPTY, 40L, -1L))))
                 .containsExactly(kind);
-        assertThat(ResetDecision.of(clamp, seen(EMPTY, 40L, -1L)).changes())
+        assertThat(decide(clamp, seen(EMPTY, 40L, -1L)).changes())
                 .singleElement()
                 .extracting(OffsetChange::to)
                 .isEqualTo(clamped);
@@ -119,7 +119,7 @@ class ResetDecisionTest {
     @Test
     void aGroupThatMustNotBeTouchedIsRefused() {
         ResetTarget earliest = new ResetTarget.Earliest();
-        assertThat(kinds(ResetDecision.of(
+        assertThat(kinds(decide(
                         request(earliest),
                         seen(new SeenForReset.Standing(GroupType.CONSUMER, GroupPhase.STABLE, 2), 40L, 60L))))
                 .containsExactly(ResetProblem.Kind.GROUP_NOT_EMPTY);
@@ -128,9 +128,9 @@ class ResetDecisionTest {
     @Test
     void shareAndStreamsGroupsAreResetAndTheStateOfStreamsIsToldOf() {
         ResetRequest earliest = request(new ResetTarget.Earliest());
-        ResetPlan share = ResetDecision.of(
+        ResetPlan share = decide(
                 earliest, seen(new SeenForReset.Standing(GroupType.SHARE, GroupPhase.EMPTY, 0), 40L, 60L));
-        ResetPlan streams = ResetDecision.of(
+        ResetPlan streams = decide(
                 earliest, seen(new SeenForReset.Standing(GroupType.STREAMS, GroupPhase.EMPTY, 0), 40L, 60L));
 
         assertThat(share.problems()).isEmpty();
@@ -150,21 +150,21 @@ class ResetDecisionTest {
                 .createGroup()
                 .build();
 
-        assertThat(kinds(ResetDecision.of(request(new ResetTarget.Earliest()), seen)))
+        assertThat(kinds(decide(request(new ResetTarget.Earliest()), seen)))
                 .containsExactly(ResetProblem.Kind.GROUP_MISSING);
-        assertThat(ResetDecision.of(create, seen).problems()).isEmpty();
-        assertThat(ResetDecision.of(create, seen).describe()).contains("no commit -> 10");
+        assertThat(decide(create, seen).problems()).isEmpty();
+        assertThat(decide(create, seen).describe()).contains("no commit -> 10");
     }
 
     @Test
     void aPartitionWithoutACommitCannotBeShifted() {
         SeenForReset seen = seen(EMPTY, null, 60L);
 
-        assertThat(kinds(ResetDecision.of(request(new ResetTarget.Shift(1)), seen)))
+        assertThat(kinds(decide(request(new ResetTarget.Shift(1)), seen)))
                 .containsExactly(ResetProblem.Kind.NO_COMMIT);
-        assertThat(kinds(ResetDecision.of(request(new ResetTarget.Current()), seen)))
+        assertThat(kinds(decide(request(new ResetTarget.Current()), seen)))
                 .containsExactly(ResetProblem.Kind.NO_COMMIT);
-        assertThat(kinds(ResetDecision.of(request(ResetTarget.fromBackup(Map.of())), seen)))
+        assertThat(kinds(decide(request(ResetTarget.fromBackup(Map.of())), seen)))
                 .containsExactly(ResetProblem.Kind.NO_COMMIT);
     }
 
@@ -183,17 +183,17 @@ class ResetDecisionTest {
         SeenForReset nothing =
                 new SeenForReset(Observed.present(Optional.of(EMPTY)), Observed.present(Map.of()), Map.of(), Map.of());
 
-        assertThat(kinds(ResetDecision.of(request(new ResetTarget.Earliest()), blind)))
+        assertThat(kinds(decide(request(new ResetTarget.Earliest()), blind)))
                 .containsExactly(ResetProblem.Kind.UNREADABLE, ResetProblem.Kind.UNREADABLE);
-        assertThat(kinds(ResetDecision.of(request(new ResetTarget.Earliest()), noLog)))
+        assertThat(kinds(decide(request(new ResetTarget.Earliest()), noLog)))
                 .containsExactly(ResetProblem.Kind.UNREADABLE);
-        assertThat(kinds(ResetDecision.of(request(new ResetTarget.Earliest()), nothing)))
+        assertThat(kinds(decide(request(new ResetTarget.Earliest()), nothing)))
                 .containsExactly(ResetProblem.Kind.NOTHING_MEANT);
     }
 
     @Test
     void aPlanIsOldOnceACommitOrTheLogHasMoved() {
-        ResetPlan plan = ResetDecision.of(request(new ResetTarget.Earliest()), seen(EMPTY, 40L, 60L));
+        ResetPlan plan = decide(request(new ResetTarget.Earliest()), seen(EMPTY, 40L, 60L));
 
         assertThat(ResetDecision.since(plan, seen(EMPTY, 40L, 60L))).isEmpty();
         assertThat(ResetDecision.since(plan, seen(EMPTY, 41L, 60L)))
@@ -218,6 +218,10 @@ class ResetDecisionTest {
         assertThat(new OffsetChange(ORDERS, OptionalLong.of(500), 90, 10, 100).readAgain())
                 .as("a commit beyond the end was no reading")
                 .isEqualTo(10);
+    }
+
+    private static ResetPlan decide(ResetRequest request, SeenForReset seen) {
+        return ResetDecision.of(request, seen, Instant.parse("2026-11-20T12:00:00Z"));
     }
 
     private static ResetRequest request(ResetTarget target) {

@@ -11,7 +11,7 @@ public enum GroupStatus {
     LAGGING,
     /** It has members, something to read in some partition, and does not advance there. */
     STALLED,
-    /** It has no members and something to read. */
+    /** It has no members and something to read; if it was seen to commit without members, its next commit is overdue. */
     STOPPED,
     /** It went back to an earlier offset and has not caught up since. */
     REWOUND,

@@ -32,8 +32,10 @@ final class GroupWindow {
     /** Topics with commits that the members did not read when they were last settled. */
     private Set<String> abandoned = Set.of();
 
+    private final Checkpoints checkpoints = new Checkpoints();
     private int looksBeyondEnd;
     private int looksWithoutMembers;
+    private int looksSinceMembers;
     private int missed;
 
     /** The group was not among those that were read. */
@@ -61,6 +63,11 @@ final class GroupWindow {
                 look.at(partition, one);
             }
         });
+        // A look that could not count the members says nothing about them.
+        if (group.members().isPresent()) {
+            looksSinceMembers = group.members().getAsInt() == 0 ? Math.min(2, looksSinceMembers + 1) : 0;
+        }
+        checkpoints.add(looksSinceMembers, look.advanced, look.maxLag.orElse(0) > 0);
         looksBeyondEnd = look.beyondEnd == null ? 0 : looksBeyondEnd + 1;
         PartitionVerdict verdict =
                 stopped(look).orElseGet(() -> look.verdict(group.partitions().gaps()));
@@ -92,7 +99,7 @@ final class GroupWindow {
     /** Clients that assign partitions to themselves are no members, and commit all the same. */
     private Optional<PartitionVerdict> stopped(Look look) {
         boolean advances = partitions.values().stream().anyMatch(one -> one.advancedIn(LOOKS_UNTIL_STOPPED));
-        if (looksWithoutMembers < LOOKS_UNTIL_STOPPED || advances || look.maxLag.orElse(0) == 0) {
+        if (looksWithoutMembers < LOOKS_UNTIL_STOPPED || advances || checkpoints.expectsACommit() || look.maxLag.orElse(0) == 0) {
             return Optional.empty();
         }
         return Optional.of(new PartitionVerdict(
@@ -112,6 +119,7 @@ final class GroupWindow {
         private @Nullable Gap unread;
         private @Nullable PartitionVerdict beyondEnd;
         private int withoutCommit;
+        private boolean advanced;
 
         Look(long millis) {
             this.millis = millis;
@@ -142,13 +150,14 @@ final class GroupWindow {
                     : ((PartitionLag.Lag) one.lag()).offsets();
             PartitionWindow window = partitions.computeIfAbsent(partition, any -> new PartitionWindow());
             window.add(commit, lag, commit + lost + lag, millis);
+            advanced |= window.advancedIn(1);
             if (maxLag.isEmpty() || lag > maxLag.getAsLong()) {
                 maxLag = OptionalLong.of(lag);
                 worstLagAt = partition;
             }
             LagTime age = window.behind(millis);
             behind = behind == null ? age : behind.or(age);
-            PartitionVerdict verdict = window.verdict();
+            PartitionVerdict verdict = window.verdict(checkpoints.patience());
             if (worst == null || verdict.badness() > worst.badness()) {
                 worst = verdict.in(partition);
             }

@@ -28,7 +28,11 @@ final class PartitionWindow {
     /** How many looks since then found the log longer. */
     private int looksSinceWritten;
 
+    /** How many looks since then found something to read. */
+    private int looksWaiting;
+
     void add(long commit, long lag, long end, long millis) {
+        looksWaiting = looks == 0 || commit != commits[looks - 1] || lag == 0 ? 0 : looksWaiting + 1;
         if (looks > 0) {
             compare(commit, end);
         }
@@ -81,7 +85,15 @@ final class PartitionWindow {
         return commits[looks - 1] > commits[from];
     }
 
-    PartitionVerdict verdict() {
+    /** {@code patience}: for how many looks a commit that stays is no stall, because the group commits at checkpoints. */
+    PartitionVerdict verdict(int patience) {
+        PartitionVerdict verdict = verdict();
+        return verdict.status() == GroupStatus.STALLED && patience > 0 && looksWaiting <= patience
+                ? new PartitionVerdict(GroupStatus.OK, "commits at intervals, and is " + lag() + " offsets behind")
+                : verdict;
+    }
+
+    private PartitionVerdict verdict() {
         long commit = commits[looks - 1];
         if (rewound) {
             return new PartitionVerdict(

@@ -22,11 +22,14 @@ import java.util.function.Function;
 import java.util.function.IntUnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.DeleteRecordsOptions;
+import org.apache.kafka.clients.admin.DeletedRecords;
 import org.apache.kafka.clients.admin.DescribeProducersOptions;
 import org.apache.kafka.clients.admin.DescribeProducersResult;
 import org.apache.kafka.clients.admin.ListOffsetsOptions;
 import org.apache.kafka.clients.admin.ListOffsetsResult;
 import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
@@ -99,6 +102,21 @@ public final class LeaderCalls {
                                                         batch, new DescribeProducersOptions().timeoutMs(timeoutMs))
                                         ::partitionResult)
                         .needs(partition -> RequiredAcl.topic(AclOperation.READ, partition.topic())));
+    }
+
+    /** Deletes the records before each offset. Kafka takes -1 for the high watermark: pass only offsets that were read. */
+    public Map<TopicPartition, KafkaException> deleteRecords(Map<TopicPartition, Long> before) {
+        describeUnknown(before.keySet().stream().map(TopicPartition::topic).collect(Collectors.toSet()));
+        return calls.write(
+                before.keySet(),
+                new Call<TopicPartition, DeletedRecords>("DeleteRecords", (batch, timeoutMs) -> {
+                            Map<TopicPartition, RecordsToDelete> records = new HashMap<>();
+                            batch.forEach(partition -> records.put(partition, RecordsToDelete.beforeOffset(requireNonNull(before.get(partition)))));
+                            return calls.admin().deleteRecords(records, new DeleteRecordsOptions().timeoutMs(timeoutMs)).lowWatermarks()::get;
+                        })
+                        .maxKeys(MAX_PARTITIONS)
+                        .guardedBy(keys -> this::obstacle)
+                        .needs(partition -> RequiredAcl.topic(AclOperation.DELETE, partition.topic())));
     }
 
     /** The partitions of a topic that have no leader; none if it cannot be described. */

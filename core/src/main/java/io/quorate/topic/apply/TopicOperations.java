@@ -4,50 +4,48 @@ package io.quorate.topic.apply;
 import io.quorate.availability.ElrImpact;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.ConfigSet;
-import io.quorate.cluster.Gap;
-import io.quorate.cluster.Partition;
+import io.quorate.cluster.Observed;
 import io.quorate.cluster.Topic;
 import io.quorate.internal.RecordTime;
 import io.quorate.internal.admin.AdminCalls;
-import io.quorate.internal.admin.AdminErrors;
-import io.quorate.internal.admin.LeaderCalls;
 import io.quorate.internal.admin.OffsetQuery;
-import io.quorate.internal.admin.Recheck;
-import io.quorate.internal.admin.WriteMode;
-import io.quorate.observe.ClusterObserver;
 import io.quorate.observe.Section;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
-import org.apache.kafka.clients.admin.NewPartitions;
-import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.config.ConfigResource;
 
 /**
- * Operations on single topics: list, read, set configs, add partitions, delete. To keep a set of topics as declared, use
+ * Operations on single topics: list, read, create, set configs, add partitions, delete. To keep a set of topics as declared, use
  * {@link TopicReconciler}.
  *
  * <p>Topics that are returned know the targets of their reassignments if the principal has DESCRIBE on the cluster.
  *
+ * <p>Kafka's internal topics, such as {@code __consumer_offsets}, are never created, deleted or given more partitions, and a
+ * {@code cleanup.policy} or retention that would lose their state is refused.
+ *
  * <p>Thread-safe. The caller owns {@code Admin} and closes it.
  */
 public final class TopicOperations {
-    private final AdminCalls calls;
+    private final TopicLookup lookup;
+    private final TopicEdits edits;
 
     private TopicOperations(Admin admin, Duration callTimeout) {
-        this.calls = new AdminCalls(admin, callTimeout);
+        AdminCalls calls = new AdminCalls(admin, callTimeout);
+        this.lookup = new TopicLookup(calls);
+        this.edits = new TopicEdits(calls);
     }
 
     /**
@@ -79,9 +77,9 @@ public final class TopicOperations {
      * @throws io.quorate.observe.ClusterObservationException if no broker answers
      */
     public SortedMap<String, Topic> list() {
-        ClusterState state = observer(Set.of(), true).observe();
-        complete(state.topics().gaps(), "list topics");
-        return new TreeMap<>(withTargets(state).topics().orElse(Map.of()));
+        ClusterState state = lookup.observer(Set.of(), true).observe();
+        TopicLookup.complete(state.topics().gaps(), "list topics");
+        return new TreeMap<>(lookup.withTargets(state).topics().orElse(Map.of()));
     }
 
     /**
@@ -107,27 +105,55 @@ public final class TopicOperations {
      * @throws io.quorate.observe.ClusterObservationException if no broker answers
      */
     public Optional<Topic> observe(String topic) {
-        return withTargets(read(topic)).topic(topic);
+        return lookup.withTargets(lookup.read(topic)).topic(topic);
     }
 
-    private Optional<Topic> find(String topic) {
-        return read(topic).topic(topic);
+    /**
+     * Reads one topic, and returns it as a table for people. Changes nothing.
+     *
+     * @param topic its name
+     * @return its id and the configs that are set on it, and a row for each partition with leader, replicas and ISR
+     * @throws TopicOperationException if it does not exist or could not be read
+     * @throws io.quorate.observe.ClusterObservationException if no broker answers
+     */
+    public String describeTable(String topic) {
+        ClusterState state = lookup.withTargets(lookup.read(topic));
+        return TopicSurvey.table(state, state.topic(topic).orElseThrow(() -> TopicLookup.absent("describe", topic)));
     }
 
-    private ClusterState read(String topic) {
-        ClusterState state = observer(Set.of(topic), false).observe();
-        complete(state.topics().gaps(), "describe topic " + topic);
-        return state;
+    /**
+     * Creates a topic with the brokers' {@code num.partitions} and {@code default.replication.factor}, as {@link #create(NewTopic)} does.
+     *
+     * @param topic its name
+     * @return the topic, as it was read back
+     * @throws TopicOperationException if it exists, or the brokers refuse
+     */
+    public Topic create(String topic) {
+        return create(new NewTopic(topic, Optional.empty(), Optional.empty()));
     }
 
-    /** Only a topic with a replica out of sync can be in a reassignment, so the controller is usually not asked. */
-    private ClusterState withTargets(ClusterState state) {
-        List<Topic> outOfSync = state.topics().orElse(Map.of()).values().stream()
-                .filter(topic -> !topic.partitions().stream().allMatch(Partition::isFullyInSync))
-                .toList();
-        return state.toBuilder()
-                .reassignments(calls.replicas().ongoing(outOfSync))
-                .build();
+    /**
+     * Creates a topic exactly as given, and waits up to the call timeout until each partition has a leader. Needs CREATE and DESCRIBE
+     * on it.
+     *
+     * @param topic its name, its counts or its replica assignment, and its configs
+     * @return the topic, as it was read back
+     * @throws TopicOperationException if it exists, the brokers refuse, or it could not be read back
+     */
+    public Topic create(NewTopic topic) {
+        return edits.create(topic).orElseThrow(() -> new TopicOperationException(
+                "Did not create topic " + topic.name() + ": it exists. Use createIfMissing to accept that.", null));
+    }
+
+    /**
+     * Like {@link #create(NewTopic)}, but leaves an existing topic as it is, whatever its settings.
+     *
+     * @param topic its name, its counts or its replica assignment, and its configs
+     * @return whether it was created
+     * @throws TopicOperationException if the brokers refuse, or it could not be read back
+     */
+    public boolean createIfMissing(NewTopic topic) {
+        return edits.create(topic).isPresent();
     }
 
     /**
@@ -139,10 +165,10 @@ public final class TopicOperations {
      * @throws io.quorate.observe.ClusterObservationException if no broker answers
      */
     public ConfigSet configs(String topic) {
-        ClusterState state = observer(Set.of(topic), false).observe();
-        complete(state.topicConfigs().gaps(), "read the configs of topic " + topic);
+        ClusterState state = lookup.observer(Set.of(topic), false).observe();
+        TopicLookup.complete(state.topicConfigs().gaps(), "read the configs of topic " + topic);
         return Optional.ofNullable(state.topicConfigs().orElse(Map.of()).get(topic))
-                .orElseThrow(() -> absent("read the configs of", topic));
+                .orElseThrow(() -> TopicLookup.absent("read the configs of", topic));
     }
 
     /**
@@ -158,24 +184,7 @@ public final class TopicOperations {
      * @throws TopicOperationException if it has another number, a reassignment interferes, or the brokers refuse
      */
     public void addPartitions(String topic, int from, int to) {
-        Topic seen = find(topic).orElseThrow(() -> absent("add partitions to", topic));
-        if (seen.partitionCount() != from) {
-            throw new TopicOperationException(
-                    "Did not add partitions to topic " + topic + ": it has " + seen.partitionCount() + ", not " + from
-                            + ". Read it again before you decide.",
-                    null);
-        }
-        PartitionGrowth.objection(seen, calls.replicas().ongoing(List.of(seen))).ifPresent(reason -> {
-            throw new TopicOperationException("Did not add partitions to topic " + topic + ": " + reason + ".", null);
-        });
-        write(
-                "add partitions to topic " + topic,
-                () -> AdminErrors.throwFirst(
-                        calls.topics().addPartitions(Map.of(topic, NewPartitions.increaseTo(to)), WriteMode.APPLY)),
-                () -> find(topic)
-                        .filter(now -> now.id().equals(seen.id()))
-                        .map(now -> Recheck.of(now.partitionCount() == to, now.partitionCount() == from))
-                        .orElse(Recheck.UNKNOWN));
+        edits.addPartitions(topic, from, to);
     }
 
     /**
@@ -187,7 +196,7 @@ public final class TopicOperations {
      * @throws TopicOperationException if the brokers refuse, or that cost eligible leader replicas
      */
     public void setConfigs(String topic, Map<String, String> values) {
-        alter(
+        edits.alter(
                 topic,
                 values.entrySet().stream()
                         .map(entry -> new AlterConfigOp(
@@ -204,7 +213,7 @@ public final class TopicOperations {
      * @throws TopicOperationException if the brokers refuse
      */
     public void removeConfigs(String topic, Set<String> keys) {
-        alter(
+        edits.alter(
                 topic,
                 keys.stream()
                         .map(key -> new AlterConfigOp(new ConfigEntry(key, ""), AlterConfigOp.OpType.DELETE))
@@ -221,24 +230,7 @@ public final class TopicOperations {
      *     deleted then
      */
     public void delete(String topic, Uuid id) {
-        Topic seen = find(topic).orElseThrow(() -> absent("delete", topic));
-        if (seen.id().equals(Uuid.ZERO_UUID)) {
-            throw new TopicOperationException(
-                    "Did not delete topic " + topic
-                            + ": the cluster reports no topic ids (Kafka 2.8 added them), so a recreated topic cannot be detected. Delete it by name with Admin.deleteTopics.",
-                    null);
-        }
-        if (!seen.id().equals(id)) {
-            throw new TopicOperationException(
-                    "Did not delete topic " + topic + ": its id is " + seen.id() + ", not " + id
-                            + ". It is another topic of the same name; look at it before you delete it.",
-                    null);
-        }
-        write(
-                "delete topic " + topic,
-                () -> calls.topics().delete(topic, id),
-                () -> Recheck.appliedIf(
-                        find(topic).filter(now -> now.id().equals(id)).isEmpty()));
+        edits.delete(topic, id);
     }
 
     /**
@@ -250,8 +242,8 @@ public final class TopicOperations {
      * @throws TopicOperationException if one of them could not be read
      */
     public SortedMap<Integer, Long> offsetsAt(String topic, Instant time) {
-        SortedMap<Integer, Long> found = offsets(topic, OffsetQuery.atTime(partition -> RecordTime.millis(time)));
-        SortedMap<Integer, Long> ends = offsets(topic, OffsetQuery.END);
+        SortedMap<Integer, Long> found = lookup.offsets(topic, OffsetQuery.atTime(partition -> RecordTime.millis(time)));
+        SortedMap<Integer, Long> ends = lookup.offsets(topic, OffsetQuery.END);
         // Kafka answers -1 where no record is as young as that.
         found.replaceAll((partition, offset) -> offset < 0 ? ends.getOrDefault(partition, offset) : offset);
         return found;
@@ -265,7 +257,7 @@ public final class TopicOperations {
      * @throws TopicOperationException if one of them could not be read
      */
     public SortedMap<Integer, Long> earliestOffsets(String topic) {
-        return offsets(topic, OffsetQuery.START);
+        return lookup.offsets(topic, OffsetQuery.START);
     }
 
     /**
@@ -276,86 +268,68 @@ public final class TopicOperations {
      * @throws TopicOperationException if one of them could not be read
      */
     public SortedMap<Integer, Long> latestOffsets(String topic) {
-        return offsets(topic, OffsetQuery.END);
+        return lookup.offsets(topic, OffsetQuery.END);
     }
 
-    private SortedMap<Integer, Long> offsets(String topic, OffsetQuery query) {
-        Topic seen = find(topic).orElseThrow(() -> absent("read offsets of", topic));
-        SortedMap<Integer, Long> offsets = new TreeMap<>();
-        calls.leaders(List.of(seen))
-                .offsets(query, LeaderCalls.partitions(List.of(seen)))
-                .forEach((partition, reply) -> {
-                    try {
-                        offsets.put(partition.partition(), reply.get());
-                    } catch (KafkaException e) {
-                        throw failed("read the offset of " + partition, e);
-                    }
-                });
+    /**
+     * Asks each partition for an offset, as {@code kafka-get-offsets.sh --time} does. Changes nothing.
+     *
+     * @param topic its name
+     * @param spec which offset; {@code OffsetSpec.maxTimestamp()} needs Kafka 3.0
+     * @return by partition; one that has no such offset is left out
+     * @throws TopicOperationException if one of them could not be read
+     */
+    public SortedMap<Integer, Long> offsets(String topic, OffsetSpec spec) {
+        return withoutAbsent(lookup.offsets(topic, query(spec)));
+    }
+
+    /**
+     * Asks some partitions for an offset; the others need not be online. Changes nothing.
+     *
+     * @param topic its name
+     * @param partitions which; an empty set selects none
+     * @param spec which offset
+     * @return by partition; one that has no such offset is left out
+     * @throws TopicOperationException if one of them does not exist or could not be read
+     */
+    public SortedMap<Integer, Long> offsets(String topic, Set<Integer> partitions, OffsetSpec spec) {
+        return withoutAbsent(lookup.offsets(topic, query(spec), seen -> partitions.stream().map(index -> new TopicPartition(topic, index)).toList()));
+    }
+
+    private static OffsetQuery query(OffsetSpec spec) {
+        return new OffsetQuery("offset of ", partition -> spec, IsolationLevel.READ_UNCOMMITTED);
+    }
+
+    private static SortedMap<Integer, Long> withoutAbsent(SortedMap<Integer, Long> offsets) {
+        offsets.values().removeIf(offset -> offset < 0);
         return offsets;
     }
 
-    private void alter(String topic, List<AlterConfigOp> operations) {
-        ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
-        Set<String> keys = operations.stream()
-                .map(operation -> operation.configEntry().name())
-                .collect(Collectors.toSet());
-        ClusterState before = observer(Set.of(topic), false).observe();
-        ElrImpact.objection(before, resource, keys).ifPresent(reason -> {
-            throw new TopicOperationException("Did not change configs of topic " + topic + ": " + reason + ".", null);
-        });
-        write(
-                "change configs of topic " + topic,
-                () -> AdminErrors.throwFirst(calls.configs().alter(Map.of(resource, operations), WriteMode.APPLY)),
-                () -> {
-                    ClusterState now = observer(Set.of(topic), false).observe();
-                    ConfigSet configs = now.topicConfigs().orElse(Map.of()).get(topic);
-                    return configs == null
-                            ? Recheck.UNKNOWN
-                            : Recheck.of(
-                                    TopicWrites.isApplied(operations, configs),
-                                    configs.equals(before.topicConfigs()
-                                                    .orElse(Map.of())
-                                                    .get(topic))
-                                            && ElrImpact.objection(now, resource, keys)
-                                                    .isEmpty());
-                });
+    /**
+     * Adds up what each topic takes on the brokers' disks, all replicas included. Needs DESCRIBE on the cluster. Changes nothing.
+     *
+     * @return bytes by topic, in alphabetical order; partial if a broker or a log dir is offline, and then sums may be too low
+     * @throws io.quorate.observe.ClusterObservationException if no broker answers
+     */
+    public Observed<Map<String, Long>> sizes() {
+        return TopicSurvey.sizes(lookup.all(Section.LOG_DIRS));
     }
 
-    private static void write(String what, Runnable write, Supplier<Recheck> recheck) {
-        try {
-            AdminCalls.writeAndRecheck(write, recheck);
-        } catch (KafkaException e) {
-            throw failed(what, e);
-        }
-    }
-
-    private static TopicOperationException failed(String what, KafkaException error) {
-        return new TopicOperationException("Did not " + what + ": " + AdminErrors.reason(error), error);
-    }
-
-    private static void complete(List<Gap> gaps, String what) {
-        if (!gaps.isEmpty()) {
-            throw new TopicOperationException(
-                    "Did not " + what + ": " + gaps.stream().map(Gap::describe).collect(Collectors.joining("; ")),
-                    null);
-        }
-    }
-
-    private static TopicOperationException absent(String what, String topic) {
-        return new TopicOperationException(
-                "Did not " + what + " topic " + topic + ": it does not exist. Check the name and the cluster.", null);
-    }
-
-    private ClusterObserver observer(Set<String> names, boolean all) {
-        return ClusterObserver.builder(calls.admin())
-                .callTimeout(calls.callTimeout())
-                .withoutVisibilityCheck()
-                .sections(
-                        all
-                                ? EnumSet.of(Section.TOPICS)
-                                : EnumSet.of(Section.TOPICS, Section.TOPIC_CONFIGS, Section.FEATURES))
-                .topics(name -> all || names.contains(name))
-                .topicsByName(names)
-                .build();
+    /**
+     * Finds partitions as the filters of {@code kafka-topics.sh --describe} do, among the topics that this principal may describe.
+     * Changes nothing.
+     *
+     * @param condition the filter
+     * @return the partitions, in order; partial if topics are hidden, or their configs or reassignments could not be read
+     * @throws io.quorate.observe.ClusterObservationException if no broker answers
+     */
+    public Observed<List<TopicPartition>> partitions(PartitionCondition condition) {
+        return TopicSurvey.partitions(
+                switch (condition) {
+                    case UNAVAILABLE -> lookup.all();
+                    case UNDER_REPLICATED -> lookup.withTargets(lookup.all());
+                    case UNDER_MIN_ISR, AT_MIN_ISR -> lookup.all(Section.TOPIC_CONFIGS);
+                },
+                condition);
     }
 }

@@ -111,10 +111,11 @@ public final class AuditClient implements Callable<Integer> {
         boolean errors = false;
         Set<String> told = new HashSet<>();
         for (ConfiguredClient client : clients) {
-            ClientAudit.Builder audit = ClientAudit.builder(client.role())
-                    .goal(wanted)
-                    .topics(topics)
-                    .onAnotherClassPath();
+            ClientAudit.Builder audit =
+                    ClientAudit.builder(client.role()).goal(wanted).onAnotherClassPath();
+            if (!topics.isEmpty()) {
+                audit.topics(topics);
+            }
             if (cluster != null) {
                 audit.cluster(cluster);
             }

@@ -15,7 +15,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
-import java.util.HashSet;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -59,7 +58,7 @@ final class ResetGroup implements Callable<Integer> {
             split = ",",
             paramLabel = "TOPIC,...",
             description = "all partitions of these (default: those that it has commits for)")
-    private Set<String> topics = new HashSet<>();
+    private @Nullable Set<String> topics;
 
     @Option(names = "--clamp", description = "take the start or end of a log where an offset is not in it")
     private boolean clamp;
@@ -72,9 +71,11 @@ final class ResetGroup implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        ResetRequest.Builder request = ResetRequest.builder(
-                        Objects.requireNonNull(group), target(Objects.requireNonNull(to)))
-                .topics(topics);
+        ResetRequest.Builder request =
+                ResetRequest.builder(Objects.requireNonNull(group), target(Objects.requireNonNull(to)));
+        if (topics != null) {
+            request.topics(topics);
+        }
         if (clamp) {
             request.outOfRange(ResetRequest.OutOfRange.CLAMP);
         }

@@ -153,7 +153,7 @@ final class JournalTopic {
                     throw new JournalException(
                             "Did not read the journal in topic " + topic + ": nothing came for " + patience
                                     + ", and offset " + end + " is not reached. Is its leader up, and is no transaction"
-                                    + " left open (kafka-transactions.sh find-hanging)?",
+                                    + " left open (Quorate.transactions())?",
                             null);
                 }
             }

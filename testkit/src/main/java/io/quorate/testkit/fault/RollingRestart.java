@@ -23,7 +23,7 @@ public final class RollingRestart {
     private final Time time = Time.system();
     private Duration nodeTimeout = Duration.ofSeconds(60);
     private @Nullable KafkaDistribution distribution;
-    private List<Integer> nodeIds = List.of();
+    private @Nullable List<Integer> nodeIds;
     private Map<String, String> set = Map.of();
     private Set<String> without = Set.of();
 
@@ -76,7 +76,7 @@ public final class RollingRestart {
     /**
      * Sets which nodes are restarted. If not set, all.
      *
-     * @param newNodeIds their ids
+     * @param newNodeIds their ids; without any, no node is restarted
      * @return this
      */
     public RollingRestart nodes(int... newNodeIds) {
@@ -104,12 +104,15 @@ public final class RollingRestart {
      * @throws FaultException if the cluster is not whole in time; the nodes that are left are not restarted then
      */
     public List<Restarted> run() {
+        if (nodeIds != null && nodeIds.isEmpty()) {
+            return List.of();
+        }
         Recovery recovery = Recovery.of(cluster);
         recovery.await(nodeTimeout);
         List<Restarted> done = new ArrayList<>();
         for (int nodeId : order(
                 cluster.nodes().stream().map(TestNode::nodeId).toList(),
-                nodeIds,
+                nodeIds == null ? List.of() : nodeIds,
                 Target.activeController().nodeId(cluster))) {
             long begin = time.nanos();
             cluster.stop(nodeId);

@@ -99,7 +99,7 @@ final class SurroundingsChecks {
                     PreflightCheck.GROUPS,
                     saw,
                     "Offsets of groups that cannot be seen are not compared; end hanging transactions"
-                            + " (kafka-transactions.sh abort).");
+                            + " (Quorate.transactionChanges()).");
         }
     }
 

@@ -1,0 +1,159 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.group;
+
+import io.quorate.internal.TextFile;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.TopicPartition;
+
+/**
+ * Reads and writes the files of {@code kafka-consumer-groups.sh --reset-offsets}, {@code --from-file} and {@code --export}. They have no
+ * heading. A line is {@code topic,partition,offset} for one group, and {@code group,topic,partition,offset} for several.
+ */
+public final class OffsetsCsv {
+    private static final Pattern CELL = Pattern.compile("\\s*+(?:\"((?:[^\"]++|\"\")*+)\"\\s*+|([^,\"]*+))(,|$)");
+    private static final Pattern PLAIN = Pattern.compile("[\\w.-]+");
+    private static final int SHOWN = 10;
+
+    private OffsetsCsv() {}
+
+    /**
+     * Reads the offsets of one group, from a file of either form.
+     *
+     * @param file the file
+     * @param groupId the group
+     * @return the target of its reset
+     * @throws IOException if the file cannot be read
+     * @throws IllegalArgumentException if a line is malformed, a partition is there twice, or the file has nothing for the group
+     */
+    public static ResetTarget.Offsets read(Path file, String groupId) throws IOException {
+        Map<String, ResetTarget.Offsets> groups = parse(file, Optional.of(groupId));
+        ResetTarget.Offsets offsets = groups.get(groupId);
+        if (offsets == null) {
+            throw wrong(file, "it has no line for group " + groupId + ", only for " + groups.keySet());
+        }
+        return offsets;
+    }
+
+    /**
+     * Reads the offsets of several groups, for {@link GroupChanges#planAll(Map)}.
+     *
+     * @param file a file whose lines begin with the group
+     * @return the target of each group, by id
+     * @throws IOException if the file cannot be read
+     * @throws IllegalArgumentException if a line is malformed, a partition is there twice, or the file is empty
+     */
+    public static Map<String, ResetTarget.Offsets> read(Path file) throws IOException {
+        return parse(file, Optional.empty());
+    }
+
+    /**
+     * Writes the offsets that a plan would commit. A plan for {@link ResetTarget.Current} exports where the group is.
+     *
+     * @param plan the plan
+     * @return lines of {@code topic,partition,offset}
+     * @throws IllegalArgumentException if the plan is refused; members in the group are no obstacle
+     */
+    public static String of(ResetPlan plan) {
+        return lines(plan, "");
+    }
+
+    /**
+     * Writes the offsets that several plans would commit.
+     *
+     * @param plans the plans
+     * @return lines of {@code group,topic,partition,offset}
+     * @throws IllegalArgumentException if a plan is refused; members in the group are no obstacle
+     */
+    public static String of(List<ResetPlan> plans) {
+        return plans.stream()
+                .map(plan -> lines(plan, quoted(plan.request().groupId()) + ","))
+                .collect(Collectors.joining());
+    }
+
+    private static String lines(ResetPlan plan, String prefix) {
+        if (plan.problems().stream().anyMatch(problem -> problem.kind() != ResetProblem.Kind.GROUP_NOT_EMPTY)) {
+            throw new IllegalArgumentException("Did not export the offsets of a refused plan: " + plan.describe());
+        }
+        return plan.changes().stream()
+                .map(change -> prefix + change.partition().topic() + "," + change.partition().partition() + "," + change.to() + "\n")
+                .collect(Collectors.joining());
+    }
+
+    private static String quoted(String text) {
+        return PLAIN.matcher(text).matches() ? text : "\"" + text.replace("\"", "\"\"") + "\"";
+    }
+
+    private static Map<String, ResetTarget.Offsets> parse(Path file, Optional<String> onlyGroup) throws IOException {
+        Map<String, Map<TopicPartition, Long>> groups = new TreeMap<>();
+        List<String> problems = new ArrayList<>();
+        List<String> lines = TextFile.read(file).lines().toList();
+        int columns = 0;
+        for (int index = 0; index < lines.size() && problems.size() < SHOWN; index++) {
+            if (lines.get(index).isBlank()) {
+                continue;
+            }
+            List<String> cells = cells(lines.get(index));
+            if (columns == 0) {
+                columns = cells.size() != 4 && onlyGroup.isPresent() ? 3 : 4;
+            }
+            Optional<String> problem = cells.size() == columns
+                    ? add(cells, groups.computeIfAbsent(columns == 4 ? cells.get(0) : onlyGroup.orElseThrow(), any -> new HashMap<>()))
+                    : Optional.of("expected " + (columns == 4 ? "group," : "") + "topic,partition,offset");
+            if (problem.isPresent()) {
+                problems.add("line " + (index + 1) + ": " + problem.get());
+            }
+        }
+        if (!problems.isEmpty() || groups.isEmpty()) {
+            throw wrong(file, problems.isEmpty() ? "it is empty" : String.join("; ", problems));
+        }
+        Map<String, ResetTarget.Offsets> targets = new TreeMap<>();
+        groups.forEach((group, offsets) -> targets.put(group, new ResetTarget.Offsets(offsets)));
+        return Collections.unmodifiableMap(targets);
+    }
+
+    /** Returns what is wrong with the line. */
+    private static Optional<String> add(List<String> line, Map<TopicPartition, Long> offsets) {
+        List<String> cells = line.subList(line.size() - 3, line.size());
+        try {
+            TopicPartition partition = new TopicPartition(cells.get(0), Integer.parseInt(cells.get(1)));
+            long offset = Long.parseLong(cells.get(2));
+            if (line.contains("") || partition.partition() < 0 || offset < 0) {
+                return Optional.of("expected names that are not empty, and numbers of 0 or more");
+            }
+            return offsets.put(partition, offset) == null ? Optional.empty() : Optional.of(partition + " is there twice");
+        } catch (NumberFormatException e) {
+            return Optional.of("expected whole numbers for partition and offset, and no heading");
+        }
+    }
+
+    /** None if a quote is misplaced. */
+    private static List<String> cells(String line) {
+        List<String> cells = new ArrayList<>();
+        Matcher cell = CELL.matcher(line);
+        while (cell.lookingAt()) {
+            String inQuotes = cell.group(1);
+            cells.add(inQuotes == null ? Objects.requireNonNull(cell.group(2)).strip() : inQuotes.replace("\"\"", "\""));
+            if (!",".equals(cell.group(3))) {
+                return cells;
+            }
+            cell.region(cell.end(), line.length());
+        }
+        return List.of();
+    }
+
+    private static IllegalArgumentException wrong(Path file, String why) {
+        return new IllegalArgumentException("Did not read offsets from " + file + ": " + why + ".");
+    }
+}

@@ -1,0 +1,110 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.group;
+
+import io.quorate.cluster.Observed;
+import io.quorate.internal.admin.AdminCalls;
+import io.quorate.internal.admin.AdminErrors;
+import io.quorate.internal.admin.Recheck;
+import io.quorate.internal.admin.ShareOffsets;
+import io.quorate.time.Time;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.KafkaException;
+
+/** Plans and applies resets. */
+final class ResetRun {
+    private final AdminCalls calls;
+    private final ResetReader resets;
+    private final Time time;
+
+    ResetRun(AdminCalls calls, Time time) {
+        this.calls = calls;
+        this.resets = new ResetReader(calls, time);
+        this.time = time;
+    }
+
+    ResetPlan plan(ResetRequest request) {
+        ResetPlan plan = ResetDecision.of(request, resets.read(request), time.now());
+        if (!plan.problems().isEmpty()) {
+            return plan;
+        }
+        Observed<ResetOrigin> origin = ResetOrigin.read(calls, plan);
+        return new ResetPlan(
+                plan.request().withOrigin(origin.value()), plan.changes(), ResetOrigin.unreadable(origin), plan.notes());
+    }
+
+    List<ResetPlan> planAll(ResetTarget target) {
+        Observed<Map<String, ListedGroup>> listed =
+                GroupReader.list(calls, id -> true, false, calls.leaders(List.of()));
+        List<ResetPlan> plans = new ArrayList<>();
+        for (String groupId : listed.orElse(Map.of()).keySet()) {
+            ResetPlan plan = plan(ResetRequest.builder(groupId, target).build());
+            boolean hasNoCommits = plan.notes().isEmpty()
+                    && plan.problems().stream().anyMatch(problem -> problem.kind() == ResetProblem.Kind.NOTHING_MEANT)
+                    && plan.problems().size() == 1;
+            if (!hasNoCommits) {
+                plans.add(plan);
+            }
+        }
+        if (!listed.isComplete()) {
+            plans.add(new ResetPlan(ResetRequest.builder("*", target).build(), List.of(), ResetOrigin.unreadable(listed)));
+        }
+        return List.copyOf(plans);
+    }
+
+    ResetResult apply(ResetPlan plan) {
+        List<ResetProblem> problems = new ArrayList<>(plan.problems());
+        if (problems.isEmpty()) {
+            plan.request()
+                    .origin()
+                    .ifPresent(origin -> problems.addAll(origin.differences(ResetOrigin.read(calls, plan))));
+        }
+        if (!problems.isEmpty()) {
+            return new ResetResult(plan, List.of(), problems);
+        }
+        SeenForReset now = resets.readAgain(plan);
+        problems.addAll(ResetDecision.since(plan, now));
+        return problems.isEmpty() ? write(plan, now.isShare()) : new ResetResult(plan, List.of(), problems);
+    }
+
+    private ResetResult write(ResetPlan plan, boolean share) {
+        String group = plan.request().groupId();
+        Map<OffsetChange, KafkaException> failures = AdminCalls.writeAndRecheck(
+                plan.changes(),
+                changes -> AdminCalls.byKey(
+                        changes,
+                        OffsetChange::partition,
+                        share
+                                ? ShareOffsets.write(
+                                        calls,
+                                        group,
+                                        changes.stream()
+                                                .collect(Collectors.toMap(OffsetChange::partition, OffsetChange::to)))
+                                : calls.groups()
+                                        .commit(
+                                                group,
+                                                changes.stream()
+                                                        .collect(Collectors.toMap(
+                                                                OffsetChange::partition,
+                                                                change -> new OffsetAndMetadata(change.to()))))),
+                changes -> GroupChanges.recheck(resets.commits(group), (commits, change) -> {
+                    long now = commits.getOrDefault(change.partition(), -1L);
+                    boolean unchanged = now == plan.request().stored(change).orElse(-1);
+                    // The start offset does not show whether a share group has forgotten its acknowledgements.
+                    boolean unproven = unchanged && plan.request().done(change.partition()) > 0;
+                    return Recheck.of(now == change.to() && !unproven, unchanged);
+                }));
+        List<ResetProblem> problems = new ArrayList<>();
+        failures.forEach((change, error) -> problems.add(new ResetProblem(
+                ResetProblem.Kind.NOT_WRITTEN, change.partition().toString(), AdminErrors.reason(error))));
+        return new ResetResult(
+                plan,
+                plan.changes().stream()
+                        .filter(change -> !failures.containsKey(change))
+                        .toList(),
+                problems);
+    }
+}

@@ -1,0 +1,103 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.topic.apply;
+
+import io.quorate.cluster.ClusterState;
+import io.quorate.cluster.Observed;
+import io.quorate.cluster.Topic;
+import io.quorate.group.ConsumerGroup;
+import io.quorate.group.ConsumerGroups;
+import io.quorate.internal.ByPartition;
+import io.quorate.internal.RecordTime;
+import io.quorate.internal.admin.AdminCalls;
+import io.quorate.internal.admin.LeaderCalls;
+import io.quorate.internal.admin.OffsetQuery;
+import io.quorate.topic.apply.RecordDeletionPlan.Cut;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.TopicPartition;
+
+/** Reads the logs and groups that one deletion of records is planned from. */
+final class DeletionReader {
+    /** As for Kafka's script: everything that can be deleted. */
+    private static final long ALL = -1;
+
+    private final AdminCalls calls;
+    private final ClusterState state;
+    private final List<Topic> topics = new ArrayList<>();
+    private final List<String> problems = new ArrayList<>();
+    private final LeaderCalls leaders;
+
+    DeletionReader(AdminCalls calls, Set<String> names) {
+        this.calls = calls;
+        this.state = new TopicLookup(calls).observer(names, false).observe();
+        for (String name : new TreeSet<>(names)) {
+            DeletionRules.objection(state, name)
+                    .ifPresentOrElse(problems::add, () -> topics.add(state.topic(name).orElseThrow()));
+        }
+        this.leaders = calls.leaders(topics);
+    }
+
+    RecordDeletionPlan beforeOffsets(Map<TopicPartition, Long> offsets) {
+        Set<String> names = topics.stream().map(Topic::name).collect(Collectors.toSet());
+        List<TopicPartition> partitions = offsets.keySet().stream().filter(one -> names.contains(one.topic())).toList();
+        Map<TopicPartition, Long> stable = read(OffsetQuery.end(IsolationLevel.READ_COMMITTED), partitions);
+        Map<TopicPartition, Long> before = new HashMap<>();
+        stable.forEach((partition, end) -> {
+            long offset = Objects.requireNonNull(offsets.get(partition));
+            before.put(partition, offset == ALL ? end : offset);
+        });
+        return plan(before, stable);
+    }
+
+    RecordDeletionPlan beforeTime(Instant time, Instant now) {
+        if (time.isAfter(now)) {
+            problems.add("the time " + time + " is in the future, so every record would be deleted; correct it");
+            return plan(Map.of(), Map.of());
+        }
+        // The end first: "no record is that young" holds only for records that were there before the search.
+        Map<TopicPartition, Long> stable = read(OffsetQuery.end(IsolationLevel.READ_COMMITTED), LeaderCalls.partitions(topics));
+        Map<TopicPartition, Long> before = read(OffsetQuery.atTime(partition -> RecordTime.millis(time)), stable.keySet());
+        before.replaceAll((partition, found) -> {
+            long end = Objects.requireNonNull(stable.get(partition));
+            return found < 0 ? end : Math.min(found, end);
+        });
+        return plan(before, stable);
+    }
+
+    private RecordDeletionPlan plan(Map<TopicPartition, Long> before, Map<TopicPartition, Long> stable) {
+        Map<TopicPartition, Long> starts = read(OffsetQuery.START, before.keySet());
+        List<Cut> cuts = new ArrayList<>();
+        read(OffsetQuery.END, starts.keySet()).forEach((partition, end) -> {
+            Cut cut = new Cut(partition, Objects.requireNonNull(before.get(partition)), Objects.requireNonNull(starts.get(partition)), end);
+            DeletionRules.objection(cut, Objects.requireNonNull(stable.get(partition))).ifPresentOrElse(problems::add, () -> cuts.add(cut));
+        });
+        Observed<Map<String, ConsumerGroup>> groups = cuts.isEmpty()
+                ? Observed.present(Map.of())
+                : ConsumerGroups.builder(calls.admin()).callTimeout(calls.callTimeout()).everyType().build().observe();
+        return new RecordDeletionPlan(
+                new RecordDeletionPlan.Origin(state.clusterId(), topics.stream().collect(Collectors.toMap(Topic::name, Topic::id))),
+                cuts,
+                DeletionRules.affected(cuts, groups),
+                problems,
+                false);
+    }
+
+    /** The offsets that could be read; the others are problems. */
+    private Map<TopicPartition, Long> read(OffsetQuery query, Collection<TopicPartition> partitions) {
+        Map<TopicPartition, Long> offsets = new TreeMap<>(ByPartition.ORDER);
+        leaders.offsets(query, partitions)
+                .collect(partition -> query.subject() + partition, offsets::put)
+                .forEach(gap -> problems.add(gap.describe()));
+        return offsets;
+    }
+}

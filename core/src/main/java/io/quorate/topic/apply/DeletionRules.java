@@ -1,0 +1,126 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.topic.apply;
+
+import io.quorate.cluster.ClusterState;
+import io.quorate.cluster.Gap;
+import io.quorate.cluster.Observed;
+import io.quorate.group.CommittedOffset;
+import io.quorate.group.ConsumerGroup;
+import io.quorate.group.GroupPartition;
+import io.quorate.group.PartitionLag;
+import io.quorate.internal.InternalTopics;
+import io.quorate.topic.apply.RecordDeletionPlan.AffectedGroup;
+import io.quorate.topic.apply.RecordDeletionPlan.Cut;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.TopicPartition;
+
+/** Decides what a deletion of records costs, and whether its plan still holds. Pure. */
+final class DeletionRules {
+    private DeletionRules() {}
+
+    /** Why no records may be deleted from a topic. Configs that cannot be read are left to the brokers, which check them too. */
+    static Optional<String> objection(ClusterState state, String topic) {
+        if (InternalTopics.contains(topic)) {
+            return Optional.of("topic " + topic + " is one of Kafka's internal topics");
+        }
+        if (state.topic(topic).isEmpty()) {
+            return Optional.of(state.topics().gaps().stream()
+                    .filter(gap -> state.topics().value().isEmpty() || gap.subject().equals(Gap.topicSubject(topic)))
+                    .map(Gap::describe)
+                    .findFirst()
+                    .orElse("topic " + topic + " does not exist; check the name and the cluster"));
+        }
+        return Optional.ofNullable(state.topicConfigs().orElse(Map.of()).get(topic))
+                .flatMap(configs -> configs.value("cleanup.policy"))
+                .filter(policy -> policy.contains("compact") && !policy.contains("delete"))
+                .map(policy -> "topic " + topic + " has cleanup.policy=" + policy
+                        + ", so Kafka deletes no records from it; write tombstones instead");
+    }
+
+    static Optional<String> objection(Cut cut, long lastStable) {
+        if (cut.before() < 0 || cut.before() > cut.logEnd()) {
+            return Optional.of(cut.partition() + ": offset " + cut.before() + " is not in its log, which has "
+                    + cut.logStart() + " to " + cut.logEnd());
+        }
+        return cut.deleted() > 0 && cut.before() > lastStable
+                ? Optional.of(cut.partition() + ": offset " + cut.before()
+                        + " would cut through a transaction that is open since offset " + lastStable
+                        + "; wait for it to end, or choose that offset")
+                : Optional.empty();
+    }
+
+    static Observed<List<AffectedGroup>> affected(List<Cut> cuts, Observed<Map<String, ConsumerGroup>> groups) {
+        if (groups.value().isEmpty()) {
+            return Observed.unavailable(groups.gaps().get(0));
+        }
+        List<AffectedGroup> affected = new ArrayList<>();
+        for (ConsumerGroup group : groups.value().get().values()) {
+            Map<TopicPartition, GroupPartition> partitions = group.partitions().orElse(Map.of());
+            for (Cut cut : cuts) {
+                Optional.ofNullable(partitions.get(cut.partition()))
+                        .flatMap(position -> affected(group, position, cut))
+                        .ifPresent(affected::add);
+            }
+        }
+        // The topics of the cuts were described, so a hidden or unreadable topic is another one.
+        List<Gap> gaps = groups.gaps().stream()
+                .filter(gap -> !gap.subject().startsWith("commits in topics") && !gap.subject().startsWith(Gap.topicSubject("")))
+                .toList();
+        return Observed.of(List.copyOf(affected), gaps);
+    }
+
+    private static Optional<AffectedGroup> affected(ConsumerGroup group, GroupPartition position, Cut cut) {
+        OptionalLong commit = position.commit().stream().mapToLong(CommittedOffset::offset).findFirst();
+        long unread = Math.max(0, cut.before() - Math.max(commit.orElse(0), cut.logStart()));
+        // By name: old clients do not have the type.
+        boolean share = group.type().name().equals("SHARE");
+        if (share && position.lag() instanceof PartitionLag.Lag lag) {
+            unread = Math.min(unread, lag.offsets());
+        }
+        // Also where nothing is left to delete, so that a move that failed can be repeated.
+        boolean needsMove = !share && commit.isPresent() && commit.getAsLong() < cut.before();
+        return unread > 0 || needsMove
+                ? Optional.of(new AffectedGroup(group.groupId(), cut.partition(), commit, unread, needsMove))
+                : Optional.empty();
+    }
+
+    /** Why a plan does not hold any more; {@code now} is a new plan for the same offsets. */
+    static List<String> since(RecordDeletionPlan plan, RecordDeletionPlan now) {
+        if (!plan.origin().clusterId().equals(now.origin().clusterId())) {
+            return List.of("the plan is for cluster " + plan.origin().clusterId() + ", and this is cluster "
+                    + now.origin().clusterId() + "; check bootstrap.servers, or plan again");
+        }
+        List<String> problems = new ArrayList<>(now.problems());
+        now.origin().topicIds().forEach((topic, id) -> {
+            if (!id.equals(plan.origin().topicIds().get(topic))) {
+                problems.add("topic " + topic + " was recreated after the plan was made; plan again");
+            }
+        });
+        // Without topic ids, this is the only sign of another topic.
+        Map<TopicPartition, Long> starts = plan.cuts().stream().collect(Collectors.toMap(Cut::partition, Cut::logStart));
+        now.cuts().stream()
+                .filter(cut -> cut.logStart() < starts.getOrDefault(cut.partition(), 0L))
+                .forEach(cut -> problems.add(cut.partition() + " starts earlier than in the plan; plan again"));
+        Map<List<Object>, Long> planned = plan.groups().orElse(List.of()).stream()
+                .collect(Collectors.toMap(DeletionRules::key, AffectedGroup::unread));
+        now.groups().orElse(List.of()).stream()
+                .filter(group -> group.unread() > planned.getOrDefault(key(group), 0L))
+                .forEach(group -> problems.add("group " + group.groupId() + " would lose " + group.unread()
+                        + " unread offsets of " + group.partition() + ", more than the plan says; plan again"));
+        Set<String> unseen = plan.groups().gaps().stream().map(Gap::subject).collect(Collectors.toSet());
+        now.groups().gaps().stream()
+                .filter(gap -> gap.kind() != Gap.Kind.VANISHED && !unseen.contains(gap.subject()))
+                .forEach(gap -> problems.add("could not check the groups again: " + gap.describe()));
+        return problems;
+    }
+
+    private static List<Object> key(AffectedGroup group) {
+        return List.of(group.groupId(), group.partition());
+    }
+}

@@ -1,0 +1,128 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.topic.apply;
+
+import io.quorate.cluster.Observed;
+import io.quorate.group.GroupChanges;
+import io.quorate.group.ResetPlan;
+import io.quorate.group.ResetRequest;
+import io.quorate.group.ResetResult;
+import io.quorate.group.ResetTarget;
+import io.quorate.internal.admin.AdminCalls;
+import io.quorate.internal.admin.AdminErrors;
+import io.quorate.internal.admin.OffsetQuery;
+import io.quorate.internal.admin.Recheck;
+import io.quorate.result.OperationResult;
+import io.quorate.topic.apply.RecordDeletionPlan.AffectedGroup;
+import io.quorate.topic.apply.RecordDeletionPlan.Cut;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
+
+/** Applies a deletion that has just been planned again. Groups are moved last, so that they skip nothing if it fails. */
+final class DeletionRun {
+    private final AdminCalls calls;
+    private final GroupChanges groups;
+    private final RecordDeletionPlan plan;
+    private final List<String> lines = new ArrayList<>();
+    private boolean failed;
+
+    private record Outcome(boolean isSuccess, String describe) implements OperationResult {}
+
+    DeletionRun(AdminCalls calls, RecordDeletionPlan plan) {
+        this.calls = calls;
+        this.groups = GroupChanges.builder(calls.admin()).callTimeout(calls.callTimeout()).build();
+        this.plan = plan;
+    }
+
+    static OperationResult refused(List<String> problems) {
+        return new Outcome(false, "Did not delete records:\n  " + String.join("\n  ", problems));
+    }
+
+    OperationResult run() {
+        List<String> obstacles = moves(plan.offsets()).stream()
+                .flatMap(move -> move.problems().stream())
+                .map(problem -> "cannot move a group to the new start: " + problem.describe())
+                .toList();
+        if (!obstacles.isEmpty()) {
+            return refused(obstacles);
+        }
+        for (ResetPlan move : moves(delete())) {
+            ResetResult result = groups.apply(move);
+            failed |= !result.isSuccess();
+            lines.add(result.describe()
+                    + (result.isSuccess() ? "" : "\n  The records are deleted; plan the same offsets again to move the group."));
+        }
+        plan.groups().gaps().forEach(gap -> lines.add("More groups may be affected; not seen: " + gap.describe()));
+        return new Outcome(!failed, lines.isEmpty() ? "No records to delete." : String.join("\n", lines));
+    }
+
+    /** Returns the new start of each partition whose records are gone. */
+    private Map<TopicPartition, Long> delete() {
+        Map<Cut, KafkaException> failures = AdminCalls.writeAndRecheck(
+                plan.cuts().stream().filter(cut -> cut.deleted() > 0).toList(),
+                cuts -> AdminCalls.byKey(
+                        cuts,
+                        Cut::partition,
+                        calls.leaders(List.of()).deleteRecords(cuts.stream().collect(Collectors.toMap(Cut::partition, Cut::before)))),
+                cuts -> {
+                    Map<TopicPartition, Long> now = starts(cuts).orElse(Map.of());
+                    return cut -> Optional.ofNullable(now.get(cut.partition()))
+                            .map(start -> Recheck.appliedIf(start >= cut.before()))
+                            .orElse(Recheck.UNKNOWN);
+                });
+        Observed<Map<TopicPartition, Long>> starts = starts(plan.cuts());
+        Map<TopicPartition, Long> reached = new HashMap<>();
+        for (Cut cut : plan.cuts()) {
+            long start = starts.orElse(Map.of()).getOrDefault(cut.partition(), -1L);
+            KafkaException error = failures.get(cut);
+            if (start >= cut.before() && error == null) {
+                reached.put(cut.partition(), start);
+                lines.add(cut.partition() + " starts at " + start + ": deleted " + cut.deleted() + " offsets");
+            } else {
+                failed = true;
+                boolean unknown = error == null || AdminErrors.isTransient(error);
+                lines.add(cut.partition() + ": records before " + cut.before()
+                        + (unknown ? " may or may not be deleted: " : " were not deleted: ")
+                        + (error != null
+                                ? AdminErrors.reason(error)
+                                : start < 0 ? "its start could not be read back" : "its log still starts at " + start));
+            }
+        }
+        return reached;
+    }
+
+    private Observed<Map<TopicPartition, Long>> starts(List<Cut> cuts) {
+        return calls.leaders(List.of())
+                .offsets(OffsetQuery.START, cuts.stream().map(Cut::partition).toList())
+                .observed(TopicPartition::toString);
+    }
+
+    private List<ResetPlan> moves(Map<TopicPartition, Long> starts) {
+        Map<String, Map<TopicPartition, Long>> targets = new TreeMap<>();
+        for (AffectedGroup group : plan.groups().orElse(List.of())) {
+            Long start = starts.get(group.partition());
+            if (plan.movesGroups() && group.needsMove() && start != null) {
+                targets.computeIfAbsent(group.groupId(), any -> new HashMap<>()).put(group.partition(), start);
+            }
+        }
+        return targets.entrySet().stream().map(one -> move(one.getKey(), one.getValue())).toList();
+    }
+
+    /** Only forwards: the group may have continued meanwhile. Clamped, because retention may have, too. */
+    private ResetPlan move(String groupId, Map<TopicPartition, Long> starts) {
+        ResetPlan reset = groups.plan(ResetRequest.builder(groupId, new ResetTarget.Offsets(starts))
+                .partitions(starts.keySet())
+                .outOfRange(ResetRequest.OutOfRange.CLAMP)
+                .build());
+        return new ResetPlan(
+                reset.request(),
+                reset.changes().stream().filter(change -> change.from().orElse(change.to()) < change.to()).toList(),
+                reset.problems());
+    }
+}

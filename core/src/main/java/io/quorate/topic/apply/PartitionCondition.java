@@ -1,0 +1,17 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.topic.apply;
+
+/**
+ * The partition filters of {@code kafka-topics.sh --describe}, with the script's meaning. They overlap, whereas {@code Quorate.health()}
+ * reports a partition only under its worst condition.
+ */
+public enum PartitionCondition {
+    /** It has no leader. */
+    UNAVAILABLE,
+    /** Its ISR is smaller than its replica list, not counting the replicas that a reassignment is adding. */
+    UNDER_REPLICATED,
+    /** It has no leader, or its ISR is smaller than the configured {@code min.insync.replicas}. */
+    UNDER_MIN_ISR,
+    /** Its ISR has exactly {@code min.insync.replicas} members, even if that is all of its replicas. */
+    AT_MIN_ISR
+}

@@ -1,0 +1,125 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.topic.apply;
+
+import io.quorate.internal.Durations;
+import io.quorate.internal.admin.AdminCalls;
+import io.quorate.result.OperationResult;
+import io.quorate.time.Time;
+import io.quorate.topic.Risk;
+import io.quorate.topic.TopicConsent;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.TopicPartition;
+
+/**
+ * Deletes the oldest records of partitions, by a plan that names the groups that have not read them. Deleted records cannot be restored.
+ *
+ * <pre>{@code
+ * RecordDeletionPlan plan = quorate.recordDeletion().plan("orders", midnight).movingGroups();
+ * System.out.println(plan.describe());
+ * quorate.recordDeletion().apply(plan, new TopicConsent("orders", Risk.DATA_LOSS)).throwIfFailed();
+ * }</pre>
+ *
+ * <p>Needs DELETE on the topics, and DESCRIBE on the groups to name them. Moving a group needs READ on it and on the topics. If no broker
+ * answers, each method throws {@link io.quorate.observe.ClusterObservationException}. Thread-safe. The caller owns {@code Admin} and closes it.
+ */
+public final class RecordDeletion {
+    private final AdminCalls calls;
+    private final Time time;
+
+    private RecordDeletion(AdminCalls calls, Time time) {
+        this.calls = calls;
+        this.time = time;
+    }
+
+    /**
+     * Returns one for a cluster.
+     *
+     * @param admin a client of the cluster; the caller closes it
+     * @param callTimeout the deadline of each call, more than zero
+     * @param time the clock that tells whether a time is in the future
+     * @return the deletion
+     */
+    public static RecordDeletion using(Admin admin, Duration callTimeout, Time time) {
+        return new RecordDeletion(new AdminCalls(admin, Durations.positive("callTimeout", callTimeout)), Objects.requireNonNull(time, "time"));
+    }
+
+    /**
+     * Plans to delete the records before offsets. Changes nothing.
+     *
+     * @param before the first offset to keep, by partition; -1 for the last stable offset as it is now. An empty map deletes nothing
+     * @return what would be deleted, who has not read it, and everything that stands against it
+     */
+    public RecordDeletionPlan plan(Map<TopicPartition, Long> before) {
+        return new DeletionReader(calls, before.keySet().stream().map(TopicPartition::topic).collect(Collectors.toSet()))
+                .beforeOffsets(before);
+    }
+
+    /**
+     * Plans to delete, in each partition, what precedes the first record at or after a time, up to the last stable offset. Changes nothing.
+     *
+     * @param topic the topic
+     * @param before the time; one in the future is refused
+     * @return what would be deleted, who has not read it, and everything that stands against it
+     */
+    public RecordDeletionPlan plan(String topic, Instant before) {
+        return new DeletionReader(calls, Set.of(topic)).beforeTime(before, time.now());
+    }
+
+    /**
+     * Plans what an {@code --offset-json-file} of {@code kafka-delete-records.sh} says, as {@link #plan(Map)} does. Changes nothing.
+     *
+     * @param offsetJsonFile the file
+     * @return what would be deleted, who has not read it, and everything that stands against it
+     * @throws IOException if the file cannot be read
+     * @throws IllegalArgumentException if it is malformed, or names a partition twice
+     */
+    public RecordDeletionPlan plan(Path offsetJsonFile) throws IOException {
+        return plan(OffsetJsonFile.read(offsetJsonFile));
+    }
+
+    /**
+     * Applies a plan, as {@link #apply(RecordDeletionPlan, Collection)} does.
+     *
+     * @param plan the plan
+     * @param consents {@link Risk#DATA_LOSS} for each topic that loses records
+     * @return what was done, and why the rest was not
+     */
+    public OperationResult apply(RecordDeletionPlan plan, TopicConsent... consents) {
+        return apply(plan, List.of(consents));
+    }
+
+    /**
+     * Applies a plan. Nothing is deleted if it has problems, a consent is missing, the cluster or a topic is another one, or a group
+     * would lose more than the plan says. After that, each partition succeeds or fails alone.
+     *
+     * @param plan the plan
+     * @param consents {@link Risk#DATA_LOSS} for each topic that loses records
+     * @return a success if the new start of every partition was read back, and the groups were moved if the plan says so
+     */
+    public OperationResult apply(RecordDeletionPlan plan, Collection<TopicConsent> consents) {
+        List<String> problems = new ArrayList<>(plan.problems());
+        plan.requiredConsents().stream()
+                .filter(consent -> !consents.contains(consent))
+                .forEach(consent -> problems.add("topic " + consent.topic()
+                        + " loses records; consent with new TopicConsent(\"" + consent.topic() + "\", Risk.DATA_LOSS)"));
+        if (!problems.isEmpty()) {
+            return DeletionRun.refused(problems);
+        }
+        RecordDeletionPlan now = plan(plan.offsets());
+        List<String> changes = DeletionRules.since(plan, now);
+        return changes.isEmpty()
+                ? new DeletionRun(calls, plan.movesGroups() ? now.movingGroups() : now).run()
+                : DeletionRun.refused(changes);
+    }
+}

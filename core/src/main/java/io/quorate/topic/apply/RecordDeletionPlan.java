@@ -1,0 +1,175 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.topic.apply;
+
+import io.quorate.cluster.Observed;
+import io.quorate.internal.JsonObject;
+import io.quorate.internal.JsonText;
+import io.quorate.topic.Risk;
+import io.quorate.topic.TopicConsent;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+
+/** What a deletion of records will do, or why it is refused. Nothing has been changed yet. Immutable. */
+public final class RecordDeletionPlan {
+    private final Origin origin;
+    private final List<Cut> cuts;
+    private final Observed<List<AffectedGroup>> groups;
+    private final List<String> problems;
+    private final boolean movesGroups;
+
+    /** Offsets mean nothing in another cluster, or in another topic of the same name. */
+    record Origin(String clusterId, Map<String, Uuid> topicIds) {}
+
+    /**
+     * What is deleted from one partition. Counts are of offsets, not records: compaction and transactions leave holes.
+     *
+     * @param partition the partition
+     * @param before the first offset that is kept
+     * @param logStart the first offset of the log when the plan was made
+     * @param logEnd the end of the log when the plan was made
+     */
+    public record Cut(TopicPartition partition, long before, long logStart, long logEnd) {
+        /** {@return how many offsets are deleted; 0 if the log starts there or later} */
+        public long deleted() {
+            return Math.max(0, before - logStart);
+        }
+    }
+
+    /**
+     * A group that has not reached the new start of a partition.
+     *
+     * @param groupId its id
+     * @param partition the partition
+     * @param commit its committed offset; empty if it reads the topic and has none in this partition
+     * @param unread how many of the deleted offsets it has not read
+     * @param needsMove whether its commit would be outside the log, so that {@code auto.offset.reset} decides where it continues;
+     *     the brokers move share groups themselves
+     */
+    public record AffectedGroup(String groupId, TopicPartition partition, OptionalLong commit, long unread, boolean needsMove) {}
+
+    RecordDeletionPlan(Origin origin, List<Cut> cuts, Observed<List<AffectedGroup>> groups, List<String> problems, boolean movesGroups) {
+        this.origin = origin;
+        this.cuts = List.copyOf(cuts);
+        this.groups = groups;
+        this.problems = List.copyOf(problems);
+        this.movesGroups = movesGroups;
+    }
+
+    /** {@return what is deleted from each partition, in order} */
+    public List<Cut> cuts() {
+        return cuts;
+    }
+
+    /** {@return the groups that have not reached the new start; with gaps if there may be more} */
+    public Observed<List<AffectedGroup>> groups() {
+        return groups;
+    }
+
+    /** {@return everything that stands against it, for people; empty if it can be applied} */
+    public List<String> problems() {
+        return problems;
+    }
+
+    /** {@return the consents that applying it needs: {@link Risk#DATA_LOSS} for each topic that loses records} */
+    public List<TopicConsent> requiredConsents() {
+        return cuts.stream()
+                .filter(cut -> cut.deleted() > 0)
+                .map(cut -> new TopicConsent(cut.partition().topic(), Risk.DATA_LOSS))
+                .distinct()
+                .toList();
+    }
+
+    /**
+     * Returns a plan that also moves the commits of the affected groups to the new start. Otherwise a consumer with the default
+     * {@code auto.offset.reset=latest} also skips the records that are kept. Applying it is refused while such a group has members.
+     *
+     * @return the plan
+     */
+    public RecordDeletionPlan movingGroups() {
+        return new RecordDeletionPlan(origin, cuts, groups, problems, true);
+    }
+
+    /** {@return whether it moves the affected groups to the new start} */
+    public boolean movesGroups() {
+        return movesGroups;
+    }
+
+    Origin origin() {
+        return origin;
+    }
+
+    Map<TopicPartition, Long> offsets() {
+        return cuts.stream().collect(Collectors.toMap(Cut::partition, Cut::before));
+    }
+
+    /** {@return a line for each problem, partition and affected group, and what could not be seen} */
+    public String describe() {
+        List<String> lines = new ArrayList<>();
+        problems.forEach(problem -> lines.add("refused: " + problem));
+        cuts.forEach(cut -> lines.add(cut.partition() + ": before " + cut.before() + " (log " + cut.logStart() + " to "
+                + cut.logEnd() + "), deletes " + cut.deleted() + " offsets"));
+        List<AffectedGroup> affected = groups.orElse(List.of());
+        affected.forEach(group -> lines.add("group " + group.groupId() + " loses " + group.unread() + " unread offsets of "
+                + group.partition() + (group.commit().isPresent() ? " (commit " + group.commit().getAsLong() + ")" : " (no commit)")
+                + (movesGroups && group.needsMove() ? ", and is moved to the new start" : "")));
+        if (!movesGroups && affected.stream().anyMatch(AffectedGroup::needsMove)) {
+            lines.add("note: with auto.offset.reset=latest, these groups also skip the records that are kept;"
+                    + " movingGroups() moves them to the new start");
+        }
+        groups.gaps().forEach(gap -> lines.add("note: more groups may be affected; not seen: " + gap.describe()));
+        requiredConsents().forEach(consent -> lines.add("needs consent to DATA_LOSS for topic " + consent.topic()));
+        return lines.isEmpty() ? "No records to delete.\n" : "Delete records\n  " + String.join("\n  ", lines) + "\n";
+    }
+
+    /**
+     * Returns the plan as JSON: {@code clusterId}; {@code problems}; {@code cuts} with {@code topic}, {@code partition}, {@code before},
+     * {@code logStart}, {@code logEnd} and {@code deleted}; {@code groups} with {@code groupId}, {@code topic}, {@code partition},
+     * {@code commit} (absent without one), {@code unread} and {@code needsMove}; {@code gaps} with {@code subject}, {@code kind} and
+     * {@code cause}; and {@code movesGroups}.
+     *
+     * @return an object; later releases may add fields
+     */
+    public String toJson() {
+        return JsonText.lines(JsonObject.of("clusterId", origin.clusterId())
+                .put("problems", problems)
+                .put("cuts", cuts.stream()
+                        .map(cut -> json(cut.partition()).put("before", cut.before()).put("logStart", cut.logStart()).put("logEnd", cut.logEnd()).put("deleted", cut.deleted()))
+                        .toList())
+                .put("groups", groups.orElse(List.of()).stream()
+                        .map(group -> json(group.partition()).put("groupId", group.groupId()).put("commit", group.commit().stream().boxed().findFirst()).put("unread", group.unread()).put("needsMove", group.needsMove()))
+                        .toList())
+                .put("gaps", groups.gaps().stream()
+                        .map(gap -> JsonObject.of("subject", gap.subject()).put("kind", gap.kind()).put("cause", gap.cause()))
+                        .toList())
+                .put("movesGroups", movesGroups));
+    }
+
+    /**
+     * Returns the file for {@code kafka-delete-records.sh --offset-json-file}, which {@link RecordDeletion#plan(java.nio.file.Path)}
+     * also reads.
+     *
+     * @return JSON with the offset of each partition
+     * @throws IllegalStateException if the plan is refused
+     */
+    public String toOffsetJson() {
+        if (!problems.isEmpty()) {
+            throw new IllegalStateException("Did not export a refused plan: " + String.join("; ", problems) + ".");
+        }
+        return JsonText.lines(JsonObject.of("version", 1)
+                .put("partitions", cuts.stream().map(cut -> json(cut.partition()).put("offset", cut.before())).toList()));
+    }
+
+    private static JsonObject json(TopicPartition partition) {
+        return JsonObject.of("topic", partition.topic()).put("partition", partition.partition());
+    }
+
+    @Override
+    public String toString() {
+        return describe();
+    }
+}

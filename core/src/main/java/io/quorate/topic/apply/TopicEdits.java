@@ -1,0 +1,186 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.topic.apply;
+
+import io.quorate.availability.ElrImpact;
+import io.quorate.cluster.ClusterState;
+import io.quorate.cluster.ConfigSet;
+import io.quorate.cluster.Partition;
+import io.quorate.cluster.Topic;
+import io.quorate.internal.InternalTopics;
+import io.quorate.internal.admin.AdminCalls;
+import io.quorate.internal.admin.AdminErrors;
+import io.quorate.internal.admin.Recheck;
+import io.quorate.internal.admin.WriteMode;
+import io.quorate.internal.poll.Poller;
+import io.quorate.observe.ClusterObservationException;
+import io.quorate.time.Time;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.NewPartitions;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.config.ConfigResource;
+
+/** The writes of {@link TopicOperations}. */
+final class TopicEdits {
+    private final AdminCalls calls;
+    private final TopicLookup lookup;
+
+    TopicEdits(AdminCalls calls) {
+        this.calls = calls;
+        this.lookup = new TopicLookup(calls);
+    }
+
+    /** Returns nothing if the topic exists. */
+    Optional<Topic> create(NewTopic topic) {
+        String name = topic.name();
+        refuseInternal("create", name, "the brokers create it with the settings that they need");
+        // Without this, a topic that was there all along would look like the result of a write that timed out.
+        if (lookup.find(name).isPresent()) {
+            return Optional.empty();
+        }
+        try {
+            AdminCalls.writeAndRecheck(
+                    () -> AdminErrors.throwFirst(calls.topics().create(List.of(topic), WriteMode.APPLY)),
+                    () -> lookup.find(name)
+                            .map(now -> fits(now, topic) ? Recheck.APPLIED : Recheck.UNKNOWN)
+                            .orElse(Recheck.NOT_APPLIED));
+        } catch (KafkaException e) {
+            return switch (AdminErrors.classify(e)) {
+                case ALREADY_DONE -> Optional.empty();
+                case OUTCOME_UNKNOWN -> throw new TopicOperationException(
+                        "Topic " + name + " may or may not have been created: " + AdminErrors.reason(e)
+                                + " Read it before you try again.",
+                        e);
+                default -> throw TopicLookup.failed("create topic " + name, e);
+            };
+        }
+        return Optional.of(readBack(name));
+    }
+
+    private static boolean fits(Topic seen, NewTopic wanted) {
+        int partitions = wanted.replicasAssignments() == null ? wanted.numPartitions() : wanted.replicasAssignments().size();
+        return partitions < 0 || partitions == seen.partitionCount();
+    }
+
+    private Topic readBack(String name) {
+        Poller.Result<Optional<Topic>> seen;
+        try {
+            seen = Poller.every(Duration.ofMillis(50), Time.system())
+                    .timeout(calls.callTimeout())
+                    .until(
+                            "topic " + name,
+                            () -> lookup.find(name),
+                            found -> found.filter(topic -> topic.partitions().stream().noneMatch(Partition::isOffline)).isPresent());
+        } catch (TopicOperationException | ClusterObservationException e) {
+            throw new TopicOperationException("Created topic " + name + ", but could not read it back: " + e.getMessage(), e);
+        }
+        if (!seen.isMet()) {
+            throw new TopicOperationException(
+                    "Created topic " + name + ", but did not see it with a leader for each partition within "
+                            + calls.callTimeout() + ". Check the health of the cluster.",
+                    null);
+        }
+        return seen.last().orElseThrow();
+    }
+
+    void addPartitions(String topic, int from, int to) {
+        refuseInternal("add partitions to", topic, "Kafka finds its state by the partition count, and would lose it");
+        Topic seen = lookup.find(topic).orElseThrow(() -> TopicLookup.absent("add partitions to", topic));
+        if (seen.partitionCount() != from) {
+            throw new TopicOperationException(
+                    "Did not add partitions to topic " + topic + ": it has " + seen.partitionCount() + ", not " + from
+                            + ". Read it again before you decide.",
+                    null);
+        }
+        PartitionGrowth.objection(seen, calls.replicas().ongoing(List.of(seen))).ifPresent(reason -> {
+            throw new TopicOperationException("Did not add partitions to topic " + topic + ": " + reason + ".", null);
+        });
+        write(
+                "add partitions to topic " + topic,
+                () -> AdminErrors.throwFirst(
+                        calls.topics().addPartitions(Map.of(topic, NewPartitions.increaseTo(to)), WriteMode.APPLY)),
+                () -> lookup.find(topic)
+                        .filter(now -> now.id().equals(seen.id()))
+                        .map(now -> Recheck.of(now.partitionCount() == to, now.partitionCount() == from))
+                        .orElse(Recheck.UNKNOWN));
+    }
+
+    void delete(String topic, Uuid id) {
+        refuseInternal("delete", topic, "the state of every client would be lost with it");
+        Topic seen = lookup.find(topic).orElseThrow(() -> TopicLookup.absent("delete", topic));
+        if (seen.id().equals(Uuid.ZERO_UUID)) {
+            throw new TopicOperationException(
+                    "Did not delete topic " + topic
+                            + ": the cluster reports no topic ids (Kafka 2.8 added them), so a recreated topic cannot be detected. Delete it by name with Admin.deleteTopics.",
+                    null);
+        }
+        if (!seen.id().equals(id)) {
+            throw new TopicOperationException(
+                    "Did not delete topic " + topic + ": its id is " + seen.id() + ", not " + id
+                            + ". It is another topic of the same name; look at it before you delete it.",
+                    null);
+        }
+        write(
+                "delete topic " + topic,
+                () -> calls.topics().delete(topic, id),
+                () -> Recheck.appliedIf(
+                        lookup.find(topic).filter(now -> now.id().equals(id)).isEmpty()));
+    }
+
+    void alter(String topic, List<AlterConfigOp> operations) {
+        for (AlterConfigOp operation : operations) {
+            Optional<String> value = Optional.ofNullable(operation.configEntry().value())
+                    .filter(any -> operation.opType() == AlterConfigOp.OpType.SET);
+            InternalTopics.objection(topic, operation.configEntry().name(), value).ifPresent(reason -> {
+                throw new TopicOperationException("Did not change configs of topic " + topic + ": " + reason + ".", null);
+            });
+        }
+        ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
+        Set<String> keys = operations.stream()
+                .map(operation -> operation.configEntry().name())
+                .collect(Collectors.toSet());
+        ClusterState before = lookup.observer(Set.of(topic), false).observe();
+        ElrImpact.objection(before, resource, keys).ifPresent(reason -> {
+            throw new TopicOperationException("Did not change configs of topic " + topic + ": " + reason + ".", null);
+        });
+        write(
+                "change configs of topic " + topic,
+                () -> AdminErrors.throwFirst(calls.configs().alter(Map.of(resource, operations), WriteMode.APPLY)),
+                () -> {
+                    ClusterState now = lookup.observer(Set.of(topic), false).observe();
+                    ConfigSet configs = now.topicConfigs().orElse(Map.of()).get(topic);
+                    return configs == null
+                            ? Recheck.UNKNOWN
+                            : Recheck.of(
+                                    TopicWrites.isApplied(operations, configs),
+                                    configs.equals(before.topicConfigs()
+                                                    .orElse(Map.of())
+                                                    .get(topic))
+                                            && ElrImpact.objection(now, resource, keys)
+                                                    .isEmpty());
+                });
+    }
+
+    private static void write(String what, Runnable write, Supplier<Recheck> recheck) {
+        try {
+            AdminCalls.writeAndRecheck(write, recheck);
+        } catch (KafkaException e) {
+            throw TopicLookup.failed(what, e);
+        }
+    }
+
+    private static void refuseInternal(String what, String topic, String why) {
+        if (InternalTopics.contains(topic)) {
+            throw new TopicOperationException(
+                    "Did not " + what + " topic " + topic + ": it is one of Kafka's internal topics; " + why + ".", null);
+        }
+    }
+}

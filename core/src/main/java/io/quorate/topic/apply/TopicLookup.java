@@ -1,0 +1,111 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.topic.apply;
+
+import io.quorate.cluster.ClusterState;
+import io.quorate.cluster.Gap;
+import io.quorate.cluster.Partition;
+import io.quorate.cluster.Topic;
+import io.quorate.internal.admin.AdminCalls;
+import io.quorate.internal.admin.AdminErrors;
+import io.quorate.internal.admin.LeaderCalls;
+import io.quorate.internal.admin.OffsetQuery;
+import io.quorate.observe.ClusterObserver;
+import io.quorate.observe.Section;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
+
+/** The reads of {@link TopicOperations}, and its errors. */
+final class TopicLookup {
+    private final AdminCalls calls;
+
+    TopicLookup(AdminCalls calls) {
+        this.calls = calls;
+    }
+
+    Optional<Topic> find(String topic) {
+        return read(topic).topic(topic);
+    }
+
+    ClusterState read(String topic) {
+        ClusterState state = observer(Set.of(topic), false).observe();
+        complete(state.topics().gaps(), "describe topic " + topic);
+        return state;
+    }
+
+    /** Only a topic with a replica out of sync can be in a reassignment, so the controller is usually not asked. */
+    ClusterState withTargets(ClusterState state) {
+        List<Topic> outOfSync = state.topics().orElse(Map.of()).values().stream()
+                .filter(topic -> !topic.partitions().stream().allMatch(Partition::isFullyInSync))
+                .toList();
+        return state.toBuilder()
+                .reassignments(calls.replicas().ongoing(outOfSync))
+                .build();
+    }
+
+    SortedMap<Integer, Long> offsets(String topic, OffsetQuery query) {
+        return offsets(topic, query, seen -> LeaderCalls.partitions(List.of(seen)));
+    }
+
+    SortedMap<Integer, Long> offsets(String topic, OffsetQuery query, Function<Topic, List<TopicPartition>> partitions) {
+        Topic seen = find(topic).orElseThrow(() -> absent("read offsets of", topic));
+        SortedMap<Integer, Long> offsets = new TreeMap<>();
+        calls.leaders(List.of(seen))
+                .offsets(query, partitions.apply(seen))
+                .forEach((partition, reply) -> {
+                    try {
+                        offsets.put(partition.partition(), reply.get());
+                    } catch (KafkaException e) {
+                        throw failed("read the offset of " + partition, e);
+                    }
+                });
+        return offsets;
+    }
+
+    static TopicOperationException failed(String what, KafkaException error) {
+        return new TopicOperationException("Did not " + what + ": " + AdminErrors.reason(error), error);
+    }
+
+    static void complete(List<Gap> gaps, String what) {
+        if (!gaps.isEmpty()) {
+            throw new TopicOperationException(
+                    "Did not " + what + ": " + gaps.stream().map(Gap::describe).collect(Collectors.joining("; ")),
+                    null);
+        }
+    }
+
+    static TopicOperationException absent(String what, String topic) {
+        return new TopicOperationException(
+                "Did not " + what + " topic " + topic + ": it does not exist. Check the name and the cluster.", null);
+    }
+
+    ClusterObserver observer(Set<String> names, boolean all) {
+        return ClusterObserver.builder(calls.admin())
+                .callTimeout(calls.callTimeout())
+                .withoutVisibilityCheck()
+                .sections(
+                        all
+                                ? EnumSet.of(Section.TOPICS)
+                                : EnumSet.of(Section.TOPICS, Section.TOPIC_CONFIGS, Section.FEATURES))
+                .topics(name -> all || names.contains(name))
+                .topicsByName(names)
+                .build();
+    }
+
+    /** All topics, with a check whether some are hidden. */
+    ClusterState all(Section... more) {
+        return ClusterObserver.builder(calls.admin())
+                .callTimeout(calls.callTimeout())
+                .sections(EnumSet.of(Section.TOPICS, more))
+                .build()
+                .observe();
+    }
+}

@@ -1,0 +1,133 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.topic.apply;
+
+import io.quorate.cluster.ClusterState;
+import io.quorate.cluster.ConfigSet;
+import io.quorate.cluster.ConfigValue;
+import io.quorate.cluster.Gap;
+import io.quorate.cluster.LogDir;
+import io.quorate.cluster.Observed;
+import io.quorate.cluster.Partition;
+import io.quorate.cluster.Topic;
+import io.quorate.internal.ByPartition;
+import io.quorate.internal.TextTable;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.common.TopicPartition;
+
+/** Everyday views of the topics in a state. Pure. */
+final class TopicSurvey {
+    private TopicSurvey() {}
+
+    static String table(ClusterState state, Topic topic) {
+        TextTable table = new TextTable("PARTITION", "LEADER", "REPLICAS", "ISR", "ELR", "TARGET");
+        for (Partition partition : topic.partitions()) {
+            table.row(
+                    partition.index(),
+                    partition.isOffline() ? "none" : String.valueOf(partition.leader()),
+                    ids(partition.replicas()),
+                    ids(partition.isr()),
+                    ids(partition.elr()),
+                    ids(partition.isReassigning() ? partition.targetReplicas() : List.of()));
+        }
+        String factors = topic.partitions().stream()
+                .map(Partition::targetReplicationFactor)
+                .distinct()
+                .sorted()
+                .map(String::valueOf)
+                .collect(Collectors.joining(" or "));
+        ConfigSet configs = state.topicConfigs().orElse(Map.of()).getOrDefault(topic.name(), new ConfigSet(Map.of()));
+        return "topic " + topic.name() + ": id " + topic.id() + ", " + topic.partitionCount() + " partitions"
+                + (topic.replicaGap().isPresent() ? "" : ", replication factor " + factors) + "\n"
+                + configs.values().entrySet().stream()
+                        .filter(config -> config.getValue().source() == ConfigValue.Source.DYNAMIC_TOPIC)
+                        .map(config -> "  " + config.getKey() + "=" + config.getValue().value() + "\n")
+                        .sorted()
+                        .collect(Collectors.joining())
+                + table.text()
+                + Stream.of(state.topicConfigs().gaps(), state.reassignments().gaps(), topic.replicaGap().stream().toList())
+                        .flatMap(List::stream)
+                        .map(gap -> "Not seen: " + gap.describe() + "\n")
+                        .collect(Collectors.joining());
+    }
+
+    private static String ids(List<Integer> nodeIds) {
+        return nodeIds.isEmpty() ? "-" : nodeIds.stream().map(String::valueOf).collect(Collectors.joining(","));
+    }
+
+    static Observed<Map<String, Long>> sizes(ClusterState state) {
+        Map<Integer, List<LogDir>> byBroker = state.logDirs().orElse(Map.of());
+        List<Gap> gaps = new ArrayList<>(state.logDirs().gaps());
+        if (byBroker.isEmpty() && !gaps.isEmpty()) {
+            return Observed.unavailable(gaps.get(0));
+        }
+        Map<String, Long> sizes = new TreeMap<>();
+        byBroker.forEach((broker, dirs) -> dirs.forEach(dir -> {
+            dir.problem().ifPresent(problem -> gaps.add(new Gap("log dir " + dir.path() + " of broker " + broker, Gap.Kind.FAILED, problem)));
+            dir.sizes().forEach((partition, bytes) -> sizes.merge(partition.topic(), bytes, Long::sum));
+        }));
+        Set<Integer> offline = new TreeSet<>();
+        Set<String> unreported = new TreeSet<>();
+        for (Topic topic : state.topics().orElse(Map.of()).values()) {
+            topic.partitions().forEach(partition -> offline.addAll(partition.replicas()));
+            if (!sizes.containsKey(topic.name())) {
+                unreported.add(topic.name());
+            }
+        }
+        offline.removeAll(state.onlineBrokers());
+        offline.forEach(broker -> gaps.add(new Gap("log dirs of broker " + broker, Gap.Kind.UNREACHABLE, "it is offline")));
+        gaps.addAll(state.topics().gaps());
+        if (gaps.isEmpty() && !unreported.isEmpty()) {
+            gaps.add(new Gap("sizes of topics " + unreported, Gap.Kind.UNSUPPORTED, "no log dir reports them"));
+        }
+        return Observed.of(Collections.unmodifiableMap(sizes), gaps);
+    }
+
+    static Observed<List<TopicPartition>> partitions(ClusterState state, PartitionCondition condition) {
+        if (state.topics().value().isEmpty()) {
+            return Observed.unavailable(state.topics().gaps().get(0));
+        }
+        Set<Gap> gaps = new LinkedHashSet<>(state.topics().gaps());
+        state.topicVisibility().gap().ifPresent(gaps::add);
+        boolean needsMinIsr = condition == PartitionCondition.UNDER_MIN_ISR || condition == PartitionCondition.AT_MIN_ISR;
+        if (condition != PartitionCondition.UNAVAILABLE) {
+            if (state.replicaGap().isPresent()) {
+                return Observed.unavailable(state.replicaGap().get());
+            }
+            gaps.addAll(needsMinIsr ? state.topicConfigs().gaps() : state.reassignments().gaps());
+        }
+        Map<TopicPartition, Integer> adding = new HashMap<>();
+        state.reassignments().orElse(List.of()).forEach(move -> adding.put(move.partition(), move.adding().size()));
+        List<TopicPartition> found = new ArrayList<>();
+        for (Topic topic : state.topics().orElse(Map.of()).values()) {
+            if (needsMinIsr) {
+                state.minIsr().unreported(topic.name()).ifPresent(gaps::add);
+            }
+            for (Partition partition : topic.partitions()) {
+                TopicPartition name = topic.topicPartition(partition.index());
+                int inSync = partition.isr().size();
+                int minIsr = state.minIsr().of(topic.name(), partition.leader()).orElse(-1);
+                boolean matches =
+                        switch (condition) {
+                            case UNAVAILABLE -> partition.isOffline();
+                            case UNDER_REPLICATED -> inSync < partition.replicas().size() - adding.getOrDefault(name, 0);
+                            case UNDER_MIN_ISR -> partition.isOffline() || inSync < minIsr;
+                            case AT_MIN_ISR -> inSync == minIsr;
+                        };
+                if (matches) {
+                    found.add(name);
+                }
+            }
+        }
+        return Observed.of(found.stream().sorted(ByPartition.ORDER).toList(), List.copyOf(gaps));
+    }
+}
