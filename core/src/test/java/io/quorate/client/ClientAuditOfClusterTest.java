@@ -216,6 +216,14 @@ class ClientAuditOfClusterTest {
         assertFinding(report, "P09", Severity.WARNING, "2000000");
     }
 
+    @Test
+    void anEmptySetOfTopicsSelectsNone() {
+        ClientAudit.Builder audit = ClientAudit.builder(ClientRole.PRODUCER).cluster(cluster(1, 1, Map.of()).build());
+
+        assertThat(audit.build().audit(ClientAuditTest.map(THREE)).describe()).contains("orders");
+        assertThat(audit.topics(Set.of()).build().audit(ClientAuditTest.map(THREE)).describe()).doesNotContain("orders");
+    }
+
     private static AuditReport producer(ClusterState cluster, String config, String topic) {
         return ClientAudit.builder(ClientRole.PRODUCER)
                 .cluster(cluster)

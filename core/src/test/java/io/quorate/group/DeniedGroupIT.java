@@ -12,6 +12,7 @@ import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.testkit.junit.TestClusterExtension;
 import io.quorate.testkit.security.Security;
 import io.quorate.time.Time;
+import io.quorate.topic.apply.RecordDeletionPlan;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
@@ -104,6 +105,20 @@ class DeniedGroupIT {
             assertThat(ops.transactionChanges().plan(open).ends()).isEmpty();
             producer.commitTransaction();
         }
+    }
+
+    @Test
+    void aDeletionOfRecordsAndAResetOfAllGroupsSayThatGroupsAreHidden() {
+        RecordDeletionPlan plan = ops.recordDeletion().plan(Map.of(ORDERS, 0L));
+
+        assertThat(plan.problems()).isEmpty();
+        assertThat(plan.groups().gaps()).extracting(Gap::subject).containsExactly("groups that this principal may not describe");
+        assertThat(ops.recordDeletion().plan(Map.of(new TopicPartition("invoices", 0), 0L)).describe())
+                .contains("Missing ACL: DESCRIBE on topic invoices");
+        assertThat(ops.groups().observe("payroll").gaps()).extracting(Gap::kind).containsExactly(Gap.Kind.DENIED);
+        assertThat(ops.groupChanges().planAll(new ResetTarget.Earliest()))
+                .extracting(one -> one.request().groupId())
+                .containsExactly("billing", "*");
     }
 
     private static ResetPlan reset(String group) {

@@ -220,6 +220,65 @@ class ResetDecisionTest {
                 .isEqualTo(10);
     }
 
+    @Test
+    void aQuietPartitionGoesToItsEndUnlessTheTimeIsInTheFuture() {
+        TopicPartition quiet = new TopicPartition("orders", 1);
+        SeenForReset seen = new SeenForReset(
+                Observed.present(Optional.of(EMPTY)),
+                Observed.present(Map.of(ORDERS, 100L, quiet, 99L)),
+                Map.of(ORDERS, Observed.present(TEN_TO_HUNDRED), quiet, Observed.present(TEN_TO_HUNDRED)),
+                Map.of(ORDERS, Observed.present(60L), quiet, Observed.present(-1L)));
+        ResetRequest lastHour = request(new ResetTarget.Ago(Duration.ofHours(1)));
+
+        assertThat(decide(lastHour, seen).changes()).extracting(OffsetChange::to).containsExactly(60L, 100L);
+        assertThat(kinds(decide(lastHour, seen(EMPTY, 100L, -1L)))).isEmpty();
+        assertThat(kinds(decide(lastHour, seen(EMPTY, 40L, -1L))))
+                .as("nothing to read again, and records to skip")
+                .containsExactly(ResetProblem.Kind.AFTER_LAST_RECORD);
+        assertThat(kinds(decide(request(new ResetTarget.Ago(Duration.ofHours(-1))), seen(EMPTY, 100L, -1L))))
+                .containsExactly(ResetProblem.Kind.AFTER_LAST_RECORD);
+    }
+
+    @Test
+    void aPartitionWithoutACommitSkipsFromTheStartOfItsLog() {
+        assertThat(decide(request(new ResetTarget.Latest()), seen(EMPTY, null, -1L)).describe())
+                .contains("no commit -> 100 (log 10 to 100), skips 90");
+    }
+
+    @Test
+    void aCommitThatIsNotAmongTheGivenOffsetsIsNotSaidToBeMissing() {
+        TopicPartition other = new TopicPartition("orders", 1);
+        SeenForReset seen = new SeenForReset(
+                Observed.present(Optional.of(EMPTY)),
+                Observed.present(Map.of(ORDERS, 40L, other, 40L)),
+                Map.of(ORDERS, Observed.present(TEN_TO_HUNDRED)),
+                Set.of(other),
+                Map.of());
+
+        assertThat(decide(request(new ResetTarget.Offsets(Map.of(ORDERS, 20L))), seen).notes())
+                .containsExactly("not among the given offsets, so their commits stay: orders-1");
+    }
+
+    @Test
+    void whatAShareGroupHasAcknowledgedAfterItsStartOffsetIsReadAgain() {
+        ResetPlan plan = decide(request(new ResetTarget.Earliest()), acknowledged(50));
+
+        assertThat(plan.describe()).contains("60 -> 10", "reads 50 again", "acknowledged");
+        assertThat(decide(request(new ResetTarget.Latest()), acknowledged(50)).describe()).contains("skips 40");
+        assertThat(ResetDecision.since(plan, acknowledged(50))).isEmpty();
+        assertThat(ResetDecision.since(plan, acknowledged(51)))
+                .extracting(ResetProblem::kind)
+                .containsExactly(ResetProblem.Kind.MOVED_SINCE);
+    }
+
+    private static SeenForReset acknowledged(long done) {
+        return new SeenForReset(
+                Observed.present(Optional.of(new SeenForReset.Standing(GroupType.SHARE, GroupPhase.EMPTY, 0))),
+                Observed.present(Map.of(ORDERS, 10L)),
+                Map.of(ORDERS, Observed.present(new SeenForReset.Range(10, 100, done))),
+                Map.of());
+    }
+
     private static ResetPlan decide(ResetRequest request, SeenForReset seen) {
         return ResetDecision.of(request, seen, Instant.parse("2026-11-20T12:00:00Z"));
     }

@@ -1,0 +1,64 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.group;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class OffsetsCsvTest {
+    private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
+    private static final ResetTarget.Offsets SEVEN = new ResetTarget.Offsets(Map.of(ORDERS, 7L));
+
+    @ParameterizedTest
+    @ValueSource(strings = {"billing", "a,b", "say \"x\"", " padded ", "zählung"})
+    void whatIsWrittenIsReadBack(String group, @TempDir Path directory) throws IOException {
+        Path one = Files.writeString(directory.resolve("one.csv"), OffsetsCsv.of(plan(group, List.of())));
+        Path many = Files.writeString(directory.resolve("many.csv"), OffsetsCsv.of(List.of(plan(group, List.of()), plan("other", List.of()))));
+
+        assertThat(OffsetsCsv.read(one, group)).isEqualTo(SEVEN);
+        assertThat(OffsetsCsv.read(many, group)).isEqualTo(SEVEN);
+        assertThat(OffsetsCsv.read(many)).isEqualTo(Map.of(group, SEVEN, "other", SEVEN));
+        assertThatThrownBy(() -> OffsetsCsv.read(one)).hasMessageContaining("expected group,topic,partition,offset");
+        assertThatThrownBy(() -> OffsetsCsv.read(many, "typo")).hasMessageContaining("no line for group typo");
+    }
+
+    @Test
+    void blankLinesSpacesAndWindowsLineEndsDoNoHarm(@TempDir Path directory) throws IOException {
+        Path file = Files.writeString(directory.resolve("a.csv"), "\r\n\"orders\", 0 ,7\r\n\r\n");
+
+        assertThat(OffsetsCsv.read(file, "billing")).isEqualTo(SEVEN);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "topic,partition,offset", "orders,0", "orders,0,-1", "orders,-1,1", ",0,1", "\"orders,0,1", "orders,0,1\norders,0,2", "orders,0,1\ng,orders,1,2", "orders,0,99999999999999999999"})
+    void aMalformedFileIsRefused(String text, @TempDir Path directory) throws IOException {
+        Path file = Files.writeString(directory.resolve("a.csv"), text);
+
+        assertThatThrownBy(() -> OffsetsCsv.read(file, "billing"))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("a.csv: " + (text.isEmpty() ? "it is empty" : "line "));
+    }
+
+    @Test
+    void aRunningGroupIsExportedAndAPlanWithMissingPartitionsIsNot() {
+        assertThat(OffsetsCsv.of(plan("g", List.of(new ResetProblem(ResetProblem.Kind.GROUP_NOT_EMPTY, "g", "")))))
+                .isEqualTo("orders,0,7\n");
+        assertThatThrownBy(() -> OffsetsCsv.of(plan("g", List.of(new ResetProblem(ResetProblem.Kind.UNREADABLE, "orders-1", "")))))
+                .hasMessageContaining("orders-1");
+    }
+
+    private static ResetPlan plan(String group, List<ResetProblem> problems) {
+        return new ResetPlan(ResetRequest.builder(group, SEVEN).build(), List.of(new OffsetChange(ORDERS, OptionalLong.of(1), 7, 0, 9)), problems);
+    }
+}
