@@ -115,9 +115,11 @@ public final class GroupChanges {
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
     public List<ResetPlan> planAll(Map<String, ? extends ResetTarget> targets) {
-        return new TreeMap<String, ResetTarget>(targets).entrySet().stream()
-                .map(one -> plan(ResetRequest.builder(one.getKey(), one.getValue()).build()))
-                .toList();
+        return new TreeMap<String, ResetTarget>(targets)
+                .entrySet().stream()
+                        .map(one -> plan(ResetRequest.builder(one.getKey(), one.getValue())
+                                .build()))
+                        .toList();
     }
 
     /**

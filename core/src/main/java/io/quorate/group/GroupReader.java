@@ -44,7 +44,8 @@ final class GroupReader {
     }
 
     /** Protocols are looked at here, not by the brokers: releases before 3.8 refuse to filter by type. */
-    static Observed<Map<String, ListedGroup>> list(AdminCalls calls, Predicate<String> wanted, boolean everyType, LeaderCalls leaders) {
+    static Observed<Map<String, ListedGroup>> list(
+            AdminCalls calls, Predicate<String> wanted, boolean everyType, LeaderCalls leaders) {
         Observed<Map<String, ListedGroup>> all = new GroupListings(calls).readAll(wanted, leaders);
         return all.value()
                 .map(groups -> {

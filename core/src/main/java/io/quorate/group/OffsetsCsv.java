@@ -87,7 +87,8 @@ public final class OffsetsCsv {
             throw new IllegalArgumentException("Did not export the offsets of a refused plan: " + plan.describe());
         }
         return plan.changes().stream()
-                .map(change -> prefix + change.partition().topic() + "," + change.partition().partition() + "," + change.to() + "\n")
+                .map(change -> prefix + change.partition().topic() + ","
+                        + change.partition().partition() + "," + change.to() + "\n")
                 .collect(Collectors.joining());
     }
 
@@ -109,7 +110,10 @@ public final class OffsetsCsv {
                 columns = cells.size() != 4 && onlyGroup.isPresent() ? 3 : 4;
             }
             Optional<String> problem = cells.size() == columns
-                    ? add(cells, groups.computeIfAbsent(columns == 4 ? cells.get(0) : onlyGroup.orElseThrow(), any -> new HashMap<>()))
+                    ? add(
+                            cells,
+                            groups.computeIfAbsent(
+                                    columns == 4 ? cells.get(0) : onlyGroup.orElseThrow(), any -> new HashMap<>()))
                     : Optional.of("expected " + (columns == 4 ? "group," : "") + "topic,partition,offset");
             if (problem.isPresent()) {
                 problems.add("line " + (index + 1) + ": " + problem.get());
@@ -132,7 +136,9 @@ public final class OffsetsCsv {
             if (line.contains("") || partition.partition() < 0 || offset < 0) {
                 return Optional.of("expected names that are not empty, and numbers of 0 or more");
             }
-            return offsets.put(partition, offset) == null ? Optional.empty() : Optional.of(partition + " is there twice");
+            return offsets.put(partition, offset) == null
+                    ? Optional.empty()
+                    : Optional.of(partition + " is there twice");
         } catch (NumberFormatException e) {
             return Optional.of("expected whole numbers for partition and offset, and no heading");
         }
@@ -144,7 +150,8 @@ public final class OffsetsCsv {
         Matcher cell = CELL.matcher(line);
         while (cell.lookingAt()) {
             String inQuotes = cell.group(1);
-            cells.add(inQuotes == null ? Objects.requireNonNull(cell.group(2)).strip() : inQuotes.replace("\"\"", "\""));
+            cells.add(
+                    inQuotes == null ? Objects.requireNonNull(cell.group(2)).strip() : inQuotes.replace("\"\"", "\""));
             if (!",".equals(cell.group(3))) {
                 return cells;
             }

@@ -66,8 +66,10 @@ final class OneGroup {
         // Members of a share group share partitions.
         Map<TopicPartition, List<GroupMember>> owners = new HashMap<>();
         members.forEach(member -> member.assignment()
-                .forEach(partition -> owners.computeIfAbsent(partition, any -> new ArrayList<>()).add(member)));
-        TextTable table = new TextTable("TOPIC", "PARTITION", "CURRENT-OFFSET", "LOG-END-OFFSET", "LAG", "CONSUMER-ID", "HOST", "CLIENT-ID");
+                .forEach(partition -> owners.computeIfAbsent(partition, any -> new ArrayList<>())
+                        .add(member)));
+        TextTable table = new TextTable(
+                "TOPIC", "PARTITION", "CURRENT-OFFSET", "LOG-END-OFFSET", "LAG", "CONSUMER-ID", "HOST", "CLIENT-ID");
         partitions.forEach((partition, one) -> {
             Observed<SeenForReset.Range> log = ends.range(partition);
             gaps.addAll(log.gaps());
@@ -84,7 +86,8 @@ final class OneGroup {
         });
         members.stream()
                 .filter(member -> member.assignment().isEmpty())
-                .forEach(member -> table.row("-", "-", "-", "-", "-", member.memberId(), member.host(), member.clientId()));
+                .forEach(member ->
+                        table.row("-", "-", "-", "-", "-", member.memberId(), member.host(), member.clientId()));
         return group.describe() + "\n" + table.text();
     }
 

@@ -29,7 +29,8 @@ final class ResetDecision {
     }
 
     static ResetPlan of(ResetRequest request, SeenForReset seen, Instant now) {
-        boolean inFuture = (request.target() instanceof ResetTarget.Timestamp at && at.time().isAfter(now))
+        boolean inFuture = (request.target() instanceof ResetTarget.Timestamp at
+                        && at.time().isAfter(now))
                 || (request.target() instanceof ResetTarget.Ago ago && ago.ago().isNegative());
         ResetDecision decision = new ResetDecision(request, seen, inFuture);
         decision.group();
@@ -46,7 +47,11 @@ final class ResetDecision {
         } else {
             seen.logs().keySet().stream().sorted(ByPartition.ORDER).forEach(decision::partition);
         }
-        return new ResetPlan(request.withDone(decision.done), decision.changes, decision.problems, ResetNotes.of(request, seen, decision.done));
+        return new ResetPlan(
+                request.withDone(decision.done),
+                decision.changes,
+                decision.problems,
+                ResetNotes.of(request, seen, decision.done));
     }
 
     private String whyNothing() {
@@ -80,7 +85,9 @@ final class ResetDecision {
                         "its commit was " + shown(planned) + " and is " + shown(now) + " now; plan again");
             }
             Optional<SeenForReset.Range> log = decision.range(change.partition());
-            if (now.equals(planned) && log.filter(range -> range.done() > plan.request().done(change.partition())).isPresent()) {
+            if (now.equals(planned)
+                    && log.filter(range -> range.done() > plan.request().done(change.partition()))
+                            .isPresent()) {
                 decision.problem(
                         ResetProblem.Kind.MOVED_SINCE,
                         change.partition().toString(),
@@ -233,7 +240,8 @@ final class ResetDecision {
         if (hasOneOffsetOnly || request.outOfRange() == ResetRequest.OutOfRange.CLAMP) {
             return Optional.of(range.end());
         }
-        // A quiet partition is normal. A time that finds nothing anywhere and only skips records is more likely a mistake.
+        // A quiet partition is normal. A time that finds nothing anywhere and only skips records is more likely a
+        // mistake.
         boolean skips = from.orElse(range.start()) + range.done() < range.end();
         if (!inFuture && (!skips || findsARecord())) {
             return Optional.of(range.end());

@@ -33,7 +33,10 @@ final class ResetRun {
         }
         Observed<ResetOrigin> origin = ResetOrigin.read(calls, plan);
         return new ResetPlan(
-                plan.request().withOrigin(origin.value()), plan.changes(), ResetOrigin.unreadable(origin), plan.notes());
+                plan.request().withOrigin(origin.value()),
+                plan.changes(),
+                ResetOrigin.unreadable(origin),
+                plan.notes());
     }
 
     List<ResetPlan> planAll(ResetTarget target) {
@@ -50,7 +53,8 @@ final class ResetRun {
             }
         }
         if (!listed.isComplete()) {
-            plans.add(new ResetPlan(ResetRequest.builder("*", target).build(), List.of(), ResetOrigin.unreadable(listed)));
+            plans.add(new ResetPlan(
+                    ResetRequest.builder("*", target).build(), List.of(), ResetOrigin.unreadable(listed)));
         }
         return List.copyOf(plans);
     }

@@ -218,10 +218,15 @@ class ClientAuditOfClusterTest {
 
     @Test
     void anEmptySetOfTopicsSelectsNone() {
-        ClientAudit.Builder audit = ClientAudit.builder(ClientRole.PRODUCER).cluster(cluster(1, 1, Map.of()).build());
+        ClientAudit.Builder audit = ClientAudit.builder(ClientRole.PRODUCER)
+                .cluster(cluster(1, 1, Map.of()).build());
 
         assertThat(audit.build().audit(ClientAuditTest.map(THREE)).describe()).contains("orders");
-        assertThat(audit.topics(Set.of()).build().audit(ClientAuditTest.map(THREE)).describe()).doesNotContain("orders");
+        assertThat(audit.topics(Set.of())
+                        .build()
+                        .audit(ClientAuditTest.map(THREE))
+                        .describe())
+                .doesNotContain("orders");
     }
 
     private static AuditReport producer(ClusterState cluster, String config, String topic) {

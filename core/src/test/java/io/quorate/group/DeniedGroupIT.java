@@ -112,8 +112,12 @@ class DeniedGroupIT {
         RecordDeletionPlan plan = ops.recordDeletion().plan(Map.of(ORDERS, 0L));
 
         assertThat(plan.problems()).isEmpty();
-        assertThat(plan.groups().gaps()).extracting(Gap::subject).containsExactly("groups that this principal may not describe");
-        assertThat(ops.recordDeletion().plan(Map.of(new TopicPartition("invoices", 0), 0L)).describe())
+        assertThat(plan.groups().gaps())
+                .extracting(Gap::subject)
+                .containsExactly("groups that this principal may not describe");
+        assertThat(ops.recordDeletion()
+                        .plan(Map.of(new TopicPartition("invoices", 0), 0L))
+                        .describe())
                 .contains("Missing ACL: DESCRIBE on topic invoices");
         assertThat(ops.groups().observe("payroll").gaps()).extracting(Gap::kind).containsExactly(Gap.Kind.DENIED);
         assertThat(ops.groupChanges().planAll(new ResetTarget.Earliest()))

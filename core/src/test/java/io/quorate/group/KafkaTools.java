@@ -15,17 +15,21 @@ final class KafkaTools {
 
     /** Returns what the tool printed, with single spaces between words. */
     static List<String> run(TestCluster cluster, String tool, String... arguments) {
-        String[] all = Stream.concat(Stream.of("--bootstrap-server", cluster.bootstrapServers()), Stream.of(arguments)).toArray(String[]::new);
+        String[] all = Stream.concat(Stream.of("--bootstrap-server", cluster.bootstrapServers()), Stream.of(arguments))
+                .toArray(String[]::new);
         ByteArrayOutputStream printed = new ByteArrayOutputStream();
         PrintStream before = System.out;
         System.setOut(new PrintStream(printed, true, StandardCharsets.UTF_8));
         Exit.setExitProcedure((status, message) -> {
             if (status != 0) {
-                throw new IllegalStateException(tool + " ended with " + status + ": " + printed.toString(StandardCharsets.UTF_8));
+                throw new IllegalStateException(
+                        tool + " ended with " + status + ": " + printed.toString(StandardCharsets.UTF_8));
             }
         });
         try {
-            Class.forName("org.apache.kafka.tools." + tool).getMethod("main", String[].class).invoke(null, (Object) all);
+            Class.forName("org.apache.kafka.tools." + tool)
+                    .getMethod("main", String[].class)
+                    .invoke(null, (Object) all);
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException(e);
         } finally {
@@ -36,6 +40,9 @@ final class KafkaTools {
     }
 
     static List<String> lines(String text) {
-        return text.lines().filter(line -> !line.isBlank()).map(line -> line.strip().replaceAll("\\s+", " ")).toList();
+        return text.lines()
+                .filter(line -> !line.isBlank())
+                .map(line -> line.strip().replaceAll("\\s+", " "))
+                .toList();
     }
 }

@@ -55,19 +55,30 @@ class KafkaToolsIT {
     void topicsAreCreatedAndDescribedAsByTheScript(TestCluster cluster) {
         TopicOperations topics = Quorate.using(cluster.admin()).topicOperations();
         KafkaTools.run(cluster, "TopicCommand", "--create", "--topic", "theirs");
-        Topic theirs = Live.until(() -> topics.observe("theirs"), Optional::isPresent).orElseThrow();
+        Topic theirs =
+                Live.until(() -> topics.observe("theirs"), Optional::isPresent).orElseThrow();
 
         assertThat(topics.create("ours").partitions()).isEqualTo(theirs.partitions());
-        Topic placed = topics.create(new NewTopic("placed", Map.of(0, List.of(1), 1, List.of(1))).configs(Map.of("retention.ms", "86400000")));
+        Topic placed = topics.create(new NewTopic("placed", Map.of(0, List.of(1), 1, List.of(1)))
+                .configs(Map.of("retention.ms", "86400000")));
 
         assertThat(String.join("\n", KafkaTools.run(cluster, "TopicCommand", "--describe", "--topic", "placed")))
-                .contains("TopicId: " + placed.id() + " PartitionCount: 2 ReplicationFactor: 1", "retention.ms=86400000", "Partition: 1 Leader: 1 Replicas: 1 Isr: 1");
+                .contains(
+                        "TopicId: " + placed.id() + " PartitionCount: 2 ReplicationFactor: 1",
+                        "retention.ms=86400000",
+                        "Partition: 1 Leader: 1 Replicas: 1 Isr: 1");
         assertThat(KafkaTools.lines(topics.describeTable("placed")))
-                .containsExactly("topic placed: id " + placed.id() + ", 2 partitions, replication factor 1", "retention.ms=86400000", "PARTITION LEADER REPLICAS ISR ELR TARGET", "0 1 1 1 - -", "1 1 1 1 - -");
+                .containsExactly(
+                        "topic placed: id " + placed.id() + ", 2 partitions, replication factor 1",
+                        "retention.ms=86400000",
+                        "PARTITION LEADER REPLICAS ISR ELR TARGET",
+                        "0 1 1 1 - -",
+                        "1 1 1 1 - -");
         assertThat(topics.createIfMissing(new NewTopic("ours", 5, (short) 1))).isFalse();
         assertThatThrownBy(() -> topics.create("ours")).hasMessageContaining("it exists");
         assertThatThrownBy(() -> topics.create("no spaces")).isInstanceOf(TopicOperationException.class);
-        assertThatThrownBy(() -> topics.create(new NewTopic("wide", 1, (short) 9))).hasMessageContaining("InvalidReplicationFactor");
+        assertThatThrownBy(() -> topics.create(new NewTopic("wide", 1, (short) 9)))
+                .hasMessageContaining("InvalidReplicationFactor");
     }
 
     @Test
@@ -95,7 +106,15 @@ class KafkaToolsIT {
         GroupChangesIT.write(cluster, topic, 10);
         TopicOperations topics = Quorate.using(cluster.admin()).topicOperations();
 
-        Map.of("earliest", OffsetSpec.earliest(), "latest", OffsetSpec.latest(), "max-timestamp", OffsetSpec.maxTimestamp(), "1000", OffsetSpec.forTimestamp(1000))
+        Map.of(
+                        "earliest",
+                        OffsetSpec.earliest(),
+                        "latest",
+                        OffsetSpec.latest(),
+                        "max-timestamp",
+                        OffsetSpec.maxTimestamp(),
+                        "1000",
+                        OffsetSpec.forTimestamp(1000))
                 .forEach((time, spec) -> assertThat(printed(topic, topics.offsets(topic, spec)))
                         .as(time)
                         .isNotEmpty()
@@ -103,11 +122,14 @@ class KafkaToolsIT {
         assertThat(printed(topic, topics.offsets(topic, Set.of(1), OffsetSpec.latest())))
                 .isEqualTo(KafkaTools.run(cluster, "GetOffsetShell", "--topic", topic, "--partitions", "1"));
         assertThat(topics.offsets(topic, Set.of(), OffsetSpec.latest())).isEmpty();
-        assertThatThrownBy(() -> topics.offsets(topic, Set.of(9), OffsetSpec.latest())).hasMessageContaining("does not exist");
+        assertThatThrownBy(() -> topics.offsets(topic, Set.of(9), OffsetSpec.latest()))
+                .hasMessageContaining("does not exist");
     }
 
     private static List<String> printed(String topic, Map<Integer, Long> offsets) {
-        return offsets.entrySet().stream().map(one -> topic + ":" + one.getKey() + ":" + one.getValue()).toList();
+        return offsets.entrySet().stream()
+                .map(one -> topic + ":" + one.getKey() + ":" + one.getValue())
+                .toList();
     }
 
     @Test
@@ -124,13 +146,15 @@ class KafkaToolsIT {
 
             List<String> ours = KafkaTools.lines(groups.describeTable(topic));
             assertThat(ours).hasSize(3).last().asString().startsWith(topic + " 0 4 10 6 consumer-");
-            assertThat(KafkaTools.run(cluster, GROUPS, "--describe", "--group", topic)).contains("GROUP " + ours.get(1), topic + " " + ours.get(2));
+            assertThat(KafkaTools.run(cluster, GROUPS, "--describe", "--group", topic))
+                    .contains("GROUP " + ours.get(1), topic + " " + ours.get(2));
         }
         assertThat(groups.observe("typo").gaps()).extracting(Gap::kind).containsExactly(Gap.Kind.VANISHED);
     }
 
     @Test
-    void offsetFilesGoBothWays(TestCluster cluster, @KafkaTopic String topic, @TempDir Path directory) throws Exception {
+    void offsetFilesGoBothWays(TestCluster cluster, @KafkaTopic String topic, @TempDir Path directory)
+            throws Exception {
         GroupChangesIT.write(cluster, topic, 10);
         TopicPartition partition = new TopicPartition(topic, 0);
         String odd = "a,\"b\"";
@@ -139,18 +163,62 @@ class KafkaToolsIT {
         GroupChanges changes = Quorate.using(cluster.admin()).groupChanges();
         Path file = directory.resolve("offsets.csv");
 
-        Files.write(file, KafkaTools.run(cluster, GROUPS, "--reset-offsets", "--group", topic, "--group", odd, "--all-topics", "--shift-by", "1", "--dry-run", "--export"));
+        Files.write(
+                file,
+                KafkaTools.run(
+                        cluster,
+                        GROUPS,
+                        "--reset-offsets",
+                        "--group",
+                        topic,
+                        "--group",
+                        odd,
+                        "--all-topics",
+                        "--shift-by",
+                        "1",
+                        "--dry-run",
+                        "--export"));
         changes.applyAll(changes.planAll(OffsetsCsv.read(file))).throwIfFailed();
-        assertThat(List.of(commit(cluster, topic, partition), commit(cluster, odd, partition))).containsExactly(5L, 6L);
+        assertThat(List.of(commit(cluster, topic, partition), commit(cluster, odd, partition)))
+                .containsExactly(5L, 6L);
 
-        Files.writeString(file, OffsetsCsv.of(changes.planAll(Map.of(topic, new ResetTarget.Offset(1), odd, new ResetTarget.Offset(2)))));
-        KafkaTools.run(cluster, GROUPS, "--reset-offsets", "--group", topic, "--group", odd, "--from-file", file.toString(), "--execute");
-        assertThat(List.of(commit(cluster, topic, partition), commit(cluster, odd, partition))).containsExactly(1L, 2L);
+        Files.writeString(
+                file,
+                OffsetsCsv.of(
+                        changes.planAll(Map.of(topic, new ResetTarget.Offset(1), odd, new ResetTarget.Offset(2)))));
+        KafkaTools.run(
+                cluster,
+                GROUPS,
+                "--reset-offsets",
+                "--group",
+                topic,
+                "--group",
+                odd,
+                "--from-file",
+                file.toString(),
+                "--execute");
+        assertThat(List.of(commit(cluster, topic, partition), commit(cluster, odd, partition)))
+                .containsExactly(1L, 2L);
 
-        Files.write(file, KafkaTools.run(cluster, GROUPS, "--reset-offsets", "--group", topic, "--all-topics", "--to-latest", "--dry-run", "--export"));
+        Files.write(
+                file,
+                KafkaTools.run(
+                        cluster,
+                        GROUPS,
+                        "--reset-offsets",
+                        "--group",
+                        topic,
+                        "--all-topics",
+                        "--to-latest",
+                        "--dry-run",
+                        "--export"));
         assertThat(OffsetsCsv.read(file, topic).offsets()).isEqualTo(Map.of(partition, 10L));
-        Files.writeString(file, OffsetsCsv.of(changes.plan(ResetRequest.builder(topic, new ResetTarget.Offset(3)).build())));
-        KafkaTools.run(cluster, GROUPS, "--reset-offsets", "--group", topic, "--from-file", file.toString(), "--execute");
+        Files.writeString(
+                file,
+                OffsetsCsv.of(changes.plan(
+                        ResetRequest.builder(topic, new ResetTarget.Offset(3)).build())));
+        KafkaTools.run(
+                cluster, GROUPS, "--reset-offsets", "--group", topic, "--from-file", file.toString(), "--execute");
         assertThat(commit(cluster, topic, partition)).isEqualTo(3);
 
         for (ResetRequest.Builder nothing : List.of(
@@ -162,7 +230,8 @@ class KafkaToolsIT {
     }
 
     @Test
-    void recordsAreDeletedAsByTheScriptAndGroupsAreMoved(TestCluster cluster, @KafkaTopic String topic, @TempDir Path directory) throws Exception {
+    void recordsAreDeletedAsByTheScriptAndGroupsAreMoved(
+            TestCluster cluster, @KafkaTopic String topic, @TempDir Path directory) throws Exception {
         GroupChangesIT.write(cluster, topic, 100);
         TopicPartition partition = new TopicPartition(topic, 0);
         GroupChangesIT.commit(cluster, topic + "-slow", partition, 20);
@@ -170,12 +239,16 @@ class KafkaToolsIT {
         RecordDeletion deletion = Quorate.using(cluster.admin()).recordDeletion();
         TopicConsent consent = new TopicConsent(topic, Risk.DATA_LOSS);
 
-        Path file = Files.writeString(directory.resolve("delete.json"), deletion.plan(Map.of(partition, 10L)).toOffsetJson());
+        Path file = Files.writeString(
+                directory.resolve("delete.json"),
+                deletion.plan(Map.of(partition, 10L)).toOffsetJson());
         KafkaTools.run(cluster, "DeleteRecordsCommand", "--offset-json-file", file.toString());
         assertThat(deletion.plan(file).cuts()).containsExactly(new RecordDeletionPlan.Cut(partition, 10, 10, 100));
 
         RecordDeletionPlan stale = deletion.plan(Map.of(partition, 60L));
-        assertThat(stale.groups().value()).hasValue(List.of(new RecordDeletionPlan.AffectedGroup(topic + "-slow", partition, OptionalLong.of(20), 40, true)));
+        assertThat(stale.groups().value())
+                .hasValue(List.of(new RecordDeletionPlan.AffectedGroup(
+                        topic + "-slow", partition, OptionalLong.of(20), 40, true)));
         assertThat(deletion.apply(stale).describe()).contains("Did not delete", "DATA_LOSS");
         GroupChangesIT.commit(cluster, topic + "-slow", partition, 15);
         assertThat(deletion.apply(stale, consent).describe()).contains("Did not delete", "would lose 45");
@@ -183,7 +256,8 @@ class KafkaToolsIT {
 
         deletion.apply(deletion.plan(Map.of(partition, 30L)), consent).throwIfFailed();
         assertThat(commit(cluster, topic + "-slow", partition)).isEqualTo(15);
-        deletion.apply(deletion.plan(Map.of(partition, 60L)).movingGroups(), consent).throwIfFailed();
+        deletion.apply(deletion.plan(Map.of(partition, 60L)).movingGroups(), consent)
+                .throwIfFailed();
         assertThat(start(cluster, partition)).isEqualTo(60);
         assertThat(commit(cluster, topic + "-slow", partition)).isEqualTo(60);
         assertThat(commit(cluster, topic + "-fast", partition)).isEqualTo(90);
@@ -191,29 +265,46 @@ class KafkaToolsIT {
     }
 
     @Test
-    void aDeletionStopsAtAnOpenTransactionAndRefusesWhatKafkaWould(TestCluster cluster, @KafkaTopic String topic) throws Exception {
+    void aDeletionStopsAtAnOpenTransactionAndRefusesWhatKafkaWould(TestCluster cluster, @KafkaTopic String topic)
+            throws Exception {
         GroupChangesIT.write(cluster, topic, 10);
         TopicPartition partition = new TopicPartition(topic, 0);
         Quorate quorate = Quorate.using(cluster.admin());
         RecordDeletion deletion = quorate.recordDeletion();
-        quorate.topicOperations().create(new NewTopic("compacted", 1, (short) 1).configs(Map.of("cleanup.policy", "compact")));
+        quorate.topicOperations()
+                .create(new NewTopic("compacted", 1, (short) 1).configs(Map.of("cleanup.policy", "compact")));
 
-        try (var producer = Live.openTransaction(cluster, partition, Time.system().now().minusSeconds(60))) {
-            assertThat(deletion.plan(Map.of(partition, -1L)).cuts()).extracting(RecordDeletionPlan.Cut::before).containsExactly(10L);
-            assertThat(deletion.plan(topic, Time.system().now()).cuts()).extracting(RecordDeletionPlan.Cut::before).containsExactly(10L);
+        try (var producer =
+                Live.openTransaction(cluster, partition, Time.system().now().minusSeconds(60))) {
+            assertThat(deletion.plan(Map.of(partition, -1L)).cuts())
+                    .extracting(RecordDeletionPlan.Cut::before)
+                    .containsExactly(10L);
+            assertThat(deletion.plan(topic, Time.system().now()).cuts())
+                    .extracting(RecordDeletionPlan.Cut::before)
+                    .containsExactly(10L);
             assertThat(deletion.plan(Map.of(partition, 11L)).describe()).contains("cut through a transaction");
             producer.commitTransaction();
         }
         assertThat(deletion.plan(topic, Instant.EPOCH).requiredConsents()).isEmpty();
         assertThat(deletion.plan(topic, Instant.MAX).describe()).contains("in the future");
         assertThat(deletion.plan(Map.of(
-                                partition, 99L,
-                                new TopicPartition(topic, 9), 0L,
-                                new TopicPartition("typo", 0), 0L,
-                                new TopicPartition("compacted", 0), 0L,
-                                new TopicPartition("__consumer_offsets", 0), 0L))
+                                partition,
+                                99L,
+                                new TopicPartition(topic, 9),
+                                0L,
+                                new TopicPartition("typo", 0),
+                                0L,
+                                new TopicPartition("compacted", 0),
+                                0L,
+                                new TopicPartition("__consumer_offsets", 0),
+                                0L))
                         .describe())
-                .contains("99 is not in its log", topic + "-9 does not exist", "typo does not exist", "cleanup.policy=compact", "internal topics");
+                .contains(
+                        "99 is not in its log",
+                        topic + "-9 does not exist",
+                        "typo does not exist",
+                        "cleanup.policy=compact",
+                        "internal topics");
     }
 
     @Test
@@ -229,33 +320,53 @@ class KafkaToolsIT {
         GroupChangesIT.write(cluster, "strict", 10);
 
         List<String> printed = KafkaTools.run(cluster, "LogDirsCommand", "--describe", "--topic-list", "strict");
-        List<JsonNode> sizes = new ObjectMapper().readTree(printed.stream().filter(line -> line.startsWith("{")).findFirst().orElseThrow()).findValues("size");
+        List<JsonNode> sizes = new ObjectMapper()
+                .readTree(printed.stream()
+                        .filter(line -> line.startsWith("{"))
+                        .findFirst()
+                        .orElseThrow())
+                .findValues("size");
         assertThat(sizes).hasSize(2);
-        assertThat(topics.sizes().orElse(Map.of())).containsEntry("strict", sizes.stream().mapToLong(JsonNode::asLong).sum());
+        assertThat(topics.sizes().orElse(Map.of()))
+                .containsEntry(
+                        "strict", sizes.stream().mapToLong(JsonNode::asLong).sum());
 
         cluster.stop(2);
         Live.until(() -> Live.get(cluster.admin().describeCluster().nodes()), nodes -> nodes.size() == 1);
-        Live.until(() -> topics.partitions(PartitionCondition.UNDER_REPLICATED).orElse(List.of()), found -> found.size() == 3);
+        Live.until(
+                () -> topics.partitions(PartitionCondition.UNDER_REPLICATED).orElse(List.of()),
+                found -> found.size() == 3);
         for (PartitionCondition condition : PartitionCondition.values()) {
             String filter = "--" + condition.name().toLowerCase(Locale.ROOT).replace('_', '-') + "-partitions";
             assertThat(topics.partitions(condition).orElse(List.of()))
                     .as(filter)
                     .isNotEmpty()
                     .map(TopicPartition::toString)
-                    .containsExactlyInAnyOrderElementsOf(KafkaTools.run(cluster, "TopicCommand", "--describe", filter).stream()
-                            .filter(line -> line.startsWith("Topic: "))
-                            .map(line -> line.replaceAll("Topic: (\\S+) Partition: (\\d+).*", "$1-$2"))
-                            .toList());
+                    .containsExactlyInAnyOrderElementsOf(
+                            KafkaTools.run(cluster, "TopicCommand", "--describe", filter).stream()
+                                    .filter(line -> line.startsWith("Topic: "))
+                                    .map(line -> line.replaceAll("Topic: (\\S+) Partition: (\\d+).*", "$1-$2"))
+                                    .toList());
         }
         assertThat(topics.sizes().gaps()).extracting(Gap::subject).contains("log dirs of broker 2");
-        assertThat(Quorate.using(cluster.admin()).recordDeletion().plan("alone", Instant.EPOCH).describe()).contains("has no leader");
+        assertThat(Quorate.using(cluster.admin())
+                        .recordDeletion()
+                        .plan("alone", Instant.EPOCH)
+                        .describe())
+                .contains("has no leader");
     }
 
     private static long commit(TestCluster cluster, String group, TopicPartition partition) {
-        return Objects.requireNonNull(Live.get(cluster.admin().listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata()).get(partition)).offset();
+        return Objects.requireNonNull(
+                        Live.get(cluster.admin().listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata())
+                                .get(partition))
+                .offset();
     }
 
     private static long start(TestCluster cluster, TopicPartition partition) {
-        return Live.get(cluster.admin().listOffsets(Map.of(partition, OffsetSpec.earliest())).partitionResult(partition)).offset();
+        return Live.get(cluster.admin()
+                        .listOffsets(Map.of(partition, OffsetSpec.earliest()))
+                        .partitionResult(partition))
+                .offset();
     }
 }

@@ -24,7 +24,9 @@ class OffsetsCsvTest {
     @ValueSource(strings = {"billing", "a,b", "say \"x\"", " padded ", "zählung"})
     void whatIsWrittenIsReadBack(String group, @TempDir Path directory) throws IOException {
         Path one = Files.writeString(directory.resolve("one.csv"), OffsetsCsv.of(plan(group, List.of())));
-        Path many = Files.writeString(directory.resolve("many.csv"), OffsetsCsv.of(List.of(plan(group, List.of()), plan("other", List.of()))));
+        Path many = Files.writeString(
+                directory.resolve("many.csv"),
+                OffsetsCsv.of(List.of(plan(group, List.of()), plan("other", List.of()))));
 
         assertThat(OffsetsCsv.read(one, group)).isEqualTo(SEVEN);
         assertThat(OffsetsCsv.read(many, group)).isEqualTo(SEVEN);
@@ -41,7 +43,19 @@ class OffsetsCsvTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", "topic,partition,offset", "orders,0", "orders,0,-1", "orders,-1,1", ",0,1", "\"orders,0,1", "orders,0,1\norders,0,2", "orders,0,1\ng,orders,1,2", "orders,0,99999999999999999999"})
+    @ValueSource(
+            strings = {
+                "",
+                "topic,partition,offset",
+                "orders,0",
+                "orders,0,-1",
+                "orders,-1,1",
+                ",0,1",
+                "\"orders,0,1",
+                "orders,0,1\norders,0,2",
+                "orders,0,1\ng,orders,1,2",
+                "orders,0,99999999999999999999"
+            })
     void aMalformedFileIsRefused(String text, @TempDir Path directory) throws IOException {
         Path file = Files.writeString(directory.resolve("a.csv"), text);
 
@@ -54,11 +68,15 @@ class OffsetsCsvTest {
     void aRunningGroupIsExportedAndAPlanWithMissingPartitionsIsNot() {
         assertThat(OffsetsCsv.of(plan("g", List.of(new ResetProblem(ResetProblem.Kind.GROUP_NOT_EMPTY, "g", "")))))
                 .isEqualTo("orders,0,7\n");
-        assertThatThrownBy(() -> OffsetsCsv.of(plan("g", List.of(new ResetProblem(ResetProblem.Kind.UNREADABLE, "orders-1", "")))))
+        assertThatThrownBy(() -> OffsetsCsv.of(
+                        plan("g", List.of(new ResetProblem(ResetProblem.Kind.UNREADABLE, "orders-1", "")))))
                 .hasMessageContaining("orders-1");
     }
 
     private static ResetPlan plan(String group, List<ResetProblem> problems) {
-        return new ResetPlan(ResetRequest.builder(group, SEVEN).build(), List.of(new OffsetChange(ORDERS, OptionalLong.of(1), 7, 0, 9)), problems);
+        return new ResetPlan(
+                ResetRequest.builder(group, SEVEN).build(),
+                List.of(new OffsetChange(ORDERS, OptionalLong.of(1), 7, 0, 9)),
+                problems);
     }
 }

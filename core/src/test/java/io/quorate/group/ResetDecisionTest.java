@@ -55,8 +55,7 @@ class ResetDecisionTest {
                 .singleElement()
                 .asString()
                 .contains("offsets.retention.minutes");
-        assertThat(decide(current, seen(commitsOnly, 40L, 60L)).notes())
-                .isEmpty();
+        assertThat(decide(current, seen(commitsOnly, 40L, 60L)).notes()).isEmpty();
         assertThat(decide(current, seen(newer, 40L, 60L)).notes()).isEmpty();
     }
 
@@ -99,8 +98,7 @@ class ResetDecisionTest {
                 .outOfRange(ResetRequest.OutOfRange.CLAMP)
                 .build();
 
-        assertThat(kinds(decide(request(target), seen(EMPTY, 40L, -1L))))
-                .containsExactly(kind);
+        assertThat(kinds(decide(request(target), seen(EMPTY, 40L, -1L)))).containsExactly(kind);
         assertThat(decide(clamp, seen(EMPTY, 40L, -1L)).changes())
                 .singleElement()
                 .extracting(OffsetChange::to)
@@ -128,10 +126,10 @@ class ResetDecisionTest {
     @Test
     void shareAndStreamsGroupsAreResetAndTheStateOfStreamsIsToldOf() {
         ResetRequest earliest = request(new ResetTarget.Earliest());
-        ResetPlan share = decide(
-                earliest, seen(new SeenForReset.Standing(GroupType.SHARE, GroupPhase.EMPTY, 0), 40L, 60L));
-        ResetPlan streams = decide(
-                earliest, seen(new SeenForReset.Standing(GroupType.STREAMS, GroupPhase.EMPTY, 0), 40L, 60L));
+        ResetPlan share =
+                decide(earliest, seen(new SeenForReset.Standing(GroupType.SHARE, GroupPhase.EMPTY, 0), 40L, 60L));
+        ResetPlan streams =
+                decide(earliest, seen(new SeenForReset.Standing(GroupType.STREAMS, GroupPhase.EMPTY, 0), 40L, 60L));
 
         assertThat(share.problems()).isEmpty();
         assertThat(share.notes()).isEmpty();
@@ -160,8 +158,7 @@ class ResetDecisionTest {
     void aPartitionWithoutACommitCannotBeShifted() {
         SeenForReset seen = seen(EMPTY, null, 60L);
 
-        assertThat(kinds(decide(request(new ResetTarget.Shift(1)), seen)))
-                .containsExactly(ResetProblem.Kind.NO_COMMIT);
+        assertThat(kinds(decide(request(new ResetTarget.Shift(1)), seen))).containsExactly(ResetProblem.Kind.NO_COMMIT);
         assertThat(kinds(decide(request(new ResetTarget.Current()), seen)))
                 .containsExactly(ResetProblem.Kind.NO_COMMIT);
         assertThat(kinds(decide(request(ResetTarget.fromBackup(Map.of())), seen)))
@@ -230,7 +227,9 @@ class ResetDecisionTest {
                 Map.of(ORDERS, Observed.present(60L), quiet, Observed.present(-1L)));
         ResetRequest lastHour = request(new ResetTarget.Ago(Duration.ofHours(1)));
 
-        assertThat(decide(lastHour, seen).changes()).extracting(OffsetChange::to).containsExactly(60L, 100L);
+        assertThat(decide(lastHour, seen).changes())
+                .extracting(OffsetChange::to)
+                .containsExactly(60L, 100L);
         assertThat(kinds(decide(lastHour, seen(EMPTY, 100L, -1L)))).isEmpty();
         assertThat(kinds(decide(lastHour, seen(EMPTY, 40L, -1L))))
                 .as("nothing to read again, and records to skip")
@@ -241,7 +240,8 @@ class ResetDecisionTest {
 
     @Test
     void aPartitionWithoutACommitSkipsFromTheStartOfItsLog() {
-        assertThat(decide(request(new ResetTarget.Latest()), seen(EMPTY, null, -1L)).describe())
+        assertThat(decide(request(new ResetTarget.Latest()), seen(EMPTY, null, -1L))
+                        .describe())
                 .contains("no commit -> 100 (log 10 to 100), skips 90");
     }
 
@@ -255,7 +255,8 @@ class ResetDecisionTest {
                 Set.of(other),
                 Map.of());
 
-        assertThat(decide(request(new ResetTarget.Offsets(Map.of(ORDERS, 20L))), seen).notes())
+        assertThat(decide(request(new ResetTarget.Offsets(Map.of(ORDERS, 20L))), seen)
+                        .notes())
                 .containsExactly("not among the given offsets, so their commits stay: orders-1");
     }
 
@@ -264,7 +265,8 @@ class ResetDecisionTest {
         ResetPlan plan = decide(request(new ResetTarget.Earliest()), acknowledged(50));
 
         assertThat(plan.describe()).contains("60 -> 10", "reads 50 again", "acknowledged");
-        assertThat(decide(request(new ResetTarget.Latest()), acknowledged(50)).describe()).contains("skips 40");
+        assertThat(decide(request(new ResetTarget.Latest()), acknowledged(50)).describe())
+                .contains("skips 40");
         assertThat(ResetDecision.since(plan, acknowledged(50))).isEmpty();
         assertThat(ResetDecision.since(plan, acknowledged(51)))
                 .extracting(ResetProblem::kind)

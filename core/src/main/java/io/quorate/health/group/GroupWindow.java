@@ -99,7 +99,10 @@ final class GroupWindow {
     /** Clients that assign partitions to themselves are no members, and commit all the same. */
     private Optional<PartitionVerdict> stopped(Look look) {
         boolean advances = partitions.values().stream().anyMatch(one -> one.advancedIn(LOOKS_UNTIL_STOPPED));
-        if (looksWithoutMembers < LOOKS_UNTIL_STOPPED || advances || checkpoints.expectsACommit() || look.maxLag.orElse(0) == 0) {
+        if (looksWithoutMembers < LOOKS_UNTIL_STOPPED
+                || advances
+                || checkpoints.expectsACommit()
+                || look.maxLag.orElse(0) == 0) {
             return Optional.empty();
         }
         return Optional.of(new PartitionVerdict(

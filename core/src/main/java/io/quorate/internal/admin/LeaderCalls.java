@@ -111,8 +111,11 @@ public final class LeaderCalls {
                 before.keySet(),
                 new Call<TopicPartition, DeletedRecords>("DeleteRecords", (batch, timeoutMs) -> {
                             Map<TopicPartition, RecordsToDelete> records = new HashMap<>();
-                            batch.forEach(partition -> records.put(partition, RecordsToDelete.beforeOffset(requireNonNull(before.get(partition)))));
-                            return calls.admin().deleteRecords(records, new DeleteRecordsOptions().timeoutMs(timeoutMs)).lowWatermarks()::get;
+                            batch.forEach(partition -> records.put(
+                                    partition, RecordsToDelete.beforeOffset(requireNonNull(before.get(partition)))));
+                            return calls.admin()
+                                    .deleteRecords(records, new DeleteRecordsOptions().timeoutMs(timeoutMs))
+                                    .lowWatermarks()::get;
                         })
                         .maxKeys(MAX_PARTITIONS)
                         .guardedBy(keys -> this::obstacle)

@@ -42,14 +42,17 @@ final class DeletionReader {
         this.state = new TopicLookup(calls).observer(names, false).observe();
         for (String name : new TreeSet<>(names)) {
             DeletionRules.objection(state, name)
-                    .ifPresentOrElse(problems::add, () -> topics.add(state.topic(name).orElseThrow()));
+                    .ifPresentOrElse(
+                            problems::add, () -> topics.add(state.topic(name).orElseThrow()));
         }
         this.leaders = calls.leaders(topics);
     }
 
     RecordDeletionPlan beforeOffsets(Map<TopicPartition, Long> offsets) {
         Set<String> names = topics.stream().map(Topic::name).collect(Collectors.toSet());
-        List<TopicPartition> partitions = offsets.keySet().stream().filter(one -> names.contains(one.topic())).toList();
+        List<TopicPartition> partitions = offsets.keySet().stream()
+                .filter(one -> names.contains(one.topic()))
+                .toList();
         Map<TopicPartition, Long> stable = read(OffsetQuery.end(IsolationLevel.READ_COMMITTED), partitions);
         Map<TopicPartition, Long> before = new HashMap<>();
         stable.forEach((partition, end) -> {
@@ -65,8 +68,10 @@ final class DeletionReader {
             return plan(Map.of(), Map.of());
         }
         // The end first: "no record is that young" holds only for records that were there before the search.
-        Map<TopicPartition, Long> stable = read(OffsetQuery.end(IsolationLevel.READ_COMMITTED), LeaderCalls.partitions(topics));
-        Map<TopicPartition, Long> before = read(OffsetQuery.atTime(partition -> RecordTime.millis(time)), stable.keySet());
+        Map<TopicPartition, Long> stable =
+                read(OffsetQuery.end(IsolationLevel.READ_COMMITTED), LeaderCalls.partitions(topics));
+        Map<TopicPartition, Long> before =
+                read(OffsetQuery.atTime(partition -> RecordTime.millis(time)), stable.keySet());
         before.replaceAll((partition, found) -> {
             long end = Objects.requireNonNull(stable.get(partition));
             return found < 0 ? end : Math.min(found, end);
@@ -78,14 +83,24 @@ final class DeletionReader {
         Map<TopicPartition, Long> starts = read(OffsetQuery.START, before.keySet());
         List<Cut> cuts = new ArrayList<>();
         read(OffsetQuery.END, starts.keySet()).forEach((partition, end) -> {
-            Cut cut = new Cut(partition, Objects.requireNonNull(before.get(partition)), Objects.requireNonNull(starts.get(partition)), end);
-            DeletionRules.objection(cut, Objects.requireNonNull(stable.get(partition))).ifPresentOrElse(problems::add, () -> cuts.add(cut));
+            Cut cut = new Cut(
+                    partition,
+                    Objects.requireNonNull(before.get(partition)),
+                    Objects.requireNonNull(starts.get(partition)),
+                    end);
+            DeletionRules.objection(cut, Objects.requireNonNull(stable.get(partition)))
+                    .ifPresentOrElse(problems::add, () -> cuts.add(cut));
         });
         Observed<Map<String, ConsumerGroup>> groups = cuts.isEmpty()
                 ? Observed.present(Map.of())
-                : ConsumerGroups.builder(calls.admin()).callTimeout(calls.callTimeout()).everyType().build().observe();
+                : ConsumerGroups.builder(calls.admin())
+                        .callTimeout(calls.callTimeout())
+                        .everyType()
+                        .build()
+                        .observe();
         return new RecordDeletionPlan(
-                new RecordDeletionPlan.Origin(state.clusterId(), topics.stream().collect(Collectors.toMap(Topic::name, Topic::id))),
+                new RecordDeletionPlan.Origin(
+                        state.clusterId(), topics.stream().collect(Collectors.toMap(Topic::name, Topic::id))),
                 cuts,
                 DeletionRules.affected(cuts, groups),
                 problems,

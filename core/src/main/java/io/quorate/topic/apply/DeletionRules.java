@@ -31,7 +31,8 @@ final class DeletionRules {
         }
         if (state.topic(topic).isEmpty()) {
             return Optional.of(state.topics().gaps().stream()
-                    .filter(gap -> state.topics().value().isEmpty() || gap.subject().equals(Gap.topicSubject(topic)))
+                    .filter(gap ->
+                            state.topics().value().isEmpty() || gap.subject().equals(Gap.topicSubject(topic)))
                     .map(Gap::describe)
                     .findFirst()
                     .orElse("topic " + topic + " does not exist; check the name and the cluster"));
@@ -70,13 +71,15 @@ final class DeletionRules {
         }
         // The topics of the cuts were described, so a hidden or unreadable topic is another one.
         List<Gap> gaps = groups.gaps().stream()
-                .filter(gap -> !gap.subject().startsWith("commits in topics") && !gap.subject().startsWith(Gap.topicSubject("")))
+                .filter(gap -> !gap.subject().startsWith("commits in topics")
+                        && !gap.subject().startsWith(Gap.topicSubject("")))
                 .toList();
         return Observed.of(List.copyOf(affected), gaps);
     }
 
     private static Optional<AffectedGroup> affected(ConsumerGroup group, GroupPartition position, Cut cut) {
-        OptionalLong commit = position.commit().stream().mapToLong(CommittedOffset::offset).findFirst();
+        OptionalLong commit =
+                position.commit().stream().mapToLong(CommittedOffset::offset).findFirst();
         long unread = Math.max(0, cut.before() - Math.max(commit.orElse(0), cut.logStart()));
         // By name: old clients do not have the type.
         boolean share = group.type().name().equals("SHARE");
@@ -103,7 +106,8 @@ final class DeletionRules {
             }
         });
         // Without topic ids, this is the only sign of another topic.
-        Map<TopicPartition, Long> starts = plan.cuts().stream().collect(Collectors.toMap(Cut::partition, Cut::logStart));
+        Map<TopicPartition, Long> starts =
+                plan.cuts().stream().collect(Collectors.toMap(Cut::partition, Cut::logStart));
         now.cuts().stream()
                 .filter(cut -> cut.logStart() < starts.getOrDefault(cut.partition(), 0L))
                 .forEach(cut -> problems.add(cut.partition() + " starts earlier than in the plan; plan again"));

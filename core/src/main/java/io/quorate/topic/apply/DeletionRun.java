@@ -36,7 +36,9 @@ final class DeletionRun {
 
     DeletionRun(AdminCalls calls, RecordDeletionPlan plan) {
         this.calls = calls;
-        this.groups = GroupChanges.builder(calls.admin()).callTimeout(calls.callTimeout()).build();
+        this.groups = GroupChanges.builder(calls.admin())
+                .callTimeout(calls.callTimeout())
+                .build();
         this.plan = plan;
     }
 
@@ -56,7 +58,9 @@ final class DeletionRun {
             ResetResult result = groups.apply(move);
             failed |= !result.isSuccess();
             lines.add(result.describe()
-                    + (result.isSuccess() ? "" : "\n  The records are deleted; plan the same offsets again to move the group."));
+                    + (result.isSuccess()
+                            ? ""
+                            : "\n  The records are deleted; plan the same offsets again to move the group."));
         }
         plan.groups().gaps().forEach(gap -> lines.add("More groups may be affected; not seen: " + gap.describe()));
         return new Outcome(!failed, lines.isEmpty() ? "No records to delete." : String.join("\n", lines));
@@ -69,7 +73,8 @@ final class DeletionRun {
                 cuts -> AdminCalls.byKey(
                         cuts,
                         Cut::partition,
-                        calls.leaders(List.of()).deleteRecords(cuts.stream().collect(Collectors.toMap(Cut::partition, Cut::before)))),
+                        calls.leaders(List.of())
+                                .deleteRecords(cuts.stream().collect(Collectors.toMap(Cut::partition, Cut::before)))),
                 cuts -> {
                     Map<TopicPartition, Long> now = starts(cuts).orElse(Map.of());
                     return cut -> Optional.ofNullable(now.get(cut.partition()))
@@ -111,7 +116,9 @@ final class DeletionRun {
                 targets.computeIfAbsent(group.groupId(), any -> new HashMap<>()).put(group.partition(), start);
             }
         }
-        return targets.entrySet().stream().map(one -> move(one.getKey(), one.getValue())).toList();
+        return targets.entrySet().stream()
+                .map(one -> move(one.getKey(), one.getValue()))
+                .toList();
     }
 
     /** Only forwards: the group may have continued meanwhile. Clamped, because retention may have, too. */
@@ -122,7 +129,9 @@ final class DeletionRun {
                 .build());
         return new ResetPlan(
                 reset.request(),
-                reset.changes().stream().filter(change -> change.from().orElse(change.to()) < change.to()).toList(),
+                reset.changes().stream()
+                        .filter(change -> change.from().orElse(change.to()) < change.to())
+                        .toList(),
                 reset.problems());
     }
 }

@@ -26,14 +26,21 @@ final class OffsetJsonFile {
             }
             Map<TopicPartition, Long> offsets = new HashMap<>();
             for (JsonTree entry : document.get("partitions").list(one -> one)) {
-                TopicPartition partition = new TopicPartition(entry.get("topic").text(), entry.get("partition").integer());
+                TopicPartition partition = new TopicPartition(
+                        entry.get("topic").text(), entry.get("partition").integer());
                 if (offsets.put(partition, entry.get("offset").number()) != null) {
                     throw new IllegalArgumentException(partition + " is there twice");
                 }
             }
             return offsets;
         } catch (JsonProcessingException e) {
-            throw wrong(file, "invalid JSON" + (e.getLocation() == null ? "" : " in line " + e.getLocation().getLineNr()), e);
+            throw wrong(
+                    file,
+                    "invalid JSON"
+                            + (e.getLocation() == null
+                                    ? ""
+                                    : " in line " + e.getLocation().getLineNr()),
+                    e);
         } catch (IllegalArgumentException e) {
             throw wrong(file, String.valueOf(e.getMessage()), e);
         }
@@ -41,7 +48,8 @@ final class OffsetJsonFile {
 
     private static IllegalArgumentException wrong(Path file, String why, Exception cause) {
         return new IllegalArgumentException(
-                "Did not read " + file + ": " + why + ". Expected {\"version\":1,\"partitions\":[{\"topic\":\"orders\",\"partition\":0,\"offset\":60}]}.",
+                "Did not read " + file + ": " + why
+                        + ". Expected {\"version\":1,\"partitions\":[{\"topic\":\"orders\",\"partition\":0,\"offset\":60}]}.",
                 cause);
     }
 }

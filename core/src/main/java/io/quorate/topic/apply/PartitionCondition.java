@@ -3,7 +3,7 @@ package io.quorate.topic.apply;
 
 /**
  * The partition filters of {@code kafka-topics.sh --describe}, with the script's meaning. They overlap, whereas {@code Quorate.health()}
- * reports a partition only under its worst condition.
+ * reports a partition without a leader only as offline.
  */
 public enum PartitionCondition {
     /** It has no leader. */

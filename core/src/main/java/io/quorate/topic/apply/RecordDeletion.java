@@ -51,7 +51,9 @@ public final class RecordDeletion {
      * @return the deletion
      */
     public static RecordDeletion using(Admin admin, Duration callTimeout, Time time) {
-        return new RecordDeletion(new AdminCalls(admin, Durations.positive("callTimeout", callTimeout)), Objects.requireNonNull(time, "time"));
+        return new RecordDeletion(
+                new AdminCalls(admin, Durations.positive("callTimeout", callTimeout)),
+                Objects.requireNonNull(time, "time"));
     }
 
     /**
@@ -61,7 +63,9 @@ public final class RecordDeletion {
      * @return what would be deleted, who has not read it, and everything that stands against it
      */
     public RecordDeletionPlan plan(Map<TopicPartition, Long> before) {
-        return new DeletionReader(calls, before.keySet().stream().map(TopicPartition::topic).collect(Collectors.toSet()))
+        return new DeletionReader(
+                        calls,
+                        before.keySet().stream().map(TopicPartition::topic).collect(Collectors.toSet()))
                 .beforeOffsets(before);
     }
 
@@ -111,8 +115,9 @@ public final class RecordDeletion {
         List<String> problems = new ArrayList<>(plan.problems());
         plan.requiredConsents().stream()
                 .filter(consent -> !consents.contains(consent))
-                .forEach(consent -> problems.add("topic " + consent.topic()
-                        + " loses records; consent with new TopicConsent(\"" + consent.topic() + "\", Risk.DATA_LOSS)"));
+                .forEach(consent ->
+                        problems.add("topic " + consent.topic() + " loses records; consent with new TopicConsent(\""
+                                + consent.topic() + "\", Risk.DATA_LOSS)"));
         if (!problems.isEmpty()) {
             return DeletionRun.refused(problems);
         }

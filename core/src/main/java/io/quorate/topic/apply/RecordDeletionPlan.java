@@ -50,9 +50,15 @@ public final class RecordDeletionPlan {
      * @param needsMove whether its commit would be outside the log, so that {@code auto.offset.reset} decides where it continues;
      *     the brokers move share groups themselves
      */
-    public record AffectedGroup(String groupId, TopicPartition partition, OptionalLong commit, long unread, boolean needsMove) {}
+    public record AffectedGroup(
+            String groupId, TopicPartition partition, OptionalLong commit, long unread, boolean needsMove) {}
 
-    RecordDeletionPlan(Origin origin, List<Cut> cuts, Observed<List<AffectedGroup>> groups, List<String> problems, boolean movesGroups) {
+    RecordDeletionPlan(
+            Origin origin,
+            List<Cut> cuts,
+            Observed<List<AffectedGroup>> groups,
+            List<String> problems,
+            boolean movesGroups) {
         this.origin = origin;
         this.cuts = List.copyOf(cuts);
         this.groups = groups;
@@ -114,8 +120,10 @@ public final class RecordDeletionPlan {
         cuts.forEach(cut -> lines.add(cut.partition() + ": before " + cut.before() + " (log " + cut.logStart() + " to "
                 + cut.logEnd() + "), deletes " + cut.deleted() + " offsets"));
         List<AffectedGroup> affected = groups.orElse(List.of());
-        affected.forEach(group -> lines.add("group " + group.groupId() + " loses " + group.unread() + " unread offsets of "
-                + group.partition() + (group.commit().isPresent() ? " (commit " + group.commit().getAsLong() + ")" : " (no commit)")
+        affected.forEach(group -> lines.add("group " + group.groupId() + " loses " + group.unread()
+                + " unread offsets of "
+                + group.partition()
+                + (group.commit().isPresent() ? " (commit " + group.commit().getAsLong() + ")" : " (no commit)")
                 + (movesGroups && group.needsMove() ? ", and is moved to the new start" : "")));
         if (!movesGroups && affected.stream().anyMatch(AffectedGroup::needsMove)) {
             lines.add("note: with auto.offset.reset=latest, these groups also skip the records that are kept;"
@@ -137,15 +145,33 @@ public final class RecordDeletionPlan {
     public String toJson() {
         return JsonText.lines(JsonObject.of("clusterId", origin.clusterId())
                 .put("problems", problems)
-                .put("cuts", cuts.stream()
-                        .map(cut -> json(cut.partition()).put("before", cut.before()).put("logStart", cut.logStart()).put("logEnd", cut.logEnd()).put("deleted", cut.deleted()))
-                        .toList())
-                .put("groups", groups.orElse(List.of()).stream()
-                        .map(group -> json(group.partition()).put("groupId", group.groupId()).put("commit", group.commit().stream().boxed().findFirst()).put("unread", group.unread()).put("needsMove", group.needsMove()))
-                        .toList())
-                .put("gaps", groups.gaps().stream()
-                        .map(gap -> JsonObject.of("subject", gap.subject()).put("kind", gap.kind()).put("cause", gap.cause()))
-                        .toList())
+                .put(
+                        "cuts",
+                        cuts.stream()
+                                .map(cut -> json(cut.partition())
+                                        .put("before", cut.before())
+                                        .put("logStart", cut.logStart())
+                                        .put("logEnd", cut.logEnd())
+                                        .put("deleted", cut.deleted()))
+                                .toList())
+                .put(
+                        "groups",
+                        groups.orElse(List.of()).stream()
+                                .map(group -> json(group.partition())
+                                        .put("groupId", group.groupId())
+                                        .put(
+                                                "commit",
+                                                group.commit().stream().boxed().findFirst())
+                                        .put("unread", group.unread())
+                                        .put("needsMove", group.needsMove()))
+                                .toList())
+                .put(
+                        "gaps",
+                        groups.gaps().stream()
+                                .map(gap -> JsonObject.of("subject", gap.subject())
+                                        .put("kind", gap.kind())
+                                        .put("cause", gap.cause()))
+                                .toList())
                 .put("movesGroups", movesGroups));
     }
 
@@ -161,7 +187,11 @@ public final class RecordDeletionPlan {
             throw new IllegalStateException("Did not export a refused plan: " + String.join("; ", problems) + ".");
         }
         return JsonText.lines(JsonObject.of("version", 1)
-                .put("partitions", cuts.stream().map(cut -> json(cut.partition()).put("offset", cut.before())).toList()));
+                .put(
+                        "partitions",
+                        cuts.stream()
+                                .map(cut -> json(cut.partition()).put("offset", cut.before()))
+                                .toList()));
     }
 
     private static JsonObject json(TopicPartition partition) {

@@ -55,10 +55,11 @@ final class TopicEdits {
         } catch (KafkaException e) {
             return switch (AdminErrors.classify(e)) {
                 case ALREADY_DONE -> Optional.empty();
-                case OUTCOME_UNKNOWN -> throw new TopicOperationException(
-                        "Topic " + name + " may or may not have been created: " + AdminErrors.reason(e)
-                                + " Read it before you try again.",
-                        e);
+                case OUTCOME_UNKNOWN ->
+                    throw new TopicOperationException(
+                            "Topic " + name + " may or may not have been created: " + AdminErrors.reason(e)
+                                    + " Read it before you try again.",
+                            e);
                 default -> throw TopicLookup.failed("create topic " + name, e);
             };
         }
@@ -66,7 +67,9 @@ final class TopicEdits {
     }
 
     private static boolean fits(Topic seen, NewTopic wanted) {
-        int partitions = wanted.replicasAssignments() == null ? wanted.numPartitions() : wanted.replicasAssignments().size();
+        int partitions = wanted.replicasAssignments() == null
+                ? wanted.numPartitions()
+                : wanted.replicasAssignments().size();
         return partitions < 0 || partitions == seen.partitionCount();
     }
 
@@ -75,12 +78,12 @@ final class TopicEdits {
         try {
             seen = Poller.every(Duration.ofMillis(50), Time.system())
                     .timeout(calls.callTimeout())
-                    .until(
-                            "topic " + name,
-                            () -> lookup.find(name),
-                            found -> found.filter(topic -> topic.partitions().stream().noneMatch(Partition::isOffline)).isPresent());
+                    .until("topic " + name, () -> lookup.find(name), found -> found.filter(
+                                    topic -> topic.partitions().stream().noneMatch(Partition::isOffline))
+                            .isPresent());
         } catch (TopicOperationException | ClusterObservationException e) {
-            throw new TopicOperationException("Created topic " + name + ", but could not read it back: " + e.getMessage(), e);
+            throw new TopicOperationException(
+                    "Created topic " + name + ", but could not read it back: " + e.getMessage(), e);
         }
         if (!seen.isMet()) {
             throw new TopicOperationException(
@@ -139,9 +142,11 @@ final class TopicEdits {
         for (AlterConfigOp operation : operations) {
             Optional<String> value = Optional.ofNullable(operation.configEntry().value())
                     .filter(any -> operation.opType() == AlterConfigOp.OpType.SET);
-            InternalTopics.objection(topic, operation.configEntry().name(), value).ifPresent(reason -> {
-                throw new TopicOperationException("Did not change configs of topic " + topic + ": " + reason + ".", null);
-            });
+            InternalTopics.objection(topic, operation.configEntry().name(), value)
+                    .ifPresent(reason -> {
+                        throw new TopicOperationException(
+                                "Did not change configs of topic " + topic + ": " + reason + ".", null);
+                    });
         }
         ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
         Set<String> keys = operations.stream()
@@ -180,7 +185,8 @@ final class TopicEdits {
     private static void refuseInternal(String what, String topic, String why) {
         if (InternalTopics.contains(topic)) {
             throw new TopicOperationException(
-                    "Did not " + what + " topic " + topic + ": it is one of Kafka's internal topics; " + why + ".", null);
+                    "Did not " + what + " topic " + topic + ": it is one of Kafka's internal topics; " + why + ".",
+                    null);
         }
     }
 }

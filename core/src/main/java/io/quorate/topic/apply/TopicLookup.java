@@ -55,18 +55,17 @@ final class TopicLookup {
         return offsets(topic, query, seen -> LeaderCalls.partitions(List.of(seen)));
     }
 
-    SortedMap<Integer, Long> offsets(String topic, OffsetQuery query, Function<Topic, List<TopicPartition>> partitions) {
+    SortedMap<Integer, Long> offsets(
+            String topic, OffsetQuery query, Function<Topic, List<TopicPartition>> partitions) {
         Topic seen = find(topic).orElseThrow(() -> absent("read offsets of", topic));
         SortedMap<Integer, Long> offsets = new TreeMap<>();
-        calls.leaders(List.of(seen))
-                .offsets(query, partitions.apply(seen))
-                .forEach((partition, reply) -> {
-                    try {
-                        offsets.put(partition.partition(), reply.get());
-                    } catch (KafkaException e) {
-                        throw failed("read the offset of " + partition, e);
-                    }
-                });
+        calls.leaders(List.of(seen)).offsets(query, partitions.apply(seen)).forEach((partition, reply) -> {
+            try {
+                offsets.put(partition.partition(), reply.get());
+            } catch (KafkaException e) {
+                throw failed("read the offset of " + partition, e);
+            }
+        });
         return offsets;
     }
 

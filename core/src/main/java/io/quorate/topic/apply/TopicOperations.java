@@ -141,8 +141,10 @@ public final class TopicOperations {
      * @throws TopicOperationException if it exists, the brokers refuse, or it could not be read back
      */
     public Topic create(NewTopic topic) {
-        return edits.create(topic).orElseThrow(() -> new TopicOperationException(
-                "Did not create topic " + topic.name() + ": it exists. Use createIfMissing to accept that.", null));
+        return edits.create(topic)
+                .orElseThrow(() -> new TopicOperationException(
+                        "Did not create topic " + topic.name() + ": it exists. Use createIfMissing to accept that.",
+                        null));
     }
 
     /**
@@ -242,7 +244,8 @@ public final class TopicOperations {
      * @throws TopicOperationException if one of them could not be read
      */
     public SortedMap<Integer, Long> offsetsAt(String topic, Instant time) {
-        SortedMap<Integer, Long> found = lookup.offsets(topic, OffsetQuery.atTime(partition -> RecordTime.millis(time)));
+        SortedMap<Integer, Long> found =
+                lookup.offsets(topic, OffsetQuery.atTime(partition -> RecordTime.millis(time)));
         SortedMap<Integer, Long> ends = lookup.offsets(topic, OffsetQuery.END);
         // Kafka answers -1 where no record is as young as that.
         found.replaceAll((partition, offset) -> offset < 0 ? ends.getOrDefault(partition, offset) : offset);
@@ -293,7 +296,9 @@ public final class TopicOperations {
      * @throws TopicOperationException if one of them does not exist or could not be read
      */
     public SortedMap<Integer, Long> offsets(String topic, Set<Integer> partitions, OffsetSpec spec) {
-        return withoutAbsent(lookup.offsets(topic, query(spec), seen -> partitions.stream().map(index -> new TopicPartition(topic, index)).toList()));
+        return withoutAbsent(lookup.offsets(topic, query(spec), seen -> partitions.stream()
+                .map(index -> new TopicPartition(topic, index))
+                .toList()));
     }
 
     private static OffsetQuery query(OffsetSpec spec) {

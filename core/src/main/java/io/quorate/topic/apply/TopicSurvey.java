@@ -50,11 +50,15 @@ final class TopicSurvey {
                 + (topic.replicaGap().isPresent() ? "" : ", replication factor " + factors) + "\n"
                 + configs.values().entrySet().stream()
                         .filter(config -> config.getValue().source() == ConfigValue.Source.DYNAMIC_TOPIC)
-                        .map(config -> "  " + config.getKey() + "=" + config.getValue().value() + "\n")
+                        .map(config ->
+                                "  " + config.getKey() + "=" + config.getValue().value() + "\n")
                         .sorted()
                         .collect(Collectors.joining())
                 + table.text()
-                + Stream.of(state.topicConfigs().gaps(), state.reassignments().gaps(), topic.replicaGap().stream().toList())
+                + Stream.of(
+                                state.topicConfigs().gaps(),
+                                state.reassignments().gaps(),
+                                topic.replicaGap().stream().toList())
                         .flatMap(List::stream)
                         .map(gap -> "Not seen: " + gap.describe() + "\n")
                         .collect(Collectors.joining());
@@ -72,7 +76,9 @@ final class TopicSurvey {
         }
         Map<String, Long> sizes = new TreeMap<>();
         byBroker.forEach((broker, dirs) -> dirs.forEach(dir -> {
-            dir.problem().ifPresent(problem -> gaps.add(new Gap("log dir " + dir.path() + " of broker " + broker, Gap.Kind.FAILED, problem)));
+            dir.problem()
+                    .ifPresent(problem -> gaps.add(
+                            new Gap("log dir " + dir.path() + " of broker " + broker, Gap.Kind.FAILED, problem)));
             dir.sizes().forEach((partition, bytes) -> sizes.merge(partition.topic(), bytes, Long::sum));
         }));
         Set<Integer> offline = new TreeSet<>();
@@ -84,7 +90,8 @@ final class TopicSurvey {
             }
         }
         offline.removeAll(state.onlineBrokers());
-        offline.forEach(broker -> gaps.add(new Gap("log dirs of broker " + broker, Gap.Kind.UNREACHABLE, "it is offline")));
+        offline.forEach(
+                broker -> gaps.add(new Gap("log dirs of broker " + broker, Gap.Kind.UNREACHABLE, "it is offline")));
         gaps.addAll(state.topics().gaps());
         if (gaps.isEmpty() && !unreported.isEmpty()) {
             gaps.add(new Gap("sizes of topics " + unreported, Gap.Kind.UNSUPPORTED, "no log dir reports them"));
@@ -98,15 +105,21 @@ final class TopicSurvey {
         }
         Set<Gap> gaps = new LinkedHashSet<>(state.topics().gaps());
         state.topicVisibility().gap().ifPresent(gaps::add);
-        boolean needsMinIsr = condition == PartitionCondition.UNDER_MIN_ISR || condition == PartitionCondition.AT_MIN_ISR;
+        boolean needsMinIsr =
+                condition == PartitionCondition.UNDER_MIN_ISR || condition == PartitionCondition.AT_MIN_ISR;
         if (condition != PartitionCondition.UNAVAILABLE) {
             if (state.replicaGap().isPresent()) {
                 return Observed.unavailable(state.replicaGap().get());
             }
-            gaps.addAll(needsMinIsr ? state.topicConfigs().gaps() : state.reassignments().gaps());
+            gaps.addAll(
+                    needsMinIsr
+                            ? state.topicConfigs().gaps()
+                            : state.reassignments().gaps());
         }
         Map<TopicPartition, Integer> adding = new HashMap<>();
-        state.reassignments().orElse(List.of()).forEach(move -> adding.put(move.partition(), move.adding().size()));
+        state.reassignments()
+                .orElse(List.of())
+                .forEach(move -> adding.put(move.partition(), move.adding().size()));
         List<TopicPartition> found = new ArrayList<>();
         for (Topic topic : state.topics().orElse(Map.of()).values()) {
             if (needsMinIsr) {
@@ -119,7 +132,8 @@ final class TopicSurvey {
                 boolean matches =
                         switch (condition) {
                             case UNAVAILABLE -> partition.isOffline();
-                            case UNDER_REPLICATED -> inSync < partition.replicas().size() - adding.getOrDefault(name, 0);
+                            case UNDER_REPLICATED ->
+                                inSync < partition.replicas().size() - adding.getOrDefault(name, 0);
                             case UNDER_MIN_ISR -> partition.isOffline() || inSync < minIsr;
                             case AT_MIN_ISR -> inSync == minIsr;
                         };

@@ -15,7 +15,8 @@ class CheckpointsTest {
     void aGroupThatCommitsWithoutMembersIsNotAlarmingUntilACommitIsOverdue(int interval) {
         long end = 0;
         for (; end <= 5L * interval; end++) {
-            GroupStatus status = looks.lookAtEmpty(end / interval * interval * 1000, end * 1000 + 500).status();
+            GroupStatus status = looks.lookAtEmpty(end / interval * interval * 1000, end * 1000 + 500)
+                    .status();
             // An interval of more than 30 looks is known from the second commit.
             if (end >= (interval > 30 ? 2L : 1L) * interval) {
                 assertThat(status.isAlarming()).as("look %s: %s", end, status).isFalse();

@@ -33,44 +33,79 @@ import org.junit.jupiter.params.provider.ValueSource;
 class DeletionRulesTest {
     private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
     private static final List<Cut> CUTS = List.of(new Cut(ORDERS, 60, 10, 100));
-    private static final RecordDeletionPlan.Origin ORIGIN = new RecordDeletionPlan.Origin("a", Map.of("orders", new Uuid(1, 1)));
+    private static final RecordDeletionPlan.Origin ORIGIN =
+            new RecordDeletionPlan.Origin("a", Map.of("orders", new Uuid(1, 1)));
 
     @ParameterizedTest(name = "{0} group at {1} with a lag of {2} loses {3}")
-    @CsvSource({"CLASSIC,20,80,40,true", "CLASSIC,5,90,50,true", "CLASSIC,60,40,0,false", "SHARE,20,80,40,false", "SHARE,20,0,0,false"})
+    @CsvSource({
+        "CLASSIC,20,80,40,true",
+        "CLASSIC,5,90,50,true",
+        "CLASSIC,60,40,0,false",
+        "SHARE,20,80,40,false",
+        "SHARE,20,0,0,false"
+    })
     void aGroupLosesWhatItHasNotRead(GroupType type, long commit, long lag, long unread, boolean needsMove) {
         assertThat(affected(type, commit, lag).value())
-                .hasValue(unread == 0 ? List.of() : List.of(new AffectedGroup("billing", ORDERS, OptionalLong.of(commit), unread, needsMove)));
+                .hasValue(
+                        unread == 0
+                                ? List.of()
+                                : List.of(new AffectedGroup(
+                                        "billing", ORDERS, OptionalLong.of(commit), unread, needsMove)));
     }
 
     @Test
     void aPlanHoldsWhileGroupsOnlyAdvance() {
         RecordDeletionPlan plan = plan(ORIGIN, affected(GroupType.CLASSIC, 20, 80));
 
-        assertThat(DeletionRules.since(plan, plan(ORIGIN, affected(GroupType.CLASSIC, 30, 70)))).isEmpty();
+        assertThat(DeletionRules.since(plan, plan(ORIGIN, affected(GroupType.CLASSIC, 30, 70))))
+                .isEmpty();
         assertThat(DeletionRules.since(plan, plan(ORIGIN, affected(GroupType.CLASSIC, 19, 81))))
-                .singleElement().asString().contains("would lose 41");
+                .singleElement()
+                .asString()
+                .contains("would lose 41");
         assertThat(DeletionRules.since(plan, plan(ORIGIN, Observed.unavailable(Clusters.gap("groups")))))
-                .singleElement().asString().contains("could not check the groups");
-        assertThat(DeletionRules.since(plan, plan(new RecordDeletionPlan.Origin("b", ORIGIN.topicIds()), plan.groups())))
-                .singleElement().asString().contains("this is cluster b");
-        assertThat(DeletionRules.since(plan, plan(new RecordDeletionPlan.Origin("a", Map.of("orders", new Uuid(2, 2))), plan.groups())))
-                .singleElement().asString().contains("recreated");
+                .singleElement()
+                .asString()
+                .contains("could not check the groups");
+        assertThat(DeletionRules.since(
+                        plan, plan(new RecordDeletionPlan.Origin("b", ORIGIN.topicIds()), plan.groups())))
+                .singleElement()
+                .asString()
+                .contains("this is cluster b");
+        assertThat(DeletionRules.since(
+                        plan,
+                        plan(new RecordDeletionPlan.Origin("a", Map.of("orders", new Uuid(2, 2))), plan.groups())))
+                .singleElement()
+                .asString()
+                .contains("recreated");
     }
 
     @Test
     void aPlanSaysWhenGroupsCannotBeSeen() {
-        RecordDeletionPlan plan = plan(ORIGIN, DeletionRules.affected(CUTS, Observed.unavailable(Clusters.gap("groups"))));
+        RecordDeletionPlan plan =
+                plan(ORIGIN, DeletionRules.affected(CUTS, Observed.unavailable(Clusters.gap("groups"))));
 
         assertThat(plan.describe()).contains("more groups may be affected", "UNREACHABLE");
         assertThat(plan.toJson()).contains("\"kind\": \"UNREACHABLE\"", "\"deleted\": 50");
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", "{", "[]", "{}", "{'version':2,'partitions':[]}", "{'partitions':[{'topic':'a','partition':0}]}", "{'partitions':[{'topic':'a','partition':0,'offset':1},{'topic':'a','partition':0,'offset':2}]}"})
+    @ValueSource(
+            strings = {
+                "",
+                "{",
+                "[]",
+                "{}",
+                "{'version':2,'partitions':[]}",
+                "{'partitions':[{'topic':'a','partition':0}]}",
+                "{'partitions':[{'topic':'a','partition':0,'offset':1},{'topic':'a','partition':0,'offset':2}]}"
+            })
     void aMalformedFileIsRefused(String json, @TempDir Path directory) throws IOException {
         Path file = Files.writeString(directory.resolve("a.json"), json.replace('\'', '"'));
 
-        assertThatThrownBy(() -> OffsetJsonFile.read(file)).isInstanceOf(IllegalArgumentException.class).hasMessageContaining("a.json");
+        assertThatThrownBy(() -> OffsetJsonFile.read(file))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("a.json");
     }
 
     private static RecordDeletionPlan plan(RecordDeletionPlan.Origin origin, Observed<List<AffectedGroup>> groups) {
@@ -78,8 +113,10 @@ class DeletionRulesTest {
     }
 
     private static Observed<List<AffectedGroup>> affected(GroupType type, long commit, long lag) {
-        GroupPartition position = new GroupPartition(Optional.of(new CommittedOffset(commit, Optional.empty(), "")), new PartitionLag.Lag(lag));
-        ConsumerGroup group = new ConsumerGroup("billing", type, GroupPhase.EMPTY, OptionalInt.of(0), Observed.present(Map.of(ORDERS, position)));
+        GroupPartition position = new GroupPartition(
+                Optional.of(new CommittedOffset(commit, Optional.empty(), "")), new PartitionLag.Lag(lag));
+        ConsumerGroup group = new ConsumerGroup(
+                "billing", type, GroupPhase.EMPTY, OptionalInt.of(0), Observed.present(Map.of(ORDERS, position)));
         return DeletionRules.affected(CUTS, Observed.present(Map.of("billing", group)));
     }
 }
