@@ -18,12 +18,14 @@ final class ResetDecision {
     private final ResetRequest request;
     private final SeenForReset seen;
     private final boolean inFuture;
+    private final boolean findsARecord;
     private final Map<TopicPartition, Long> done = new HashMap<>();
     private final List<OffsetChange> changes = new ArrayList<>();
     private final List<ResetProblem> problems = new ArrayList<>();
 
     private ResetDecision(ResetRequest request, SeenForReset seen, boolean inFuture) {
         this.inFuture = inFuture;
+        this.findsARecord = seen.atTime().values().stream().anyMatch(found -> found.orElse(-1L) >= 0);
         this.request = request;
         this.seen = seen;
     }
@@ -243,7 +245,7 @@ final class ResetDecision {
         // A quiet partition is normal. A time that finds nothing anywhere and only skips records is more likely a
         // mistake.
         boolean skips = from.orElse(range.start()) + range.done() < range.end();
-        if (!inFuture && (!skips || findsARecord())) {
+        if (!inFuture && (!skips || findsARecord)) {
             return Optional.of(range.end());
         }
         problem(
@@ -253,9 +255,5 @@ final class ResetDecision {
                         ? "the time is in the future; correct it, use latest, or clamp"
                         : "every record is older than that, and unread ones would be skipped; use latest, or clamp");
         return Optional.empty();
-    }
-
-    private boolean findsARecord() {
-        return seen.atTime().values().stream().anyMatch(found -> found.orElse(-1L) >= 0);
     }
 }

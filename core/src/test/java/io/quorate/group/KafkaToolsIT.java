@@ -4,8 +4,6 @@ package io.quorate.group;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.Quorate;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Topic;
@@ -34,6 +32,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -320,16 +319,15 @@ class KafkaToolsIT {
         GroupChangesIT.write(cluster, "strict", 10);
 
         List<String> printed = KafkaTools.run(cluster, "LogDirsCommand", "--describe", "--topic-list", "strict");
-        List<JsonNode> sizes = new ObjectMapper()
-                .readTree(printed.stream()
-                        .filter(line -> line.startsWith("{"))
-                        .findFirst()
-                        .orElseThrow())
-                .findValues("size");
+        List<Long> sizes = Pattern.compile("\"size\":(\\d+)")
+                .matcher(String.join("", printed))
+                .results()
+                .map(size -> Long.parseLong(size.group(1)))
+                .toList();
         assertThat(sizes).hasSize(2);
         assertThat(topics.sizes().orElse(Map.of()))
                 .containsEntry(
-                        "strict", sizes.stream().mapToLong(JsonNode::asLong).sum());
+                        "strict", sizes.stream().mapToLong(Long::longValue).sum());
 
         cluster.stop(2);
         Live.until(() -> Live.get(cluster.admin().describeCluster().nodes()), nodes -> nodes.size() == 1);

@@ -18,7 +18,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.KafkaException;
@@ -68,27 +68,29 @@ final class DeletionRun {
 
     /** Returns the new start of each partition whose records are gone. */
     private Map<TopicPartition, Long> delete() {
-        Map<Cut, KafkaException> failures = AdminCalls.writeAndRecheck(
-                plan.cuts().stream().filter(cut -> cut.deleted() > 0).toList(),
-                cuts -> AdminCalls.byKey(
-                        cuts,
-                        Cut::partition,
-                        calls.leaders(List.of())
-                                .deleteRecords(cuts.stream().collect(Collectors.toMap(Cut::partition, Cut::before)))),
-                cuts -> {
-                    Map<TopicPartition, Long> now = starts(cuts).orElse(Map.of());
-                    return cut -> Optional.ofNullable(now.get(cut.partition()))
-                            .map(start -> Recheck.appliedIf(start >= cut.before()))
-                            .orElse(Recheck.UNKNOWN);
-                });
+        // Only Kafka's response shows that the followers have deleted too; otherwise a new leader brings the records
+        // back. Repeating the request is harmless, so it is also sent where the leader already starts there.
+        Map<TopicPartition, Long> offsets = plan.offsets();
+        Map<TopicPartition, KafkaException> failures = AdminCalls.writeAndRecheck(
+                offsets.keySet(),
+                some -> calls.leaders(List.of())
+                        .deleteRecords(some.stream()
+                                .collect(
+                                        Collectors.toMap(one -> one, one -> Objects.requireNonNull(offsets.get(one))))),
+                some -> partition -> Recheck.NOT_APPLIED);
         Observed<Map<TopicPartition, Long>> starts = starts(plan.cuts());
         Map<TopicPartition, Long> reached = new HashMap<>();
         for (Cut cut : plan.cuts()) {
             long start = starts.orElse(Map.of()).getOrDefault(cut.partition(), -1L);
-            KafkaException error = failures.get(cut);
+            KafkaException error = failures.get(cut.partition());
             if (start >= cut.before() && error == null) {
                 reached.put(cut.partition(), start);
                 lines.add(cut.partition() + " starts at " + start + ": deleted " + cut.deleted() + " offsets");
+            } else if (start >= cut.before() && error != null && AdminErrors.isTransient(error)) {
+                failed = true;
+                lines.add(cut.partition() + " starts at " + start
+                        + " on its leader, but not every replica confirmed it; apply the plan again: "
+                        + AdminErrors.reason(error));
             } else {
                 failed = true;
                 boolean unknown = error == null || AdminErrors.isTransient(error);
