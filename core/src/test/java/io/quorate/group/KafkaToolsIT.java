@@ -45,7 +45,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Kafka's tools for topics, groups and offsets, and Quorate, on the same cluster. */
-@KafkaTest(nodes = 1)
+@KafkaTest(nodes = 1, properties = "broker.session.timeout.ms=6000")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class KafkaToolsIT {
     private static final String GROUPS = "consumer.group.ConsumerGroupCommand";
