@@ -21,6 +21,7 @@ import io.quorate.observe.TieredStorage;
 import io.quorate.policy.apply.PolicyReconciler;
 import io.quorate.records.Records;
 import io.quorate.time.Time;
+import io.quorate.topic.apply.RecordDeletion;
 import io.quorate.topic.apply.TopicOperations;
 import io.quorate.topic.apply.TopicReconciler;
 import io.quorate.topology.ClusterTopology;
@@ -260,6 +261,11 @@ public final class Quorate implements AutoCloseable {
             closed = true;
             admin.close(callTimeout);
         }
+    }
+
+    /** {@return what deletes the oldest records of partitions by a plan} */
+    public RecordDeletion recordDeletion() {
+        return RecordDeletion.using(admin, callTimeout, time);
     }
 
     /** {@return what reads consumer groups: members, offsets, lag} */
