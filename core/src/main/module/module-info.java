@@ -37,6 +37,7 @@ module io.quorate.core {
     exports io.quorate.backup.plan;
     exports io.quorate.client;
     exports io.quorate.cluster;
+    exports io.quorate.config;
     exports io.quorate.deploy;
     exports io.quorate.deploy.lint;
     exports io.quorate.error;

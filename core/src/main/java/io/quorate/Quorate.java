@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate;
 
+import io.quorate.access.apply.AccessOperations;
+import io.quorate.config.Configs;
 import io.quorate.access.apply.AccessReconciler;
 import io.quorate.backup.ClusterBackup;
 import io.quorate.backup.execute.ClusterRestore;
@@ -179,6 +181,17 @@ public final class Quorate {
      */
     public PolicyReconciler policy() {
         return PolicyReconciler.of(topics(), AccessReconciler.using(admin, callTimeout, time));
+    }
+
+    /** {@return single changes of ACLs and SCRAM passwords} */
+    public AccessOperations access() {
+        return AccessOperations.using(admin, callTimeout, time);
+    }
+
+    /** {@return what reads the configs of brokers, topics, groups and loggers, and changes them by a plan} */
+    public Configs configs() {
+        Configs configs = Configs.using(admin, callTimeout, time);
+        return assumeVisible ? configs.assumeAllTopicsVisible() : configs;
     }
 
     /** {@return single operations on single topics: list, configs, partitions, offsets, delete} */

@@ -76,8 +76,7 @@ final class AccessComparison {
                         Kind.MISSING_USER,
                         "user " + name,
                         "cannot log in with " + (mechanisms.isEmpty() ? "SCRAM" : wanted),
-                        "give it a password for " + wanted + " (kafka-configs.sh --alter --entity-type users, or"
-                                + " Admin.alterUserScramCredentials)",
+                        "give it a password for " + wanted + " with quorate.access().setPassword(...)",
                         List.of()));
             }
         });

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.access;
 
+import org.apache.kafka.common.acl.AclBinding;
+import io.quorate.cluster.ClusterFeatures;
+import java.util.Collection;
+import io.quorate.cluster.Observed;
 import io.quorate.backup.AccessBackup;
 
 /**
@@ -11,6 +15,20 @@ import io.quorate.backup.AccessBackup;
  * @param withoutAcls what brokers do with resources that have no ACL at all
  */
 public record AccessState(String clusterId, AccessBackup access, WithoutAcls withoutAcls) {
+    /**
+     * Compares single ACLs with those of the cluster, by the risk rules of declarations. Pure.
+     *
+     * @param present the ACLs that should exist
+     * @param absent the ACLs that should not
+     * @param features those of the cluster, which decide whether a host may be a CIDR range
+     * @return a drift for each ACL to add or remove, and for each ALLOW that an existing DENY cancels
+     * @throws IllegalArgumentException if an ACL that should exist could never match
+     */
+    public AccessReport compareAcls(
+            Collection<AclBinding> present, Collection<AclBinding> absent, Observed<ClusterFeatures> features) {
+        return AclEdits.compare(this, present, absent, HostRanges.of(features));
+    }
+
     /** What brokers do with resources that have no ACL ({@code allow.everyone.if.no.acl.found}). */
     public enum WithoutAcls {
         /** Only super users may use them, Kafka's default. */

@@ -37,7 +37,7 @@ final class StreamsRules {
                     Severity.WARNING,
                     STANDBY,
                     "group.protocol=streams ignores it: standbys are those of the group's config, none by default",
-                    "Set streams.num.standby.replicas=1 on the group (kafka-configs.sh --entity-type groups),"
+                    "Set streams.num.standby.replicas=1 on the group (quorate.configs() with Configs.group(id)),"
                             + " and pass its config to the audit with groupConfig(...)");
         } else if (!brokersAssignStandbys(config) && config.number(STANDBY) == 0) {
             context.report(

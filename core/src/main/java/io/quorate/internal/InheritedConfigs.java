@@ -87,8 +87,40 @@ public final class InheritedConfigs {
     /** What topics inherit from a broker with these effective configs; a key that is missing is unknown. */
     public static Map<String, String> of(ConfigSet broker) {
         Map<String, String> values = new HashMap<>();
+        withSources(broker).forEach((key, value) -> values.put(key, value.value()));
+        return values;
+    }
+
+    /** The topic configs that follow a broker config. */
+    public static Set<String> topicKeys() {
+        return SYNONYMS.keySet();
+    }
+
+    /** The topic config that follows a broker config. */
+    public static Optional<String> topicKey(String brokerKey) {
+        return SYNONYMS.entrySet().stream()
+                .filter(entry -> entry.getValue().contains(brokerKey))
+                .map(Map.Entry::getKey)
+                .findFirst();
+    }
+
+    /** The strongest broker config behind a topic config. */
+    public static Optional<String> brokerKey(String topicKey) {
+        return SYNONYMS.getOrDefault(topicKey, List.of()).stream().findFirst();
+    }
+
+    /** The topic configs that are {@code false} unless the topic has a value. */
+    public static Set<String> offUnlessSet() {
+        return OFF_UNLESS_SET;
+    }
+
+    /** As {@link #of}, with the source of each value. */
+    public static Map<String, ConfigValue> withSources(ConfigSet broker) {
+        Map<String, ConfigValue> values = new HashMap<>();
         SYNONYMS.forEach((key, names) -> names.stream()
-                .flatMap(name -> broker.value(name).map(value -> converted(name, value)).stream())
+                .flatMap(name -> Optional.ofNullable(broker.values().get(name))
+                        .map(value -> new ConfigValue(converted(name, value.value()), value.source()))
+                        .stream())
                 .findFirst()
                 .ifPresent(value -> values.put(key, value)));
         return values;

@@ -57,6 +57,7 @@ public final class Floors {
         "io.quorate.group..",
         "io.quorate.health.monitor",
         "io.quorate.health.probe",
+        "io.quorate.config",
         "io.quorate..apply..",
         "io.quorate..execute..",
         "io.quorate..throttle..",

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.access.apply;
 
+import io.quorate.internal.admin.WriteOutcome;
 import io.quorate.access.AccessChanges;
 import io.quorate.access.AccessConsent;
 import io.quorate.access.AccessPolicy;
@@ -32,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.apache.kafka.clients.admin.Admin;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -197,6 +199,12 @@ public final class AccessReconciler {
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted; what was changed stays
      */
     public List<AccessStepResult> apply(AccessChanges changes) {
+        return apply(
+                changes,
+                unseen -> LOG.warn("Changed access, but brokers did not report it within {}: {}", SEEN_WITHIN, unseen));
+    }
+
+    private List<AccessStepResult> apply(AccessChanges changes, Consumer<List<String>> ifUnseen) {
         if (changes.steps().isEmpty()) {
             return List.of();
         }
@@ -210,7 +218,7 @@ public final class AccessReconciler {
         awaitSeen(results.stream()
                 .filter(AccessStepResult::isDone)
                 .map(AccessStepResult::step)
-                .toList());
+                .toList(), ifUnseen);
         return results;
     }
 
@@ -221,7 +229,22 @@ public final class AccessReconciler {
      * @return a success if every step was done and the plan left no violation out
      */
     public OperationResult applyPlan(AccessChanges changes) {
-        List<OperationResult> results = new ArrayList<>(apply(changes));
+        return summary(changes, apply(changes));
+    }
+
+    /** As {@link #applyPlan}, and no success unless brokers report every change. */
+    OperationResult applyAndConfirm(AccessChanges changes) {
+        List<OperationResult> doubts = new ArrayList<>();
+        List<OperationResult> results = new ArrayList<>(apply(
+                changes,
+                unseen -> doubts.add(new WriteOutcome(
+                        false, "Not confirmed within " + SEEN_WITHIN.toSeconds() + " s: " + String.join("; ", unseen)))));
+        results.addAll(doubts);
+        return summary(changes, results);
+    }
+
+    private static OperationResult summary(AccessChanges changes, List<? extends OperationResult> ofSteps) {
+        List<OperationResult> results = new ArrayList<>(ofSteps);
         changes.leftOut()
                 .forEach(left -> results.add(OperationResult.ofFailures(List.of(new Gap(
                         left.drift().subject(),
@@ -231,7 +254,7 @@ public final class AccessReconciler {
     }
 
     /** Brokers hear of a change from the controller a moment later: who looks again must not see what was before. */
-    private void awaitSeen(List<AccessStep> done) {
+    private void awaitSeen(List<AccessStep> done, Consumer<List<String>> ifUnseen) {
         Poller.Result<List<String>> unseen = Poller.every(Duration.ofMillis(200), time)
                 .timeout(SEEN_WITHIN)
                 .until(
@@ -239,7 +262,7 @@ public final class AccessReconciler {
                         () -> new StepStates(SeenAccess.observe(admin, callTimeout)).unseen(done),
                         List::isEmpty);
         if (!unseen.isMet()) {
-            LOG.warn("Changed access, but brokers did not report it within {}: {}", SEEN_WITHIN, unseen.last());
+            ifUnseen.accept(unseen.last());
         }
     }
 

@@ -50,7 +50,7 @@ final class StepStates {
     /** Describes the steps that are done and not visible yet. */
     List<String> unseen(List<AccessStep> done) {
         return done.stream()
-                .filter(step -> !isApplied(step))
+                .filter(step -> gap(step).isPresent() || !isApplied(step))
                 .map(step -> "not seen yet: " + step.describe())
                 .toList();
     }

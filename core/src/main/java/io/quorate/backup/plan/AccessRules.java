@@ -108,8 +108,7 @@ final class AccessRules {
                     } else if (steps.isAbsent(item, target.scramUsers())) {
                         steps.notPossible(
                                 item,
-                                "nobody has its password or keys; give it a password (kafka-configs.sh --alter"
-                                        + " --entity-type users, or Admin.alterUserScramCredentials)");
+                                "nobody has its password or keys; give it a password with quorate.access().setPassword(...)");
                     }
                 })));
     }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.internal.admin;
 
+import org.apache.kafka.clients.admin.AlterUserScramCredentialsOptions;
+import org.apache.kafka.clients.admin.UserScramCredentialAlteration;
 import static java.util.Objects.requireNonNull;
 
 import java.util.Collection;
@@ -52,6 +54,14 @@ public final class AccessCalls {
                                 List.of(), new DescribeUserScramCredentialsOptions().timeoutMs(timeoutMs))
                         .all())
                 .needsOnCluster(AclOperation.DESCRIBE));
+    }
+
+    /** One at a time: a request may name a user only once. */
+    public void alterScram(UserScramCredentialAlteration change) {
+        calls.write(Call.single("AlterUserScramCredentials", timeoutMs -> admin.alterUserScramCredentials(
+                                List.of(change), new AlterUserScramCredentialsOptions().timeoutMs(timeoutMs))
+                        .all())
+                .needsOnCluster(AclOperation.ALTER));
     }
 
     /** An ACL that exists already is no failure. */

@@ -76,6 +76,11 @@ public final class ConfigCalls {
                 .only();
     }
 
+    public Replies<Integer, Config> describeBrokersWithSynonyms(Collection<Integer> nodeIds) {
+        return describe(nodeIds, ConfigCalls::broker, (key, config) -> config, () -> new DescribeConfigsOptions()
+                .includeSynonyms(true));
+    }
+
     public Map<ConfigResource, KafkaException> alter(
             Map<ConfigResource, ? extends Collection<AlterConfigOp>> changes, WriteMode mode) {
         return calls.write(

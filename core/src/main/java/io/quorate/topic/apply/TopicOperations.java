@@ -131,7 +131,7 @@ public final class TopicOperations {
     }
 
     /**
-     * Reads the configs of a topic that are set on it or decide about safety. Changes nothing.
+     * Reads the configs of a topic that are set on it or on its brokers, or decide about safety and retention. Changes nothing.
      *
      * @param topic its name
      * @return the configs with where each comes from
@@ -139,9 +139,10 @@ public final class TopicOperations {
      * @throws io.quorate.observe.ClusterObservationException if no broker answers
      */
     public ConfigSet configs(String topic) {
-        ClusterState state = observer(Set.of(topic), false).observe();
+        ClusterState state = ShownConfigs.observe(calls, topic);
         complete(state.topicConfigs().gaps(), "read the configs of topic " + topic);
         return Optional.ofNullable(state.topicConfigs().orElse(Map.of()).get(topic))
+                .map(ShownConfigs::of)
                 .orElseThrow(() -> absent("read the configs of", topic));
     }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.topic.yaml;
 
+import io.quorate.internal.AclHosts;
 import io.quorate.access.AclText;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

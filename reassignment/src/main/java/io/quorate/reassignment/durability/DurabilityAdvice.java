@@ -131,8 +131,8 @@ public sealed interface DurabilityAdvice {
         public String describe() {
             return "Broker " + nodeId + " has min.insync.replicas=" + value + " of its own, and " + wanted
                     + " is wanted: topics that are created later follow it wherever this broker leads. Remove it"
-                    + " (kafka-configs.sh --alter --entity-type brokers --entity-name " + nodeId
-                    + " --delete-config min.insync.replicas).";
+                    + " with quorate.configs(): ConfigChange.of(Configs.broker(" + nodeId
+                    + ")).remove(\"min.insync.replicas\").";
         }
     }
 

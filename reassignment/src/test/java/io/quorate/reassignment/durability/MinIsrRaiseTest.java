@@ -68,7 +68,7 @@ class MinIsrRaiseTest {
 
         assertThat(raise.steps()).containsExactly(new RaiseMinIsr("a", idOf("a"), 1, 2));
         assertThat(raise.advice()).containsExactly(new DurabilityAdvice.OwnMinIsr(1, 1, 2));
-        assertThat(raise.advice().get(0).describe()).contains("--entity-name 1 --delete-config");
+        assertThat(raise.advice().get(0).describe()).contains("Configs.broker(1)).remove(");
     }
 
     @Test

@@ -62,8 +62,8 @@ final class ConfigChecks {
         findings.failedIfAny(
                 PreflightCheck.ELR,
                 saw,
-                "Set it before (kafka-configs.sh --entity-type brokers --entity-default --alter --add-config"
-                        + " min.insync.replicas=...): a controller without the brokers' static value lowers it for every"
+                "Set it before (quorate.configs() with ConfigChange.of(Configs.cluster())"
+                        + ".set(\"min.insync.replicas\", ...)): a controller without the brokers' static value lowers it for every"
                         + " topic.");
     }
 

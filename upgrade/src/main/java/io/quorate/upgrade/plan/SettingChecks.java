@@ -135,7 +135,7 @@ final class SettingChecks {
                     add(
                             Kind.BREAKS,
                             " has the dynamic value " + key + "=" + now.value()
-                                    + ", so the roll's change of it would have no effect. Change or delete that with kafka-configs.sh",
+                                    + ", so the roll's change of it would have no effect. Change or delete that with quorate.configs()",
                             id);
                 }
             } else if (now.source() != ConfigValue.Source.DEFAULT && !unset) {

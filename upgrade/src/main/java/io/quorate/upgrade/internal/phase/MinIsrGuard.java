@@ -35,7 +35,7 @@ final class MinIsrGuard {
         if (values.isEmpty()) {
             throw new RunStoppedException(
                     Outcome.BLOCKED,
-                    "The brokers do not report min.insync.replicas, so ELR is not finalized. Set it for the cluster with kafka-configs --entity-type brokers --entity-default, and finalize again.");
+                    "The brokers do not report min.insync.replicas, so ELR is not finalized. Set it for the cluster with quorate.configs() and Configs.cluster(), and finalize again.");
         }
         Set<Integer> different = new TreeSet<>(values.values());
         if (different.size() != 1) {
@@ -43,7 +43,7 @@ final class MinIsrGuard {
                     Outcome.BLOCKED,
                     "Brokers have different min.insync.replicas in their files, " + values
                             + ", and ELR makes one for all of them. Set the one that is right for the cluster with"
-                            + " kafka-configs --entity-type brokers --entity-default, and finalize again.");
+                            + " quorate.configs() and Configs.cluster(), and finalize again.");
         }
         int value = different.iterator().next();
         context.journal().intend(Action.MIN_ISR, "", Map.of("value", String.valueOf(value)));

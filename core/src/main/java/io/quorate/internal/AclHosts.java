@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.quorate.topic.yaml;
+package io.quorate.internal;
 
 import java.util.ArrayList;
 import java.util.Collections;
@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Checks the host of an ACL. Brokers compare it as text with the client's IP address, as Java prints that. */
-final class AclHosts {
+public final class AclHosts {
     private static final String OCTET = "(25[0-5]|2[0-4]\\d|1\\d\\d|[1-9]?\\d)";
     private static final Pattern V4 = Pattern.compile(OCTET + "(\\." + OCTET + "){3}(/(3[0-2]|[12]?\\d))?");
     private static final Pattern V6 =
@@ -19,8 +19,8 @@ final class AclHosts {
 
     private AclHosts() {}
 
-    /** What is wrong and what was probably meant, as in {@link Slips}. Ranges pass, because newer brokers know them. */
-    static Optional<String> slip(String host) {
+    /** What is wrong and what was probably meant. Ranges pass, because newer brokers know them. */
+    public static Optional<String> slip(String host) {
         if (host.equals("0.0.0.0") || host.equals("::") || host.equals("0:0:0:0:0:0:0:0")) {
             return Optional.of("matches no client, because it is no wildcard in an ACL; write '*' for all");
         }

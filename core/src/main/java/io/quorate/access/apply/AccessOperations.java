@@ -1,0 +1,244 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.access.apply;
+
+import io.quorate.access.AccessChanges;
+import io.quorate.access.AccessConsent;
+import io.quorate.access.AccessDrift;
+import io.quorate.access.AccessState;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclBindingFilter;
+import io.quorate.access.AclText;
+import org.apache.kafka.clients.admin.Admin;
+import io.quorate.internal.admin.AdminCalls;
+import java.util.Arrays;
+import io.quorate.access.Caller;
+import io.quorate.cluster.ClusterFeatures;
+import io.quorate.observe.ClusterObserver;
+import java.util.Collection;
+import java.util.Comparator;
+import java.time.Duration;
+import io.quorate.internal.Durations;
+import java.util.EnumSet;
+import java.util.List;
+import io.quorate.topic.Mode;
+import java.util.Objects;
+import io.quorate.cluster.Observed;
+import io.quorate.result.OperationResult;
+import java.util.Optional;
+import io.quorate.internal.admin.ReadFailedException;
+import io.quorate.topic.Risk;
+import org.apache.kafka.clients.admin.ScramCredentialInfo;
+import org.apache.kafka.clients.admin.ScramMechanism;
+import io.quorate.observe.Section;
+import java.util.Set;
+import java.util.SortedMap;
+import io.quorate.time.Time;
+/**
+ * Single changes of ACLs and SCRAM passwords. To keep access as declared, use {@link AccessReconciler}.
+ *
+ * <pre>{@code
+ * AccessOperations access = quorate.access().as(Caller.of("User:admin"));
+ * access.setPassword("shop", ScramMechanism.SCRAM_SHA_512, password).throwIfFailed();
+ * AccessChanges plan = access.planAdd(AccessGrant.toUser("shop").role(AccessRole.READ_TOPICS, "orders").build().acls());
+ * access.apply(plan).throwIfFailed();
+ * }</pre>
+ *
+ * <p>Reading needs {@code DESCRIBE} on the cluster, changing {@code ALTER}. Without {@code DESCRIBE_CONFIGS} on the cluster, more changes
+ * need consent. Passwords need Kafka 2.7, with KRaft 3.5. Every method that calls the cluster throws {@link
+ * io.quorate.error.OperationInterruptedException} if the thread is interrupted, and those that plan or apply ACLs throw {@link
+ * io.quorate.observe.ClusterObservationException} if no broker answers. Thread-safe.
+ */
+public final class AccessOperations {
+    private final AdminCalls calls;
+    private final Time time;
+    private final Caller caller;
+    private final Set<String> brokerUsers;
+
+    private AccessOperations(AdminCalls calls, Time time, Caller caller, Set<String> brokerUsers) {
+        this.calls = calls;
+        this.time = Objects.requireNonNull(time, "time");
+        this.caller = Objects.requireNonNull(caller, "caller");
+        this.brokerUsers = brokerUsers;
+    }
+
+    /**
+     * Returns the operations; {@code Quorate.access()} has the settings of its {@code Quorate}.
+     *
+     * @param admin a client of the cluster; the caller closes it
+     * @param callTimeout how long a single call may take, more than zero
+     * @param time the clock
+     * @return the operations, for an unknown caller
+     */
+    public static AccessOperations using(Admin admin, Duration callTimeout, Time time) {
+        return new AccessOperations(
+                new AdminCalls(admin, Durations.positive("callTimeout", callTimeout)), time, Caller.unknown(), Set.of());
+    }
+
+    /**
+     * Names the caller, so that no change locks it out. Kafka does not tell a client its own principal.
+     *
+     * @param who the principal that the client logs in as
+     * @return the operations for that caller
+     */
+    public AccessOperations as(Caller who) {
+        return new AccessOperations(calls, time, who, brokerUsers);
+    }
+
+    /**
+     * Names the SCRAM users that brokers log in with, which they do not reveal. Where brokers use SCRAM between themselves and these are
+     * not named, replacing or deleting any password of that mechanism needs consent to {@link Risk#AVAILABILITY}.
+     *
+     * @param users their names, without {@code User:}
+     * @return the operations that protect these users
+     */
+    public AccessOperations brokersLogInAs(String... users) {
+        return new AccessOperations(calls, time, caller, Set.copyOf(Arrays.asList(users)));
+    }
+
+    /**
+     * Lists ACLs. Changes nothing.
+     *
+     * @param filter which; with {@code PatternType.MATCH}, all that apply to a name, also by prefix or wildcard
+     * @return the ACLs, sorted by their text
+     * @throws KafkaOperationException if they could not be read, for example without an authorizer
+     */
+    public List<AclBinding> listAcls(AclBindingFilter filter) {
+        if (filter.isUnknown()) {
+            throw new IllegalArgumentException("The filter has an UNKNOWN part: " + filter);
+        }
+        return ReadFailedException.orThrow("ACLs", () -> calls.access().acls(filter).get().stream()
+                .sorted(Comparator.comparing(AclText::of))
+                .toList());
+    }
+
+    /**
+     * Plans to add ACLs. Changes nothing. A DENY needs consent to {@link Risk#AVAILABILITY} for its principal, and so does the first ACL
+     * of a resource that may be open to everybody.
+     *
+     * @param acls the ACLs, for example those of an {@link io.quorate.access.AccessGrant}
+     * @param consents the risks that you accept
+     * @return the steps, and what is left out and why
+     * @throws IllegalArgumentException if an ACL could never match, for example with a host name
+     */
+    public AccessChanges planAdd(Collection<AclBinding> acls, AccessConsent... consents) {
+        return plan(reconciler().observe(), acls, List.of(), consents);
+    }
+
+    /**
+     * Plans to remove exactly these ACLs, as far as they exist. Changes nothing. Each needs consent to {@link Risk#UNKNOWN_OWNER} for
+     * its principal.
+     *
+     * @param acls the ACLs; none removes none
+     * @param consents the risks that you accept
+     * @return the steps, and what is left out and why
+     */
+    public AccessChanges planRemove(Collection<AclBinding> acls, AccessConsent... consents) {
+        return plan(reconciler().observe(), List.of(), acls, consents);
+    }
+
+    /**
+     * Plans to remove the ACLs that match a filter now, with the consents of {@link #planRemove(Collection, AccessConsent...)}. Changes
+     * nothing. If none matches, the plan does not succeed: a misspelt filter must not look like a revoked right.
+     *
+     * @param filter which
+     * @param consents the risks that you accept
+     * @return the steps, and what is left out and why
+     */
+    public AccessChanges planRemove(AclBindingFilter filter, AccessConsent... consents) {
+        AccessState state = reconciler().observe();
+        List<AclBinding> matching = state.access().acls().orElse(List.of()).stream().filter(filter::matches).toList();
+        if (matching.isEmpty() && state.access().acls().isComplete()) {
+            String remedy = "check the filter";
+            AccessDrift none = new AccessDrift(AccessDrift.Kind.UNDECLARED_RIGHT, "ACLs", "none matches " + filter, remedy, List.of());
+            return new AccessChanges(state.clusterId(), List.of(), List.of(new AccessChanges.LeftOut(none, remedy)));
+        }
+        return plan(state, List.of(), matching, consents);
+    }
+
+    private AccessChanges plan(
+            AccessState state, Collection<AclBinding> present, Collection<AclBinding> absent, AccessConsent... consents) {
+        Observed<ClusterFeatures> features = ClusterObserver.builder(calls.admin())
+                .callTimeout(calls.callTimeout())
+                .sections(EnumSet.of(Section.FEATURES))
+                .build()
+                .observe()
+                .features();
+        return state.compareAcls(present, absent, features).plan(Mode.RECONCILE, Set.copyOf(Arrays.asList(consents)), caller);
+    }
+
+    /**
+     * Applies the steps of a plan as {@link AccessReconciler#applyPlan} does, also if others were left out.
+     *
+     * @param plan what {@link #planAdd} or {@code planRemove} returned
+     * @return a success if nothing was left out, and every step was done and read back
+     * @throws IllegalArgumentException if it has steps for another cluster
+     */
+    public OperationResult apply(AccessChanges plan) {
+        return reconciler().applyAndConfirm(plan);
+    }
+
+    private AccessReconciler reconciler() {
+        return AccessReconciler.using(calls.admin(), calls.callTimeout(), time).as(caller);
+    }
+
+    /**
+     * Lists the SCRAM users. Changes nothing.
+     *
+     * @return by name, the mechanisms and their iterations
+     * @throws KafkaOperationException if they could not be read
+     */
+    public SortedMap<String, List<ScramCredentialInfo>> listUsers() {
+        return ReadFailedException.orThrow("SCRAM users", passwords()::users);
+    }
+
+    /**
+     * Creates or replaces a password. A new one gets 4,096 iterations, Kafka's default; a replaced one keeps its number. Replacing that
+     * of the named caller, or one that brokers {@linkplain #brokersLogInAs may log in with}, needs consent.
+     *
+     * @param user the name, without {@code User:}
+     * @param mechanism the mechanism; each has its own password
+     * @param password not empty
+     * @param accepted {@link Risk#AVAILABILITY} to consent
+     * @return a success if the controller has stored it and a broker lists the credential; others learn of it a moment later
+     * @throws IllegalArgumentException if the name, the mechanism or the password cannot be right
+     */
+    public OperationResult setPassword(String user, ScramMechanism mechanism, String password, Risk... accepted) {
+        return passwords().set(user, mechanism, Optional.empty(), password, consents(accepted));
+    }
+
+    /**
+     * Like {@link #setPassword(String, ScramMechanism, String, Risk...)}, with a number of iterations.
+     *
+     * @param user the name, without {@code User:}
+     * @param credential the mechanism, and from 4,096 to 16,384 iterations
+     * @param password not empty
+     * @param accepted {@link Risk#AVAILABILITY} to consent
+     * @return the result
+     * @throws IllegalArgumentException if the name, the credential or the password cannot be right
+     */
+    public OperationResult setPassword(String user, ScramCredentialInfo credential, String password, Risk... accepted) {
+        return passwords().set(user, credential.mechanism(), Optional.of(credential.iterations()), password, consents(accepted));
+    }
+
+    /**
+     * Deletes a password. Open connections and ACLs stay. Refuses that of the caller, of a {@linkplain #brokersLogInAs broker}, and any
+     * if the caller has no {@linkplain #as name}.
+     *
+     * @param user the name, without {@code User:}
+     * @param mechanism the mechanism
+     * @param accepted {@link Risk#AVAILABILITY} if brokers may log in with it and their users are not named
+     * @return a success if the credential was there, and is no longer listed
+     * @throws IllegalArgumentException if the name is blank or the mechanism unknown
+     */
+    public OperationResult deletePassword(String user, ScramMechanism mechanism, Risk... accepted) {
+        return passwords().delete(user, mechanism, consents(accepted));
+    }
+
+    private static boolean consents(Risk... accepted) {
+        return Arrays.asList(accepted).contains(Risk.AVAILABILITY);
+    }
+
+    private Passwords passwords() {
+        return new Passwords(calls, time, new PasswordGuard(caller, brokerUsers));
+    }
+}

@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.access.apply;
+
+import java.util.function.BooleanSupplier;
+import io.quorate.access.Caller;
+import java.util.List;
+import io.quorate.internal.NearestName;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+/** Keeps a change of a SCRAM password from locking out the caller or the brokers. */
+record PasswordGuard(Caller caller, Set<String> brokerUsers) {
+    /**
+     * Why an existing password must not be replaced without consent.
+     *
+     * @param holders the users that have a password of the mechanism
+     * @param brokersMayUse whether brokers may use the mechanism between themselves
+     */
+    Optional<String> againstReplacing(String user, Set<String> holders, BooleanSupplier brokersMayUse) {
+        if (callerName().filter(user::equals).isPresent()) {
+            return Optional.of("it is the caller's own, so this client could open no new connection; consent to AVAILABILITY");
+        }
+        if (brokerUsers.contains(user)) {
+            return Optional.of("brokers log in with it, and could not reconnect to each other until their"
+                    + " sasl.jaas.config has the new one; consent to AVAILABILITY");
+        }
+        return mayBeOfBrokers(holders, brokersMayUse);
+    }
+
+    /** Why a password must not be deleted, whatever the consent. */
+    Optional<String> againstDeleting(String user, Set<String> users) {
+        if (brokerUsers.contains(user)) {
+            return Optional.of("brokers log in with it");
+        }
+        Optional<String> name = callerName();
+        if (name.isEmpty()) {
+            return Optional.of("it may be the caller's own; name the caller with as(Caller.of(\"User:NAME\"))");
+        }
+        if (name.get().equals(user)) {
+            return Optional.of("it is the caller's own; let another principal delete it");
+        }
+        // A caller without a password logs in some other way, or is misspelt.
+        return users.contains(name.get())
+                ? Optional.empty()
+                : NearestName.of(name.get(), List.of(user))
+                        .map(meant -> "the caller " + name.get() + " is no SCRAM user, and may be a misspelling of " + meant);
+    }
+
+    /** A misspelt name protects nobody, so it counts as none. */
+    Optional<String> mayBeOfBrokers(Set<String> holders, BooleanSupplier brokersMayUse) {
+        if ((!brokerUsers.isEmpty() && holders.containsAll(brokerUsers)) || !brokersMayUse.getAsBoolean()) {
+            return Optional.empty();
+        }
+        return Optional.of("brokers may log in to each other with it: they use this mechanism, or their configs could not be read"
+                + " (DESCRIBE_CONFIGS on the cluster); "
+                + (brokerUsers.isEmpty() ? "" : "not all of " + new TreeSet<>(brokerUsers) + " have such a password; ")
+                + "name their users with brokersLogInAs(...), or consent to AVAILABILITY");
+    }
+
+    private Optional<String> callerName() {
+        return caller.principal()
+                .filter(principal -> principal.contains(":"))
+                .map(principal -> principal.substring(principal.indexOf(':') + 1).strip());
+    }
+}

@@ -1,0 +1,188 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.access.apply;
+
+import io.quorate.internal.admin.AdminCalls;
+import io.quorate.internal.admin.AdminErrors;
+import java.util.ArrayList;
+import java.util.stream.Collectors;
+import io.quorate.internal.admin.ConfigCalls;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import java.time.Duration;
+import org.apache.kafka.common.KafkaException;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import java.util.Map;
+import io.quorate.internal.NearestName;
+import io.quorate.result.OperationResult;
+import java.util.Optional;
+import io.quorate.internal.poll.Poller;
+import io.quorate.internal.admin.Recheck;
+import org.apache.kafka.clients.admin.ScramCredentialInfo;
+import org.apache.kafka.clients.admin.ScramMechanism;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.stream.Stream;
+import java.util.function.Supplier;
+import io.quorate.time.Time;
+import java.util.TreeMap;
+import org.apache.kafka.clients.admin.UserScramCredentialDeletion;
+import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
+import io.quorate.internal.admin.WriteOutcome;
+/** Sets and deletes SCRAM credentials. */
+final class Passwords {
+    /** The limits of Kafka's {@code ScramMechanism}; the lower one is the default of its tools. */
+    private static final int MIN_ITERATIONS = 4096;
+
+    private static final int MAX_ITERATIONS = 16384;
+    private static final Duration SEEN_WITHIN = Duration.ofSeconds(10);
+    private static final Logger LOG = LoggerFactory.getLogger(Passwords.class);
+
+    private final AdminCalls calls;
+    private final Time time;
+    private final PasswordGuard guard;
+
+    Passwords(AdminCalls calls, Time time, PasswordGuard guard) {
+        this.calls = calls;
+        this.time = time;
+        this.guard = guard;
+    }
+
+    SortedMap<String, List<ScramCredentialInfo>> users() {
+        SortedMap<String, List<ScramCredentialInfo>> users = new TreeMap<>();
+        calls.access().scramUsers().get().forEach((name, user) -> users.put(name, List.copyOf(user.credentialInfos())));
+        return users;
+    }
+
+    /** The iterations by user. */
+    private static Map<String, Integer> holders(Map<String, List<ScramCredentialInfo>> users, ScramMechanism mechanism) {
+        Map<String, Integer> holders = new TreeMap<>();
+        users.forEach((name, credentials) -> credentials.stream()
+                .filter(credential -> credential.mechanism() == mechanism)
+                .forEach(credential -> holders.put(name, credential.iterations())));
+        return holders;
+    }
+
+    OperationResult set(String user, ScramMechanism mechanism, Optional<Integer> wanted, String password, boolean consent) {
+        String subject = subject(user, mechanism);
+        require(!user.startsWith("User:") && user.equals(user.strip()), "a user name without 'User:' and outer spaces, found '" + user + "'");
+        require(!password.isEmpty(), "a password, found an empty one");
+        wanted.ifPresent(number -> require(
+                number >= MIN_ITERATIONS && number <= MAX_ITERATIONS,
+                "from " + MIN_ITERATIONS + " to " + MAX_ITERATIONS + " iterations, found " + number));
+        Map<String, Integer> holders;
+        try {
+            holders = holders(users(), mechanism);
+        } catch (KafkaException e) {
+            return WriteOutcome.refused("set " + subject, AdminErrors.reason(e));
+        }
+        Optional<Integer> before = Optional.ofNullable(holders.get(user));
+        Optional<String> objection = before.isEmpty() || consent
+                ? Optional.empty()
+                : guard.againstReplacing(user, holders.keySet(), () -> brokersMayUse(mechanism));
+        if (objection.isPresent()) {
+            return WriteOutcome.refused("replace " + subject, objection.get());
+        }
+        int iterations = wanted.or(() -> before).orElse(MIN_ITERATIONS);
+        var upsertion = new UserScramCredentialUpsertion(user, new ScramCredentialInfo(mechanism, iterations), password);
+        try {
+            // No read tells whose password is stored, and the same write twice does no harm.
+            AdminCalls.writeAndRecheck(() -> calls.access().alterScram(upsertion), () -> Recheck.NOT_APPLIED);
+        } catch (KafkaException e) {
+            return WriteOutcome.failed("set " + subject, e);
+        }
+        String done = (before.isEmpty() ? "Created " : "Replaced ") + subject;
+        LOG.info("{}", done);
+        // There is nothing new to read, and a caller that has replaced its own password may be unable to.
+        return before.equals(Optional.of(iterations))
+                ? WriteOutcome.done(done + ".")
+                : confirm(done, user, mechanism, Optional.of(iterations));
+    }
+
+    OperationResult delete(String user, ScramMechanism mechanism, boolean consent) {
+        String subject = subject(user, mechanism);
+        String what = "delete " + subject;
+        Map<String, List<ScramCredentialInfo>> users;
+        try {
+            users = users();
+        } catch (KafkaException e) {
+            return WriteOutcome.refused(what, AdminErrors.reason(e));
+        }
+        Set<String> holders = holders(users, mechanism).keySet();
+        if (!holders.contains(user)) {
+            return WriteOutcome.refused(
+                    what,
+                    "there is none"
+                            + NearestName.of(user, holders).map(meant -> "; did you mean " + meant + "?").orElse(""));
+        }
+        Optional<String> objection = guard.againstDeleting(user, users.keySet())
+                .or(() -> consent ? Optional.empty() : guard.mayBeOfBrokers(holders, () -> brokersMayUse(mechanism)));
+        if (objection.isPresent()) {
+            return WriteOutcome.refused(what, objection.get());
+        }
+        try {
+            AdminCalls.writeAndRecheck(
+                    () -> calls.access().alterScram(new UserScramCredentialDeletion(user, mechanism)),
+                    () -> Recheck.appliedIf(!holders(users(), mechanism).containsKey(user)));
+        } catch (KafkaException e) {
+            return WriteOutcome.failed(what, e);
+        }
+        LOG.info("Deleted {}", subject);
+        String others = users.getOrDefault(user, List.of()).stream()
+                .filter(other -> other.mechanism() != mechanism)
+                .map(other -> " (it can still log in with " + other.mechanism().mechanismName() + ")")
+                .collect(Collectors.joining());
+        return confirm("Deleted " + subject + others, user, mechanism, Optional.empty());
+    }
+
+    private OperationResult confirm(String done, String user, ScramMechanism mechanism, Optional<Integer> iterations) {
+        Supplier<String> doubt = () -> {
+            try {
+                return iterations.equals(Optional.ofNullable(holders(users(), mechanism).get(user)))
+                        ? ""
+                        : "they list the earlier state";
+            } catch (KafkaException e) {
+                return AdminErrors.reason(e);
+            }
+        };
+        String last = Poller.every(Duration.ofMillis(100), time)
+                .timeout(SEEN_WITHIN)
+                .inARow(2)
+                .until("the SCRAM credential of " + user, doubt, String::isEmpty)
+                .last();
+        return last.isEmpty()
+                ? WriteOutcome.done(done + ".")
+                : new WriteOutcome(false, done + ", but brokers did not confirm it within " + SEEN_WITHIN.toSeconds() + " s: " + last);
+    }
+
+    /** True unless a broker says otherwise, and none that answers uses it. */
+    private boolean brokersMayUse(ScramMechanism mechanism) {
+        List<String> used = new ArrayList<>();
+        try {
+            List<Integer> brokers = calls.cluster().describe().get().nodes().stream()
+                    .map(org.apache.kafka.common.Node::id)
+                    .toList();
+            calls.configs()
+                    .describe(brokers, ConfigCalls::broker, (nodeId, config) -> config)
+                    .collect(String::valueOf, (nodeId, config) -> Stream.of(
+                                    "sasl.mechanism.inter.broker.protocol", "sasl.mechanism.controller.protocol")
+                            .flatMap(key -> Optional.ofNullable(config.get(key)).map(ConfigEntry::value).stream())
+                            .forEach(used::add));
+        } catch (KafkaException e) {
+            return true;
+        }
+        return used.isEmpty() || used.stream().anyMatch(mechanism.mechanismName()::equalsIgnoreCase);
+    }
+
+    private static String subject(String user, ScramMechanism mechanism) {
+        require(!user.isBlank(), "a user name, found a blank one");
+        require(mechanism != ScramMechanism.UNKNOWN, "SCRAM_SHA_256 or SCRAM_SHA_512, found UNKNOWN");
+        return "the " + mechanism.mechanismName() + " password of user " + user;
+    }
+
+    private static void require(boolean condition, String expected) {
+        if (!condition) {
+            throw new IllegalArgumentException("Expected " + expected);
+        }
+    }
+}

@@ -1,0 +1,121 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.config;
+
+import java.util.Collections;
+import org.apache.kafka.common.config.ConfigResource;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+/** What to set on one resource and what to remove from it. Immutable: each method returns a new change. Its text shows no value. */
+public final class ConfigChange {
+    private final ConfigResource resource;
+    private final Map<String, Optional<String>> edits;
+    private final Set<String> unchecked;
+    private final boolean keepsOverrides;
+
+    ConfigChange(
+            ConfigResource resource,
+            Map<String, Optional<String>> edits,
+            Set<String> unchecked,
+            boolean keepsOverrides) {
+        this.resource = resource;
+        this.edits = Collections.unmodifiableMap(new TreeMap<>(edits));
+        this.unchecked = Set.copyOf(unchecked);
+        this.keepsOverrides = keepsOverrides;
+    }
+
+    /**
+     * Returns a change that changes nothing yet.
+     *
+     * @param resource for example {@link Configs#cluster()}
+     * @return the change
+     * @throws IllegalArgumentException if the resource has no valid name
+     */
+    public static ConfigChange of(ConfigResource resource) {
+        return new ConfigChange(Resources.checked(resource), Map.of(), Set.of(), false);
+    }
+
+    /**
+     * Sets a config, or the level of a logger.
+     *
+     * @param key as Kafka spells it
+     * @param value the value; a list has commas and no brackets
+     * @return the larger change
+     * @throws IllegalArgumentException if the key is blank, or the change has it already
+     */
+    public ConfigChange set(String key, String value) {
+        return with(key, Optional.of(value));
+    }
+
+    /**
+     * Sets a config that brokers do not describe, such as one of a plug-in. Nothing checks the key's spelling, and the value counts as
+     * sensitive.
+     *
+     * @param key the key
+     * @param value the value
+     * @return the larger change
+     * @throws IllegalArgumentException if the key is blank, or the change has it already
+     */
+    public ConfigChange setUnchecked(String key, String value) {
+        Set<String> more = new HashSet<>(unchecked);
+        more.add(key);
+        return new ConfigChange(resource, set(key, value).edits, more, keepsOverrides);
+    }
+
+    /**
+     * Removes a config, so that the next weaker source applies.
+     *
+     * @param key as Kafka spells it
+     * @return the larger change
+     * @throws IllegalArgumentException if the key is blank, or the change has it already
+     */
+    public ConfigChange remove(String key) {
+        return with(key, Optional.empty());
+    }
+
+    /** {@return the same change of the cluster's defaults, which is not refused if it has no effect on brokers with a value of their own} */
+    public ConfigChange keepBrokerOverrides() {
+        return new ConfigChange(resource, edits, unchecked, true);
+    }
+
+    private ConfigChange with(String key, Optional<String> value) {
+        if (key.isBlank() || edits.containsKey(key)) {
+            throw new IllegalArgumentException(
+                    key.isBlank() ? "Expected a config key, found a blank one" : "The change has " + key + " twice");
+        }
+        if (key.contains("=")) {
+            // What follows may be a secret.
+            throw new IllegalArgumentException("Expected a config key, found '" + key.substring(0, key.indexOf('='))
+                    + "=...'; pass the key and the value separately");
+        }
+        Map<String, Optional<String>> more = new HashMap<>(edits);
+        more.put(key, value);
+        return new ConfigChange(resource, more, unchecked, keepsOverrides);
+    }
+
+    /** {@return what is changed} */
+    public ConfigResource resource() {
+        return resource;
+    }
+
+    /** The new value by key; empty to remove it. */
+    Map<String, Optional<String>> edits() {
+        return edits;
+    }
+
+    boolean isUnchecked(String key) {
+        return unchecked.contains(key);
+    }
+
+    boolean keepsOverrides() {
+        return keepsOverrides;
+    }
+
+    @Override
+    public String toString() {
+        return "change of " + edits.keySet() + " on " + Resources.subject(resource);
+    }
+}

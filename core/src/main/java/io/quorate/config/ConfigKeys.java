@@ -1,0 +1,127 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.config;
+
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.common.config.ConfigResource;
+import io.quorate.internal.InheritedConfigs;
+import java.util.List;
+import java.util.Locale;
+import java.util.regex.Matcher;
+import io.quorate.internal.NearestName;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.Set;
+import java.util.stream.Stream;
+import java.util.TreeSet;
+/** Checks keys against those that brokers describe. Brokers accept any key for themselves, and then call its value sensitive. */
+final class ConfigKeys {
+    private static final Pattern OF_LISTENER = Pattern.compile("listener\\.name\\.([^.]+)\\.(.+)");
+    private static final Pattern OF_MECHANISM = Pattern.compile("[^.]+\\.(sasl\\..+|connections\\.max\\.reauth\\.ms)");
+
+    /** Dynamic on every release, but older brokers describe them as read-only, or not at all. */
+    private static final Set<String> THROTTLES = Set.of(
+            "leader.replication.throttled.rate",
+            "follower.replication.throttled.rate",
+            "replica.alter.log.dirs.io.max.bytes.per.second");
+
+    /** Brokers before 4.0 describe only those that are set. */
+    private static final Set<String> OF_CLIENT_METRICS = Set.of("metrics", "interval.ms", "match");
+
+    private ConfigKeys() {}
+
+    /** The key without its listener prefix, and without its SASL mechanism too; none if it has no such prefix. */
+    static List<String> withoutListener(String key) {
+        Matcher listener = OF_LISTENER.matcher(key);
+        if (!listener.matches()) {
+            return List.of();
+        }
+        Matcher mechanism = OF_MECHANISM.matcher(listener.group(2));
+        return mechanism.matches() ? List.of(listener.group(2), mechanism.group(1)) : List.of(listener.group(2));
+    }
+
+    private static Optional<ConfigEntry> definition(SeenConfigs seen, String key) {
+        List<String> bases = Resources.isBrokers(seen.resource()) ? withoutListener(key) : List.of();
+        return (bases.isEmpty() ? List.of(key) : bases)
+                .stream()
+                        .flatMap(name -> seen.definitions().stream().flatMap(config -> Stream.ofNullable(config.get(name))))
+                        .filter(ConfigKeys::isDefined)
+                        .findFirst();
+    }
+
+    private static boolean isDefined(ConfigEntry entry) {
+        return !entry.isSensitive() || entry.type() != ConfigEntry.ConfigType.UNKNOWN;
+    }
+
+    private static Set<String> undescribed(ConfigResource resource) {
+        if (resource.type() == ConfigResource.Type.CLIENT_METRICS) {
+            return OF_CLIENT_METRICS;
+        }
+        return Resources.isBrokers(resource) ? THROTTLES : Set.of();
+    }
+
+    /** A misspelt key may hold a secret, too. */
+    static boolean isSensitive(SeenConfigs seen, String key) {
+        return !undescribed(seen.resource()).contains(key)
+                && definition(seen, key).map(ConfigEntry::isSensitive).orElse(true);
+    }
+
+    /** Why the key cannot be written. What is set can always be removed. */
+    static Optional<String> objection(SeenConfigs seen, String key, Optional<String> wanted, ConfigChange change) {
+        if (change.isUnchecked(key)
+                || undescribed(seen.resource()).contains(key)
+                || (wanted.isEmpty() && seen.own(key).isPresent())) {
+            return Optional.empty();
+        }
+        Optional<ConfigEntry> definition = definition(seen, key);
+        if (definition.isEmpty()) {
+            return Optional.of(unknown(seen, key));
+        }
+        if (!Resources.isBrokers(seen.resource())) {
+            return Optional.empty();
+        }
+        if (definition.get().isReadOnly()) {
+            String dynamic = key.replaceFirst("\\.(hours|minutes)$", ".ms");
+            boolean exists = definition(seen, dynamic).filter(entry -> !entry.isReadOnly()).isPresent();
+            return Optional.of(key + " is static: " + (exists ? "use " + dynamic + ", or " : "")
+                    + "change it in the broker's properties file and restart the broker");
+        }
+        return change.edits().containsKey("listeners") ? Optional.empty() : unknownListener(seen, key);
+    }
+
+    private static String unknown(SeenConfigs seen, String key) {
+        ConfigResource resource = seen.resource();
+        Set<String> known = new TreeSet<>(undescribed(resource));
+        seen.definitions().forEach(config -> config.entries().stream()
+                .filter(ConfigKeys::isDefined)
+                .forEach(entry -> known.add(entry.name())));
+        String base = withoutListener(key).stream().reduce((first, last) -> last).orElse(key);
+        Optional<String> meant = Stream.concat(
+                        InheritedConfigs.brokerKey(key).stream(), InheritedConfigs.topicKey(key).stream())
+                .filter(known::contains)
+                .findFirst()
+                .or(() -> NearestName.of(base, known).map(near -> key.substring(0, key.length() - base.length()) + near));
+        String advice = Resources.isBrokers(resource) ? "; for a key of a plug-in use setUnchecked" : "";
+        return (Resources.isLoggers(resource)
+                        ? "broker " + resource.name() + " has no logger " + key
+                        : key + " is not a config of " + Resources.subject(resource))
+                + meant.map(near -> "; did you mean " + near + "?").orElse(advice);
+    }
+
+    private static Optional<String> unknownListener(SeenConfigs seen, String key) {
+        Matcher prefix = OF_LISTENER.matcher(key);
+        if (!prefix.matches()) {
+            return Optional.empty();
+        }
+        Set<String> names = seen.definitions().stream()
+                .flatMap(config -> Stream.of("listeners", "controller.listener.names")
+                        .flatMap(name -> Values.of(config.get(name)).stream()))
+                .flatMap(list -> Stream.of(list.value().split(",", -1)))
+                .map(listener -> listener.replaceFirst(":.*", "").strip().toLowerCase(Locale.ROOT))
+                .filter(name -> !name.isEmpty())
+                .collect(Collectors.toCollection(TreeSet::new));
+        return names.isEmpty() || names.contains(prefix.group(1))
+                ? Optional.empty()
+                : Optional.of(key + " names no listener: expected one of " + names + ", found " + prefix.group(1));
+    }
+}

@@ -1,0 +1,218 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.config;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.config.ConfigResource;
+import io.quorate.topic.ConfigRisk;
+import io.quorate.cluster.ConfigValue;
+import java.util.EnumMap;
+import java.util.EnumSet;
+import io.quorate.internal.JsonObject;
+import io.quorate.internal.JsonText;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import java.util.Optional;
+import io.quorate.topic.Risk;
+import java.util.Set;
+import java.util.stream.Stream;
+/** What a {@link ConfigChange} would do. No method shows a sensitive value. Immutable. */
+public final class ConfigPlan {
+    private static final int SHOWN = 10;
+
+    private final PlanBasis basis;
+    private final List<Effect> effects;
+    private final List<String> refusals;
+    private final List<String> notes;
+
+    ConfigPlan(PlanBasis basis, Collection<Effect> effects, List<String> refusals, List<String> notes) {
+        this.basis = basis;
+        this.effects = List.copyOf(effects);
+        this.refusals = List.copyOf(refusals);
+        this.notes = List.copyOf(notes);
+    }
+
+    /** The effective value of one config, before and after. A topic has several if its brokers' defaults differ. Immutable. */
+    public static final class Effect {
+        private final String subject;
+        private final String key;
+        private final Optional<ConfigValue> before;
+        private final Optional<ConfigValue> after;
+        private final Map<Risk, String> risks;
+
+        Effect(
+                String subject,
+                String key,
+                Optional<ConfigValue> before,
+                Optional<ConfigValue> after,
+                List<ConfigRisk> judged) {
+            this.subject = subject;
+            this.key = key;
+            this.before = before;
+            this.after = after;
+            Map<Risk, String> reasons = new EnumMap<>(Risk.class);
+            judged.stream()
+                    .filter(one -> one.risk() != Risk.SAFE)
+                    .forEach(one -> reasons.putIfAbsent(one.risk(), one.reason()));
+            this.risks = Collections.unmodifiableMap(reasons);
+        }
+
+        /** {@return where the value applies, for example {@code broker 1} or {@code topic orders}} */
+        public String subject() {
+            return subject;
+        }
+
+        /** {@return the config, as the subject calls it: a broker's {@code log.retention.ms} is a topic's {@code retention.ms}} */
+        public String key() {
+            return key;
+        }
+
+        /** {@return the value now; empty if there is none, or it is unknown} */
+        public Optional<ConfigValue> before() {
+            return before;
+        }
+
+        /** {@return the value afterwards; empty if there is none, or it is unknown} */
+        public Optional<ConfigValue> after() {
+            return after;
+        }
+
+        /** {@return the risks that need consent, each with its reason} */
+        public Map<Risk, String> risks() {
+            return risks;
+        }
+
+        private String change() {
+            return key + " " + Values.text(before) + " -> " + Values.text(after)
+                    + risks.entrySet().stream()
+                            .map(risk -> "; " + risk.getKey() + ": " + risk.getValue())
+                            .collect(Collectors.joining());
+        }
+
+        @Override
+        public boolean equals(@Nullable Object other) {
+            return other instanceof Effect effect && toString().equals(effect.toString());
+        }
+
+        @Override
+        public int hashCode() {
+            return toString().hashCode();
+        }
+
+        @Override
+        public String toString() {
+            return subject + ": " + change();
+        }
+    }
+
+    /** {@return the cluster that it was planned for} */
+    public String clusterId() {
+        return basis.clusterId();
+    }
+
+    /** {@return what is changed} */
+    public ConfigResource resource() {
+        return basis.change().resource();
+    }
+
+    /** {@return the effective values before and after: on each broker, and on each topic that inherits one} */
+    public List<Effect> effects() {
+        return effects;
+    }
+
+    /** {@return the risks that {@link Configs#apply} needs consent to} */
+    public Set<Risk> risks() {
+        Set<Risk> all = EnumSet.noneOf(Risk.class);
+        effects.forEach(effect -> all.addAll(effect.risks().keySet()));
+        return Collections.unmodifiableSet(all);
+    }
+
+    /** {@return why the plan cannot be applied, whatever the consent; empty if it can} */
+    public List<String> refusals() {
+        return refusals;
+    }
+
+    /** {@return what else to know before applying it, for example that there is no way back} */
+    public List<String> notes() {
+        return notes;
+    }
+
+    PlanBasis basis() {
+        return basis;
+    }
+
+    ConfigPlan refusing(List<String> more) {
+        return new ConfigPlan(
+                basis, effects, Stream.concat(more.stream(), refusals.stream()).toList(), notes);
+    }
+
+    /** {@return the plan for people; subjects with the same effect share a line, which names up to ten} */
+    public String describe() {
+        String subject = Resources.subject(resource());
+        List<String> lines = new ArrayList<>();
+        if (!refusals.isEmpty()) {
+            lines.add("Refused to change the configs of " + subject + ":");
+        } else {
+            lines.add(basis.writes().isEmpty() ? "Nothing to change on " + subject + "." : "Will change " + subject + ":");
+        }
+        lines.addAll(refusals);
+        lines.addAll(lines(effects));
+        notes.forEach(note -> lines.add("Note: " + note));
+        if (refusals.isEmpty() && !risks().isEmpty()) {
+            lines.add("Needs consent to " + risks());
+        }
+        return String.join("\n  ", lines);
+    }
+
+    static List<String> lines(List<Effect> effects) {
+        Map<String, List<String>> subjects = effects.stream()
+                .collect(Collectors.groupingBy(
+                        Effect::change, LinkedHashMap::new, Collectors.mapping(Effect::subject, Collectors.toList())));
+        List<String> lines = new ArrayList<>();
+        subjects.forEach((change, all) -> lines.add(String.join(", ", all.subList(0, Math.min(SHOWN, all.size())))
+                + (all.size() > SHOWN ? " and " + (all.size() - SHOWN) + " more" : "") + ": " + change));
+        return lines;
+    }
+
+    /**
+     * Returns the plan as JSON: {@code clusterId}, {@code type}, {@code name}, {@code keys} (those that would be written), {@code risks},
+     * {@code refusals}, {@code notes}, and {@code effects}, each with {@code subject}, {@code key}, {@code before} and {@code after}
+     * ({@code value} and {@code source}; left out if none or unknown) and {@code risks} (the reason by risk). Later releases may add
+     * fields. It cannot be read back.
+     *
+     * @return one JSON object
+     */
+    public String toJson() {
+        return JsonText.lines(JsonObject.of("clusterId", clusterId())
+                .put("type", resource().type())
+                .put("name", resource().name())
+                .put("keys", basis.writes().keySet())
+                .put("risks", risks())
+                .put("refusals", refusals)
+                .put("notes", notes)
+                .put("effects", effects.stream().map(ConfigPlan::json).toList()));
+    }
+
+    private static JsonObject json(Effect effect) {
+        JsonObject risks = new JsonObject();
+        effect.risks().forEach((risk, reason) -> risks.put(risk.name(), reason));
+        return JsonObject.of("subject", effect.subject())
+                .put("key", effect.key())
+                .put("before", effect.before().map(ConfigPlan::json))
+                .put("after", effect.after().map(ConfigPlan::json))
+                .put("risks", risks);
+    }
+
+    private static JsonObject json(ConfigValue value) {
+        return JsonObject.of("value", value.value()).put("source", value.source());
+    }
+
+    @Override
+    public String toString() {
+        return describe();
+    }
+}

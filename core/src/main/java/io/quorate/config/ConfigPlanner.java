@@ -1,0 +1,158 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.config;
+
+import io.quorate.internal.admin.AdminErrors;
+import java.util.ArrayList;
+import org.apache.kafka.common.config.ConfigResource;
+import io.quorate.topic.ConfigRisk;
+import io.quorate.cluster.ConfigValue;
+import io.quorate.availability.ElrImpact;
+import java.util.function.Function;
+import io.quorate.cluster.Gap;
+import org.apache.kafka.common.KafkaException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import io.quorate.internal.Rejections;
+import io.quorate.topic.Risk;
+/** Decides what a change would do, and what speaks against it. */
+final class ConfigPlanner {
+    /** A wrong value of these keeps clients or other brokers from connecting. */
+    private static final Pattern CONNECTIONS =
+            Pattern.compile("(.*\\.)?(listeners|listener\\.security\\..*|ssl\\..*|sasl\\..*|principal\\.builder\\.class|max\\.connection.*)");
+
+    private final SeenConfigs seen;
+    private final ConfigResource resource;
+    private final PlanBasis basis;
+    private final List<ConfigPlan.Effect> effects = new ArrayList<>();
+    private final List<String> refusals = new ArrayList<>();
+    private final List<String> notes;
+
+    private ConfigPlanner(SeenConfigs seen, ConfigChange change) {
+        this.seen = seen;
+        this.resource = change.resource();
+        this.basis = new PlanBasis(seen, change);
+        this.notes = new ArrayList<>(seen.notes());
+    }
+
+    /** The validator gets the writes, and returns the brokers' error if they have one. */
+    static ConfigPlan plan(
+            SeenConfigs seen,
+            ConfigChange change,
+            Function<Map<String, Optional<String>>, Optional<KafkaException>> validator) {
+        ConfigPlanner planner = new ConfigPlanner(seen, change);
+        planner.checkKeys();
+        if (planner.refusals.isEmpty() && !planner.basis.writes().isEmpty()) {
+            validator.apply(planner.basis.writes()).ifPresent(planner::validationFailed);
+        }
+        if (planner.refusals.isEmpty()) {
+            planner.judge();
+        }
+        return new ConfigPlan(planner.basis, planner.effects, planner.refusals, planner.notes);
+    }
+
+    private void checkKeys() {
+        ConfigChange change = basis.change();
+        change.edits().forEach((key, wanted) -> ConfigKeys.objection(seen, key, wanted, change)
+                .ifPresent(refusals::add));
+        if (Resources.isTopic(resource) && seen.topic().isEmpty()) {
+            refusals.add("the topic could not be described: " + seen.state().topics().gaps().stream()
+                    .map(Gap::describe)
+                    .findFirst()
+                    .orElse("it does not exist"));
+        }
+        if (!basis.writes().isEmpty()
+                && seen.topic().filter(topic -> topic.isInternal() || topic.name().startsWith("__")).isPresent()) {
+            refusals.add("it is an internal topic of Kafka, whose configs the brokers rely on");
+        }
+    }
+
+    private void validationFailed(KafkaException error) {
+        String reason = basis.redact(AdminErrors.reason(error));
+        if (AdminErrors.isRejection(error)) {
+            refusals.add(Rejections.reason(reason));
+        } else {
+            notes.add(Rejections.unvalidated(reason));
+        }
+    }
+
+    private void judge() {
+        ElrImpact.objection(seen.state(), resource, basis.writes().keySet()).ifPresent(refusals::add);
+        if (Resources.isBrokers(resource)) {
+            seen.brokers().forEach(this::judgeBroker);
+            effects.addAll(TopicEffects.ofBrokerChange(seen, basis));
+        } else if (Resources.isTopic(resource)) {
+            effects.addAll(TopicEffects.ofTopicChange(seen, basis));
+        } else {
+            basis.shown().forEach((key, value) -> effects.add(new ConfigPlan.Effect(
+                    Resources.subject(resource),
+                    key,
+                    Values.of(seen.config().get(key)),
+                    value.or(() -> afterRemoval(key)),
+                    List.of())));
+        }
+        basis.change().edits().forEach(this::remark);
+        basis.irreversible().forEach(key -> notes.add("the current value of " + key + " cannot be read, so there is no way back"));
+    }
+
+    private void remark(String key, Optional<String> wanted) {
+        if (wanted.isEmpty() && seen.own(key).isEmpty()) {
+            notes.add(key + " is not set on " + Resources.subject(resource) + ", so there is nothing to remove");
+        } else if (wanted.isPresent() && basis.isSecret(key)) {
+            notes.add(key + " is sensitive: its value cannot be compared or read back");
+        } else if (wanted.isPresent() && Values.isStorePath(key)) {
+            notes.add("the broker reloads the file of " + key
+                    + " if its path or modification time has changed; check the certificate with a new connection");
+        }
+    }
+
+    private Optional<ConfigValue> afterRemoval(String key) {
+        if (Resources.isLoggers(resource)) {
+            return seen.parentLevel(key);
+        }
+        return Optional.ofNullable(seen.config().get(key)).flatMap(entry -> entry.synonyms().stream()
+                .filter(synonym -> !Resources.owns(resource, synonym.source()))
+                .flatMap(synonym -> Values.of(entry, synonym.value(), synonym.source()).stream())
+                .findFirst());
+    }
+
+    private void judgeBroker(int nodeId, BrokerValues before) {
+        BrokerValues after = before.with(Resources.level(resource), basis.shown());
+        basis.change().edits().forEach((key, wanted) -> {
+            Optional<ConfigValue> from = before.effective(key);
+            Optional<ConfigValue> to = after.effective(key);
+            boolean shadowed = resource.isDefault()
+                    && to.filter(value -> value.source() == ConfigValue.Source.DYNAMIC_BROKER).isPresent();
+            if (shadowed && !Values.is(to, wanted)) {
+                String text = "broker " + nodeId + " has " + key + "=" + to.orElseThrow().value()
+                        + " of its own, which overrides the cluster's default";
+                if (wanted.isEmpty() || basis.change().keepsOverrides()) {
+                    notes.add(text);
+                } else {
+                    refusals.add(text + "; remove it there, or accept that with keepBrokerOverrides()");
+                }
+            }
+            if (basis.writes().containsKey(key)) {
+                boolean stays = shadowed || Values.is(from, to.map(ConfigValue::value));
+                effects.add(new ConfigPlan.Effect("broker " + nodeId, key, from, to, stays ? List.of() : risks(key, from, to)));
+            }
+        });
+    }
+
+    private static List<ConfigRisk> risks(String key, Optional<ConfigValue> from, Optional<ConfigValue> to) {
+        Optional<Long> old = number(from);
+        boolean raisesLimit = key.contains("max.connection")
+                && old.isPresent()
+                && number(to).filter(limit -> limit >= old.get()).isPresent();
+        return CONNECTIONS.matcher(key).matches() && !raisesLimit
+                ? List.of(new ConfigRisk(Risk.AVAILABILITY, "clients or other brokers may no longer be able to connect"))
+                : List.of();
+    }
+
+    private static Optional<Long> number(Optional<ConfigValue> value) {
+        return value.map(known -> known.value().strip())
+                .filter(text -> text.matches("\\d{1,18}"))
+                .map(Long::valueOf);
+    }
+}

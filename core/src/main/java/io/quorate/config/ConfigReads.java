@@ -1,0 +1,165 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.config;
+
+import io.quorate.internal.ClientFeature;
+import org.apache.kafka.common.KafkaException;
+import io.quorate.internal.admin.AdminCalls;
+import java.util.ArrayList;
+import io.quorate.cluster.Broker;
+import io.quorate.observe.ClusterObserver;
+import io.quorate.cluster.ClusterState;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.Config;
+import org.apache.kafka.common.config.ConfigResource;
+import java.util.EnumSet;
+import io.quorate.cluster.Gap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import io.quorate.internal.admin.ReadFailedException;
+import io.quorate.observe.Section;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+/** Reads configs, and what else a plan needs. */
+final class ConfigReads {
+    private final AdminCalls calls;
+    private final boolean assumeVisible;
+
+    ConfigReads(AdminCalls calls, boolean assumeVisible) {
+        this.calls = calls;
+        this.assumeVisible = assumeVisible;
+    }
+
+    Config describe(ConfigResource resource) {
+        if (Resources.isOfOneBroker(resource)) {
+            requireRunning(resource, observer(Set.of()).build().observe());
+        }
+        return config(resource);
+    }
+
+    private Config config(ConfigResource resource) {
+        return ReadFailedException.orThrow(
+                what(resource), () -> calls.configs().describeWithSynonyms(resource).get());
+    }
+
+    private static String what(ConfigResource resource) {
+        return "the configs of " + Resources.subject(resource);
+    }
+
+    /** The client would wait for such a broker until its timeout. */
+    private static void requireRunning(ConfigResource resource, ClusterState state) {
+        int nodeId = Integer.parseInt(resource.name());
+        if (!state.onlineBrokers().contains(nodeId)) {
+            throw new ReadFailedException(
+                    what(resource),
+                    "broker " + nodeId + " is down or does not exist; the running brokers are "
+                            + new TreeSet<>(state.onlineBrokers()),
+                    null);
+        }
+    }
+
+    SeenConfigs forPlan(ConfigChange change) {
+        ConfigResource resource = change.resource();
+        boolean reachesTopics = Resources.isBrokers(resource)
+                && !TopicEffects.inheritedKeys(change.edits().keySet()).isEmpty();
+        ClusterState state = state(resource, reachesTopics);
+        if (Resources.isOfOneBroker(resource)) {
+            requireRunning(resource, state);
+        }
+        Config config = config(resource);
+        List<String> notes = new ArrayList<>();
+        Map<Integer, BrokerValues> brokers = new TreeMap<>();
+        if (resource.equals(Resources.CLUSTER)) {
+            List<Gap> gaps = readBrokers(state.onlineBrokers(), brokers);
+            if (brokers.isEmpty()) {
+                throw new ReadFailedException(
+                        "the configs of any broker", gaps.stream().map(Gap::describe).collect(Collectors.joining("; ")), null);
+            }
+            for (Broker broker : state.brokers().orElse(List.of())) {
+                if (brokers.putIfAbsent(broker.nodeId(), BrokerValues.unread(config)) == null) {
+                    notes.add("broker " + broker.nodeId() + (broker.isOnline() ? " did not answer" : " is down")
+                            + ": it gets the change later, unless it has a value of its own");
+                }
+            }
+        } else if (Resources.isBrokers(resource)) {
+            brokers.put(Integer.valueOf(resource.name()), BrokerValues.of(config));
+        } else if (Resources.isTopic(resource)) {
+            Set<Integer> hosts = new TreeSet<>(state.onlineBrokers());
+            hosts.retainAll(state.topic(resource.name())
+                    .map(topic -> TopicEffects.hosts(topic, state.onlineBrokers()))
+                    .orElse(Set.of()));
+            List<Gap> gaps = readBrokers(hosts, brokers);
+            if (change.edits().containsValue(Optional.<String>empty())) {
+                gaps.stream().findFirst().ifPresent(gap -> notes.add("a default is unknown: " + gap.describe()));
+            }
+        } else if (Resources.isGroup(resource) && isUnlisted(resource.name())) {
+            notes.add("group " + resource.name() + " does not exist, or may not be described; check its name");
+        }
+        if (reachesTopics) {
+            TopicEffects.unseen(state).ifPresent(gap -> notes.add("could not see " + gap.describe()));
+            state.topicConfigs().gaps().stream().findFirst().ifPresent(gap -> notes.add("could not see " + gap.describe()));
+        }
+        return new SeenConfigs(resource, config, state, brokers, notes);
+    }
+
+    /** Brokers accept configs for any group id, which is right for a group that is about to start. */
+    private boolean isUnlisted(String groupId) {
+        if (!ClientFeature.GROUPS_OF_EVERY_TYPE.isAvailable()) {
+            return false;
+        }
+        try {
+            var listing = calls.withoutRetries().groups().list();
+            return listing.errors().isEmpty() && listing.groups().stream().noneMatch(group -> group.groupId().equals(groupId));
+        } catch (KafkaException e) {
+            return false; // only a note depends on it
+        }
+    }
+
+    /** Reads the resource again, and for the cluster's defaults the brokers that answered before. */
+    SeenConfigs again(SeenConfigs before) {
+        ConfigResource resource = before.resource();
+        Config config = config(resource);
+        Map<Integer, BrokerValues> brokers = new TreeMap<>();
+        List<Gap> gaps = List.of();
+        if (resource.equals(Resources.CLUSTER)) {
+            Set<Integer> asked = new TreeSet<>(observer(Set.of()).build().observe().onlineBrokers());
+            before.brokers().forEach((nodeId, broker) -> {
+                if (!broker.isRead()) {
+                    asked.remove(nodeId);
+                }
+            });
+            gaps = readBrokers(asked, brokers);
+        } else if (Resources.isBrokers(resource)) {
+            brokers.put(Integer.valueOf(resource.name()), BrokerValues.of(config));
+        }
+        return new SeenConfigs(resource, config, before.state(), brokers, gaps.stream().map(Gap::describe).toList());
+    }
+
+    private List<Gap> readBrokers(Set<Integer> nodeIds, Map<Integer, BrokerValues> into) {
+        return calls.configs()
+                .describeBrokersWithSynonyms(nodeIds)
+                .collect(nodeId -> "configs of broker " + nodeId, (nodeId, config) -> into.put(nodeId, BrokerValues.of(config)));
+    }
+
+    private ClusterState state(ConfigResource resource, boolean reachesTopics) {
+        if (reachesTopics) {
+            ClusterObserver.Builder all =
+                    observer(EnumSet.of(Section.TOPICS, Section.TOPIC_CONFIGS, Section.FEATURES, Section.REASSIGNMENTS));
+            return (assumeVisible ? all.assumeAllTopicsVisible() : all).build().observe();
+        }
+        if (Resources.isTopic(resource)) {
+            return observer(EnumSet.of(Section.TOPICS, Section.FEATURES, Section.REASSIGNMENTS))
+                    .withoutVisibilityCheck()
+                    .topics(resource.name()::equals)
+                    .topicsByName(Set.of(resource.name()))
+                    .build()
+                    .observe();
+        }
+        return observer(Set.of()).build().observe();
+    }
+
+    private ClusterObserver.Builder observer(Set<Section> sections) {
+        return ClusterObserver.builder(calls.admin()).callTimeout(calls.callTimeout()).sections(sections);
+    }
+}

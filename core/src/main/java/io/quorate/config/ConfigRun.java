@@ -1,0 +1,189 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.config;
+
+import io.quorate.internal.admin.AdminCalls;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.common.config.ConfigResource;
+import io.quorate.cluster.ConfigValue;
+import java.time.Duration;
+import org.apache.kafka.common.KafkaException;
+import io.quorate.error.KafkaOperationException;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import java.util.Map;
+import io.quorate.result.OperationResult;
+import java.util.Optional;
+import io.quorate.internal.poll.Poller;
+import io.quorate.internal.admin.Recheck;
+import io.quorate.topic.Risk;
+import java.util.Set;
+import java.util.stream.Stream;
+import io.quorate.time.Time;
+import io.quorate.internal.admin.WriteMode;
+import io.quorate.internal.admin.WriteOutcome;
+import io.quorate.error.OperationInterruptedException;
+
+/** Applies a plan: checks that it still holds, writes, and reads back. */
+final class ConfigRun {
+    private static final Duration SEEN_WITHIN = Duration.ofSeconds(10);
+    private static final Logger LOG = LoggerFactory.getLogger(ConfigRun.class);
+
+    private final AdminCalls calls;
+    private final ConfigReads reads;
+    private final Time time;
+
+    ConfigRun(AdminCalls calls, ConfigReads reads, Time time) {
+        this.calls = calls;
+        this.reads = reads;
+        this.time = time;
+    }
+
+    OperationResult apply(ConfigPlan plan, Set<Risk> accepted) {
+        String subject = Resources.subject(plan.resource());
+        String what = "change the configs of " + subject;
+        if (!plan.refusals().isEmpty()) {
+            return WriteOutcome.refused(what, String.join("; ", plan.refusals()));
+        }
+        SeenConfigs seen;
+        try {
+            seen = reads.forPlan(plan.basis().change());
+        } catch (OperationInterruptedException e) {
+            throw e;
+        } catch (KafkaOperationException e) {
+            return WriteOutcome.refused(what, String.valueOf(e.getMessage()));
+        }
+        ConfigPlan fresh = replan(plan, seen);
+        Optional<String> objection = objection(plan, fresh, seen, accepted);
+        if (objection.isPresent()) {
+            return WriteOutcome.refused(what, objection.get());
+        }
+        PlanBasis basis = fresh.basis();
+        if (!basis.writes().isEmpty()) {
+            try {
+                AdminCalls.writeAndRecheck(
+                        () -> send(plan.resource(), basis.writes(), WriteMode.APPLY).ifPresent(error -> {
+                            throw error;
+                        }),
+                        () -> recheck(fresh, accepted));
+            } catch (KafkaException e) {
+                return new WriteOutcome(false, basis.redact(WriteOutcome.failed(what, e).describe()));
+            }
+            LOG.info("Changed {} on {}", basis.writes().keySet(), subject);
+        }
+        return readBack(fresh, seen);
+    }
+
+    private static ConfigPlan replan(ConfigPlan plan, SeenConfigs seen) {
+        return ConfigPlanner.plan(seen, plan.basis().change(), writes -> Optional.empty());
+    }
+
+    private Recheck recheck(ConfigPlan plan, Set<Risk> accepted) {
+        SeenConfigs seen = reads.forPlan(plan.basis().change());
+        ConfigPlan fresh = replan(plan, seen);
+        return objection(plan, fresh, seen, accepted).isPresent()
+                ? Recheck.UNKNOWN
+                : Recheck.appliedIf(fresh.basis().writes().isEmpty());
+    }
+
+    /** Why the plan must not be applied, given the one that would be made now. */
+    static Optional<String> objection(ConfigPlan plan, ConfigPlan fresh, SeenConfigs seen, Set<Risk> accepted) {
+        Optional<String> other = plan.basis().otherResource(seen);
+        if (other.isPresent()) {
+            return other;
+        }
+        if (!fresh.refusals().isEmpty()) {
+            return Optional.of(String.join("; ", fresh.refusals()));
+        }
+        List<String> stale = new ArrayList<>(plan.basis().changedByOthers(seen));
+        if (stale.isEmpty()) {
+            // Consent is to what the plan showed. A topic that is new and not at risk makes no difference.
+            Set<String> shown = plan.effects().stream().flatMap(ConfigRun::hazards).collect(Collectors.toSet());
+            stale.addAll(ConfigPlan.lines(fresh.effects().stream()
+                    .filter(effect -> !hazards(effect).allMatch(shown::contains))
+                    .toList()));
+        }
+        if (!stale.isEmpty()) {
+            return Optional.of("the plan is stale (" + String.join("; ", stale) + "); plan again");
+        }
+        List<Risk> lacking = fresh.risks().stream().filter(risk -> !accepted.contains(risk)).toList();
+        List<ConfigPlan.Effect> risky = fresh.effects().stream()
+                .filter(effect -> !Collections.disjoint(effect.risks().keySet(), lacking))
+                .toList();
+        return lacking.isEmpty()
+                ? Optional.empty()
+                : Optional.of("there is no consent to " + lacking + "\n  " + String.join("\n  ", ConfigPlan.lines(risky)));
+    }
+
+    private static Stream<String> hazards(ConfigPlan.Effect effect) {
+        return effect.risks().keySet().stream()
+                .map(risk -> effect.subject() + " " + effect.key() + " " + Values.text(effect.after()) + " " + risk);
+    }
+
+    Optional<KafkaException> send(ConfigResource resource, Map<String, Optional<String>> writes, WriteMode mode) {
+        List<AlterConfigOp> operations = new ArrayList<>();
+        writes.forEach((key, value) -> operations.add(new AlterConfigOp(
+                new ConfigEntry(key, value.orElse("")),
+                value.isPresent() ? AlterConfigOp.OpType.SET : AlterConfigOp.OpType.DELETE)));
+        return Optional.ofNullable(calls.configs().alter(Map.of(resource, operations), mode).get(resource));
+    }
+
+    private OperationResult readBack(ConfigPlan plan, SeenConfigs before) {
+        String subject = Resources.subject(plan.resource());
+        // Any broker may answer for a topic or a group, and one may lag.
+        Poller.Result<List<String>> missing = Poller.every(Duration.ofMillis(100), time)
+                .timeout(SEEN_WITHIN)
+                .inARow(Resources.isBrokers(plan.resource()) || Resources.isLoggers(plan.resource()) ? 1 : 2)
+                .until("the configs of " + subject, () -> unconfirmed(plan.basis().change(), before), List::isEmpty);
+        boolean wrote = !plan.basis().writes().isEmpty();
+        if (!missing.last().isEmpty()) {
+            return new WriteOutcome(
+                    false,
+                    "Not confirmed: the cluster " + (wrote ? "accepted" : "already had") + " the change of " + subject
+                            + ", but brokers did not report it within " + SEEN_WITHIN.toSeconds() + " s: "
+                            + String.join("; ", missing.last()));
+        }
+        List<String> lines = new ArrayList<>(List.of(wrote ? "Changed " + subject + ":" : "Nothing to change on " + subject + "."));
+        lines.addAll(ConfigPlan.lines(plan.effects()));
+        plan.notes().forEach(note -> lines.add("Note: " + note));
+        return WriteOutcome.done(String.join("\n  ", lines));
+    }
+
+    private List<String> unconfirmed(ConfigChange change, SeenConfigs before) {
+        try {
+            return differences(change, reads.again(before));
+        } catch (OperationInterruptedException e) {
+            throw e;
+        } catch (KafkaOperationException e) {
+            return List.of(String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** What is not as the change wants it. */
+    static List<String> differences(ConfigChange change, SeenConfigs now) {
+        List<String> differences = new ArrayList<>(now.notes());
+        ConfigValue.Source level = Resources.level(now.resource());
+        change.edits().forEach((key, edit) -> {
+            Optional<String> wanted = Resources.isLoggers(now.resource())
+                    ? edit.or(() -> now.parentLevel(key).map(ConfigValue::value))
+                    : edit;
+            if (!Values.mayBe(now.own(key), wanted)) {
+                differences.add(key + " is " + Values.text(now.own(key)));
+            }
+            now.brokers().forEach((nodeId, broker) -> {
+                // A broker may store a default that it cannot apply, for example more than twice its threads.
+                Optional<ConfigValue> inUse = Values.of(broker.config().get(key));
+                boolean applies = wanted.isPresent() && inUse.filter(value -> value.source() == level).isPresent();
+                if (!Values.mayBe(Optional.ofNullable(broker.bySource(key).get(level)), wanted)
+                        || (applies && !Values.mayBe(inUse, wanted))) {
+                    differences.add("broker " + nodeId + " has " + key + "=" + Values.text(inUse));
+                }
+            });
+        });
+        return differences;
+    }
+}

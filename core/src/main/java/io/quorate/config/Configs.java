@@ -1,0 +1,184 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.config;
+
+import org.apache.kafka.clients.admin.Admin;
+import io.quorate.internal.admin.AdminCalls;
+import java.util.Arrays;
+import io.quorate.internal.ClientFeature;
+import io.quorate.internal.admin.ConfigCalls;
+import org.apache.kafka.common.config.ConfigResource;
+import java.time.Duration;
+import io.quorate.internal.Durations;
+import java.util.List;
+import java.util.Objects;
+import io.quorate.result.OperationResult;
+import io.quorate.internal.admin.ReadFailedException;
+import io.quorate.topic.Risk;
+import java.util.Set;
+import io.quorate.time.Time;
+import io.quorate.internal.admin.WriteMode;
+/**
+ * Reads and changes the configs of brokers, the cluster, topics, groups, loggers and client metrics.
+ *
+ * <pre>{@code
+ * Configs configs = quorate.configs();
+ * System.out.println(configs.observe(Configs.broker(1)).describe());
+ *
+ * ConfigPlan plan = configs.plan(ConfigChange.of(Configs.cluster()).set("log.retention.ms", "86400000"));
+ * System.out.println(plan.describe()); // nothing has been changed yet
+ * configs.apply(plan, Risk.DATA_LOSS).throwIfFailed();
+ * }</pre>
+ *
+ * <p>Reading needs {@code DESCRIBE_CONFIGS} and changing {@code ALTER_CONFIGS}: on the topic or group, otherwise on the cluster. Changes
+ * need Kafka 2.3, loggers 2.4, client metrics 3.7, and groups 4.0 on both sides. Every method that calls the cluster throws {@link
+ * io.quorate.error.OperationInterruptedException} if the thread is interrupted. Thread-safe.
+ */
+public final class Configs {
+    private final AdminCalls calls;
+    private final ConfigReads reads;
+    private final Time time;
+
+    private Configs(AdminCalls calls, Time time, boolean assumeVisible) {
+        this.calls = calls;
+        this.time = Objects.requireNonNull(time, "time");
+        this.reads = new ConfigReads(calls, assumeVisible);
+    }
+
+    /**
+     * Returns the operations; {@code Quorate.configs()} has the settings of its {@code Quorate}.
+     *
+     * @param admin a client of the cluster; the caller closes it
+     * @param callTimeout how long a single call may take, more than zero
+     * @param time the clock
+     * @return the operations
+     */
+    public static Configs using(Admin admin, Duration callTimeout, Time time) {
+        return new Configs(new AdminCalls(admin, Durations.positive("callTimeout", callTimeout)), time, false);
+    }
+
+    /** {@return the same operations for a principal that may describe every topic, where that cannot be verified} */
+    public Configs assumeAllTopicsVisible() {
+        return new Configs(calls, time, true);
+    }
+
+    /** {@return the dynamic defaults of all brokers} */
+    public static ConfigResource cluster() {
+        return Resources.CLUSTER;
+    }
+
+    /**
+     * Names the configs of one broker.
+     *
+     * @param nodeId its id
+     * @return the resource
+     */
+    public static ConfigResource broker(int nodeId) {
+        return Resources.checked(ConfigCalls.broker(nodeId));
+    }
+
+    /**
+     * Names the log levels of one broker, by logger. The broker forgets changes when it restarts.
+     *
+     * @param nodeId its id
+     * @return the resource
+     */
+    public static ConfigResource loggers(int nodeId) {
+        return Resources.checked(new ConfigResource(ConfigResource.Type.BROKER_LOGGER, String.valueOf(nodeId)));
+    }
+
+    /**
+     * Names the configs of a topic.
+     *
+     * @param name the topic
+     * @return the resource
+     */
+    public static ConfigResource topic(String name) {
+        return Resources.checked(ConfigCalls.topic(name));
+    }
+
+    /**
+     * Names the configs of a group. Needs kafka-clients 4.0.
+     *
+     * @param groupId the group
+     * @return the resource
+     */
+    public static ConfigResource group(String groupId) {
+        ClientFeature.GROUP_CONFIGS.require();
+        return Resources.checked(new ConfigResource(ConfigResource.Type.GROUP, groupId));
+    }
+
+    /**
+     * Names a subscription to client metrics (KIP-714). It exists as long as it has a config.
+     *
+     * @param name the subscription
+     * @return the resource
+     */
+    public static ConfigResource clientMetrics(String name) {
+        return Resources.checked(new ConfigResource(ConfigResource.Type.CLIENT_METRICS, name));
+    }
+
+    /**
+     * Lists the subscriptions to client metrics. Changes nothing.
+     *
+     * @return their names, sorted
+     * @throws KafkaOperationException if they could not be read
+     */
+    public List<String> listClientMetrics() {
+        return ReadFailedException.orThrow(
+                "the subscriptions to client metrics",
+                () -> calls.configs().metricsSubscriptions().get().stream().sorted().toList());
+    }
+
+    /**
+     * Reads every config of a resource, with its source and the values that it overrides. Changes nothing.
+     *
+     * @param resource for example {@link #broker(int)}
+     * @return the configs; of {@link #cluster()} only those that are set
+     * @throws KafkaOperationException if they could not be read, or the broker is not running
+     */
+    public ConfigDescription observe(ConfigResource resource) {
+        return new ConfigDescription(resource, reads.describe(Resources.checked(resource)));
+    }
+
+    /**
+     * Plans a change, and lets the brokers validate it. Changes nothing.
+     *
+     * @param change what to set and remove
+     * @return the effective values before and after, the risks, and why the change is refused if it is
+     * @throws KafkaOperationException if the resource's configs could not be read, or the broker is not running
+     */
+    public ConfigPlan plan(ConfigChange change) {
+        return plan(reads.forPlan(change), change);
+    }
+
+    private ConfigPlan plan(SeenConfigs seen, ConfigChange change) {
+        return ConfigPlanner.plan(seen, change, writes -> new ConfigRun(calls, reads, time)
+                .send(change.resource(), writes, WriteMode.VALIDATE_ONLY));
+    }
+
+    /**
+     * Plans the way back from a plan that was applied, for example to the earlier level of a logger. Changes nothing.
+     *
+     * @param applied the plan to undo
+     * @return a plan, which is refused if an earlier value was sensitive, or somebody has set another value since
+     * @throws KafkaOperationException as {@link #plan} does
+     */
+    public ConfigPlan planUndo(ConfigPlan applied) {
+        ConfigChange back = applied.basis().undo();
+        SeenConfigs seen = reads.forPlan(back);
+        return plan(seen, back).refusing(applied.basis().objectionsToUndo(seen));
+    }
+
+    /**
+     * Applies a plan, all keys or none, and waits up to 10 s until brokers report the new values. It plans again first, and writes
+     * nothing if the plan is refused, belongs to another cluster, has a risk that is not accepted, or is stale: a value has changed, or
+     * there is a risk that the plan did not show.
+     *
+     * @param plan what {@link #plan} returned
+     * @param accepted those of {@link ConfigPlan#risks()} that you consent to
+     * @return a success if the values were read back; of a sensitive one, only that it is set
+     */
+    public OperationResult apply(ConfigPlan plan, Risk... accepted) {
+        return new ConfigRun(calls, reads, time).apply(plan, Set.copyOf(Arrays.asList(accepted)));
+    }
+}

@@ -1,0 +1,127 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.config;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import io.quorate.cluster.ConfigValue;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import io.quorate.cluster.Topic;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.apache.kafka.common.Uuid;
+/** What a plan was made from, and what it writes. */
+final class PlanBasis {
+    private final ConfigChange change;
+    private final String clusterId;
+    private final Optional<Uuid> topicId;
+    private final Map<String, Optional<ConfigValue>> before = new TreeMap<>();
+    private final Map<String, Optional<String>> writes = new TreeMap<>();
+    private final Set<String> secrets = new TreeSet<>();
+
+    PlanBasis(SeenConfigs seen, ConfigChange change) {
+        this.change = change;
+        this.clusterId = seen.state().clusterId();
+        this.topicId = seen.topic().map(Topic::id);
+        change.edits().forEach((key, wanted) -> {
+            before.put(key, seen.own(key));
+            if (!Values.is(seen.own(key), wanted) || (wanted.isPresent() && Values.isStorePath(key))) {
+                writes.put(key, wanted);
+            }
+            if (ConfigKeys.isSensitive(seen, key)) {
+                secrets.add(key);
+            }
+        });
+    }
+
+    ConfigChange change() {
+        return change;
+    }
+
+    String clusterId() {
+        return clusterId;
+    }
+
+    /** The edits that change something, or may. */
+    Map<String, Optional<String>> writes() {
+        return Collections.unmodifiableMap(writes);
+    }
+
+    boolean isSecret(String key) {
+        return secrets.contains(key);
+    }
+
+    /** The writes as they may be shown. */
+    Map<String, Optional<ConfigValue>> shown() {
+        ConfigValue.Source level = Resources.level(change.resource());
+        Map<String, Optional<ConfigValue>> shown = new TreeMap<>();
+        writes.forEach((key, wanted) -> shown.put(
+                key, wanted.map(value -> isSecret(key) ? ConfigValue.hidden(level) : new ConfigValue(value, level))));
+        return shown;
+    }
+
+    /** Brokers quote the value that they reject. */
+    String redact(String text) {
+        String redacted = text;
+        for (String key : secrets) {
+            String value = writes.getOrDefault(key, Optional.empty()).orElse("").strip();
+            redacted = value.isEmpty() ? redacted : redacted.replace(value, "[hidden]");
+        }
+        return redacted;
+    }
+
+    /** Why the resource is not the one that was planned for. */
+    Optional<String> otherResource(SeenConfigs now) {
+        if (!clusterId.equals(now.state().clusterId())) {
+            return Optional.of("the plan is for cluster " + clusterId + ", and this is cluster "
+                    + now.state().clusterId() + "; check bootstrap.servers");
+        }
+        return topicId.equals(now.topic().map(Topic::id))
+                ? Optional.empty()
+                : Optional.of("the topic has been deleted or recreated since the plan was made");
+    }
+
+    /** The keys that have neither the value that they had, nor the one that the plan sets. */
+    List<String> changedByOthers(SeenConfigs now) {
+        List<String> changed = new ArrayList<>();
+        change.edits().forEach((key, wanted) -> {
+            Optional<ConfigValue> was = before.getOrDefault(key, Optional.empty());
+            if (!now.own(key).equals(was) && !Values.is(now.own(key), wanted)) {
+                changed.add(key + " was " + Values.text(was) + ", and is " + Values.text(now.own(key)) + " now");
+            }
+        });
+        return changed;
+    }
+
+    List<String> irreversible() {
+        return writes.keySet().stream()
+                .filter(key -> before.getOrDefault(key, Optional.empty())
+                        .filter(ConfigValue::isHidden)
+                        .isPresent())
+                .toList();
+    }
+
+    ConfigChange undo() {
+        Map<String, Optional<String>> back = new TreeMap<>();
+        writes.keySet()
+                .forEach(key -> back.put(key, before.getOrDefault(key, Optional.empty()).map(ConfigValue::value)));
+        irreversible().forEach(back::remove);
+        return new ConfigChange(change.resource(), back, back.keySet(), true);
+    }
+
+    List<String> objectionsToUndo(SeenConfigs now) {
+        List<String> objections = new ArrayList<>(otherResource(now).stream().toList());
+        irreversible().forEach(key -> objections.add("the earlier value of " + key + " is sensitive, so it is unknown"));
+        undo().edits().forEach((key, earlier) -> {
+            Optional<ConfigValue> own = now.own(key);
+            boolean isAsWritten = Values.mayBe(own, writes.getOrDefault(key, Optional.empty()))
+                    || (Resources.isLoggers(change.resource()) && Values.is(own, now.parentLevel(key).map(ConfigValue::value)));
+            if (!isAsWritten && !Values.is(own, earlier)) {
+                objections.add("somebody has changed " + key + " since, to " + Values.text(own));
+            }
+        });
+        return objections;
+    }
+}

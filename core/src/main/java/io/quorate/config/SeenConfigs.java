@@ -1,0 +1,54 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.config;
+
+import io.quorate.cluster.ClusterState;
+import org.apache.kafka.clients.admin.Config;
+import org.apache.kafka.common.config.ConfigResource;
+import io.quorate.cluster.ConfigValue;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import io.quorate.cluster.Topic;
+/**
+ * What was read for a plan.
+ *
+ * @param config that of the resource, with synonyms
+ * @param brokers those that the change concerns, by id
+ * @param notes what the reader has noticed
+ */
+record SeenConfigs(
+        ConfigResource resource,
+        Config config,
+        ClusterState state,
+        Map<Integer, BrokerValues> brokers,
+        List<String> notes) {
+
+    Optional<ConfigValue> own(String key) {
+        return Values.own(resource, config, key);
+    }
+
+    Optional<Topic> topic() {
+        return Resources.isTopic(resource) ? state.topic(resource.name()) : Optional.empty();
+    }
+
+    /** The descriptions that define which keys exist. That of the cluster has only what is set. */
+    List<Config> definitions() {
+        return resource.equals(Resources.CLUSTER)
+                ? brokers.values().stream()
+                        .filter(BrokerValues::isRead)
+                        .map(BrokerValues::config)
+                        .toList()
+                : List.of(config);
+    }
+
+    /** The level that a logger has without one of its own. */
+    Optional<ConfigValue> parentLevel(String logger) {
+        for (int dot = logger.lastIndexOf('.'); dot > 0; dot = logger.lastIndexOf('.', dot - 1)) {
+            Optional<ConfigValue> level = Values.of(config.get(logger.substring(0, dot)));
+            if (level.isPresent()) {
+                return level;
+            }
+        }
+        return Values.of(config.get("root"));
+    }
+}

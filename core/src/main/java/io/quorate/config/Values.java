@@ -1,0 +1,91 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.config;
+
+import java.math.BigDecimal;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.Config;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.common.config.ConfigResource;
+import io.quorate.cluster.ConfigValue;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+/** Reads and compares single values. */
+final class Values {
+    private static final Pattern NUMBER = Pattern.compile("[+-]?\\d{1,30}(\\.\\d{0,30})?([eE][+-]?\\d{1,3})?");
+    private static final Pattern STORE = Pattern.compile("listener\\.name\\.[^.]+\\.ssl\\.(key|trust)store\\.location");
+
+    private Values() {}
+
+    static Optional<ConfigValue> of(@Nullable ConfigEntry entry) {
+        return entry == null ? Optional.empty() : of(entry, entry.value(), entry.source());
+    }
+
+    /** One of an entry's values. Brokers also call a sensitive config that nobody has set sensitive. */
+    static Optional<ConfigValue> of(ConfigEntry entry, @Nullable String value, ConfigEntry.ConfigSource source) {
+        if (entry.isSensitive() && source != ConfigEntry.ConfigSource.DEFAULT_CONFIG) {
+            return Optional.of(ConfigValue.hidden(source(source)));
+        }
+        return Optional.ofNullable(value).map(text -> new ConfigValue(text, source(source)));
+    }
+
+    private static ConfigValue.Source source(ConfigEntry.ConfigSource source) {
+        return switch (source) {
+            case DYNAMIC_TOPIC_CONFIG -> ConfigValue.Source.DYNAMIC_TOPIC;
+            case DYNAMIC_BROKER_CONFIG -> ConfigValue.Source.DYNAMIC_BROKER;
+            case DYNAMIC_DEFAULT_BROKER_CONFIG -> ConfigValue.Source.DYNAMIC_CLUSTER_DEFAULT;
+            case STATIC_BROKER_CONFIG -> ConfigValue.Source.STATIC_BROKER;
+            case DEFAULT_CONFIG -> ConfigValue.Source.DEFAULT;
+            default -> ConfigValue.Source.OTHER;
+        };
+    }
+
+    /** The value that is set on the resource itself. */
+    static Optional<ConfigValue> own(ConfigResource resource, Config config, String key) {
+        ConfigEntry entry = config.get(key);
+        return entry != null && Resources.owns(resource, entry.source()) ? of(entry) : Optional.empty();
+    }
+
+    /** Whether a value that was read is certainly the wanted one. */
+    static boolean is(Optional<ConfigValue> seen, Optional<String> wanted) {
+        return seen.isEmpty() || wanted.isEmpty()
+                ? seen.isEmpty() && wanted.isEmpty()
+                : !seen.get().isHidden() && same(seen.get().value(), wanted.get());
+    }
+
+    /** The same, or it cannot be compared: it is sensitive, or a config provider resolves it. */
+    static boolean mayBe(Optional<ConfigValue> seen, Optional<String> wanted) {
+        return is(seen, wanted)
+                || (seen.isPresent()
+                        && wanted.isPresent()
+                        && (seen.get().isHidden() || wanted.get().contains("${")));
+    }
+
+    /** Brokers report values parsed: without spaces around list elements, numbers and booleans in Java's form. */
+    static boolean same(String one, String other) {
+        return normalised(one).equals(normalised(other));
+    }
+
+    private static String normalised(String value) {
+        String text = value.strip();
+        if (NUMBER.matcher(text).matches()) {
+            return new BigDecimal(text).stripTrailingZeros().toString();
+        }
+        return text.equalsIgnoreCase("true") || text.equalsIgnoreCase("false")
+                ? text.toLowerCase(Locale.ROOT)
+                : Stream.of(text.split(",", -1)).map(String::strip).collect(Collectors.joining(","));
+    }
+
+    /** Setting such a key to the value that it has makes the broker read the file again. */
+    static boolean isStorePath(String key) {
+        return STORE.matcher(key).matches();
+    }
+
+    static String text(Optional<ConfigValue> value) {
+        return value.map(known -> (known.value().isEmpty() ? "''" : known.value())
+                        + (known.source() == ConfigValue.Source.OTHER ? "" : " (" + known.source() + ")"))
+                .orElse("none or unknown");
+    }
+}

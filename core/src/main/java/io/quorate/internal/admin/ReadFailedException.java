@@ -1,0 +1,24 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.internal.admin;
+
+import org.apache.kafka.common.KafkaException;
+import io.quorate.error.KafkaOperationException;
+import org.jspecify.annotations.Nullable;
+import java.util.function.Supplier;
+/** A read whose caller cannot continue without the value has failed. Callers know it as a {@link KafkaOperationException}. */
+public final class ReadFailedException extends KafkaOperationException {
+    private static final long serialVersionUID = 1L;
+
+    public ReadFailedException(String what, String reason, @Nullable Throwable cause) {
+        super("Did not read " + what + ": " + reason, cause);
+    }
+
+    /** Returns what a read returns, and translates its error. */
+    public static <V> V orThrow(String what, Supplier<V> read) {
+        try {
+            return read.get();
+        } catch (KafkaException e) {
+            throw new ReadFailedException(what, AdminErrors.reason(e), e);
+        }
+    }
+}

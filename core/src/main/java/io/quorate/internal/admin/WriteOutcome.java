@@ -1,0 +1,26 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.internal.admin;
+
+import org.apache.kafka.common.KafkaException;
+import io.quorate.result.OperationResult;
+/** The result of an operation that has no details beyond its text. */
+public record WriteOutcome(boolean isSuccess, String describe) implements OperationResult {
+    public static WriteOutcome done(String text) {
+        return new WriteOutcome(true, text);
+    }
+
+    /** Nothing was written. {@code what} is a verb phrase, such as "delete the password of user shop". */
+    public static WriteOutcome refused(String what, String reason) {
+        return new WriteOutcome(false, "Did not " + what + ": " + reason);
+    }
+
+    /** A write has failed, or has had no response. */
+    public static WriteOutcome failed(String what, KafkaException error) {
+        return AdminErrors.classify(error) == AdminErrors.Kind.OUTCOME_UNKNOWN
+                ? new WriteOutcome(
+                        false,
+                        "Outcome unknown: the request to " + what + " may have been applied ("
+                                + AdminErrors.reason(error) + "). Read the state before you try again.")
+                : refused(what, AdminErrors.reason(error));
+    }
+}
