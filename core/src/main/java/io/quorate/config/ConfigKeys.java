@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.config;
 
+import io.quorate.internal.BrokerKeys;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.common.config.ConfigResource;
@@ -50,7 +51,8 @@ final class ConfigKeys {
     }
 
     private static boolean isDefined(ConfigEntry entry) {
-        return !entry.isSensitive() || entry.type() != ConfigEntry.ConfigType.UNKNOWN;
+        // Brokers before 2.6 report no types.
+        return !entry.isSensitive() || entry.type() != ConfigEntry.ConfigType.UNKNOWN || BrokerKeys.isKnownToAnyRelease(entry.name());
     }
 
     private static Set<String> undescribed(ConfigResource resource) {
@@ -67,7 +69,7 @@ final class ConfigKeys {
     }
 
     /** Why the key cannot be written. What is set can always be removed. */
-    static Optional<String> objection(SeenConfigs seen, String key, Optional<String> wanted, ConfigChange change) {
+    static Optional<String> objection(SeenConfigs seen, String key, Optional<String> wanted, ConfigUpdate change) {
         if (change.isUnchecked(key)
                 || undescribed(seen.resource()).contains(key)
                 || (wanted.isEmpty() && seen.own(key).isPresent())) {

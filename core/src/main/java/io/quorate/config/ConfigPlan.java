@@ -20,7 +20,7 @@ import java.util.Optional;
 import io.quorate.topic.Risk;
 import java.util.Set;
 import java.util.stream.Stream;
-/** What a {@link ConfigChange} would do. No method shows a sensitive value. Immutable. */
+/** What a {@link ConfigUpdate} would do. No method shows a sensitive value. Immutable. */
 public final class ConfigPlan {
     private static final int SHOWN = 10;
 

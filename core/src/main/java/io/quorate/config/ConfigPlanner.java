@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.config;
 
+import io.quorate.internal.InternalTopics;
 import io.quorate.internal.admin.AdminErrors;
 import java.util.ArrayList;
 import org.apache.kafka.common.config.ConfigResource;
@@ -29,7 +30,7 @@ final class ConfigPlanner {
     private final List<String> refusals = new ArrayList<>();
     private final List<String> notes;
 
-    private ConfigPlanner(SeenConfigs seen, ConfigChange change) {
+    private ConfigPlanner(SeenConfigs seen, ConfigUpdate change) {
         this.seen = seen;
         this.resource = change.resource();
         this.basis = new PlanBasis(seen, change);
@@ -39,7 +40,7 @@ final class ConfigPlanner {
     /** The validator gets the writes, and returns the brokers' error if they have one. */
     static ConfigPlan plan(
             SeenConfigs seen,
-            ConfigChange change,
+            ConfigUpdate change,
             Function<Map<String, Optional<String>>, Optional<KafkaException>> validator) {
         ConfigPlanner planner = new ConfigPlanner(seen, change);
         planner.checkKeys();
@@ -53,7 +54,7 @@ final class ConfigPlanner {
     }
 
     private void checkKeys() {
-        ConfigChange change = basis.change();
+        ConfigUpdate change = basis.change();
         change.edits().forEach((key, wanted) -> ConfigKeys.objection(seen, key, wanted, change)
                 .ifPresent(refusals::add));
         if (Resources.isTopic(resource) && seen.topic().isEmpty()) {
@@ -62,9 +63,8 @@ final class ConfigPlanner {
                     .findFirst()
                     .orElse("it does not exist"));
         }
-        if (!basis.writes().isEmpty()
-                && seen.topic().filter(topic -> topic.isInternal() || topic.name().startsWith("__")).isPresent()) {
-            refusals.add("it is an internal topic of Kafka, whose configs the brokers rely on");
+        if (Resources.isTopic(resource)) {
+            basis.writes().forEach((key, wanted) -> InternalTopics.objection(resource.name(), key, wanted).ifPresent(refusals::add));
         }
     }
 
@@ -82,6 +82,7 @@ final class ConfigPlanner {
         if (Resources.isBrokers(resource)) {
             seen.brokers().forEach(this::judgeBroker);
             effects.addAll(TopicEffects.ofBrokerChange(seen, basis));
+            effects.stream().filter(effect -> effect.risks().containsKey(Risk.DATA_LOSS)).forEach(this::protectInternal);
         } else if (Resources.isTopic(resource)) {
             effects.addAll(TopicEffects.ofTopicChange(seen, basis));
         } else {
@@ -94,6 +95,11 @@ final class ConfigPlanner {
         }
         basis.change().edits().forEach(this::remark);
         basis.irreversible().forEach(key -> notes.add("the current value of " + key + " cannot be read, so there is no way back"));
+    }
+
+    private void protectInternal(ConfigPlan.Effect effect) {
+        InternalTopics.objection(effect.subject().replaceFirst("^topic ", ""), effect.key(), effect.after().map(ConfigValue::value))
+                .ifPresent(reason -> refusals.add(effect.subject() + " inherits " + effect.key() + ": " + reason + "; set that on the topic first"));
     }
 
     private void remark(String key, Optional<String> wanted) {

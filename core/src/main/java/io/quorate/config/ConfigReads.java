@@ -59,7 +59,7 @@ final class ConfigReads {
         }
     }
 
-    SeenConfigs forPlan(ConfigChange change) {
+    SeenConfigs forPlan(ConfigUpdate change) {
         ConfigResource resource = change.resource();
         boolean reachesTopics = Resources.isBrokers(resource)
                 && !TopicEffects.inheritedKeys(change.edits().keySet()).isEmpty();

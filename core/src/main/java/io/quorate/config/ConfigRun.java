@@ -103,8 +103,11 @@ final class ConfigRun {
         if (stale.isEmpty()) {
             // Consent is to what the plan showed. A topic that is new and not at risk makes no difference.
             Set<String> shown = plan.effects().stream().flatMap(ConfigRun::hazards).collect(Collectors.toSet());
+            Map<String, Set<Optional<String>>> outcomes = plan.effects().stream()
+                    .collect(Collectors.groupingBy(ConfigRun::place, Collectors.mapping(ConfigRun::outcome, Collectors.toSet())));
             stale.addAll(ConfigPlan.lines(fresh.effects().stream()
-                    .filter(effect -> !hazards(effect).allMatch(shown::contains))
+                    .filter(effect -> !hazards(effect).allMatch(shown::contains)
+                            || endsOtherwise(effect, outcomes.getOrDefault(place(effect), Set.of())))
                     .toList()));
         }
         if (!stale.isEmpty()) {
@@ -121,7 +124,23 @@ final class ConfigRun {
 
     private static Stream<String> hazards(ConfigPlan.Effect effect) {
         return effect.risks().keySet().stream()
-                .map(risk -> effect.subject() + " " + effect.key() + " " + Values.text(effect.after()) + " " + risk);
+                .map(risk -> place(effect) + " " + risk);
+    }
+
+    /** A removal ends with another value if somebody has changed the default since. */
+    private static boolean endsOtherwise(ConfigPlan.Effect effect, Set<Optional<String>> planned) {
+        return outcome(effect).isPresent()
+                && !planned.isEmpty()
+                && !planned.contains(Optional.<String>empty())
+                && !planned.contains(outcome(effect));
+    }
+
+    private static String place(ConfigPlan.Effect effect) {
+        return effect.subject() + " " + effect.key();
+    }
+
+    private static Optional<String> outcome(ConfigPlan.Effect effect) {
+        return effect.after().map(ConfigValue::value);
     }
 
     Optional<KafkaException> send(ConfigResource resource, Map<String, Optional<String>> writes, WriteMode mode) {
@@ -153,7 +172,7 @@ final class ConfigRun {
         return WriteOutcome.done(String.join("\n  ", lines));
     }
 
-    private List<String> unconfirmed(ConfigChange change, SeenConfigs before) {
+    private List<String> unconfirmed(ConfigUpdate change, SeenConfigs before) {
         try {
             return differences(change, reads.again(before));
         } catch (OperationInterruptedException e) {
@@ -164,7 +183,7 @@ final class ConfigRun {
     }
 
     /** What is not as the change wants it. */
-    static List<String> differences(ConfigChange change, SeenConfigs now) {
+    static List<String> differences(ConfigUpdate change, SeenConfigs now) {
         List<String> differences = new ArrayList<>(now.notes());
         ConfigValue.Source level = Resources.level(now.resource());
         change.edits().forEach((key, edit) -> {

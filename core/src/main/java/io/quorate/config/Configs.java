@@ -24,7 +24,7 @@ import io.quorate.internal.admin.WriteMode;
  * Configs configs = quorate.configs();
  * System.out.println(configs.observe(Configs.broker(1)).describe());
  *
- * ConfigPlan plan = configs.plan(ConfigChange.of(Configs.cluster()).set("log.retention.ms", "86400000"));
+ * ConfigPlan plan = configs.plan(ConfigUpdate.of(Configs.cluster()).set("log.retention.ms", "86400000"));
  * System.out.println(plan.describe()); // nothing has been changed yet
  * configs.apply(plan, Risk.DATA_LOSS).throwIfFailed();
  * }</pre>
@@ -147,11 +147,11 @@ public final class Configs {
      * @return the effective values before and after, the risks, and why the change is refused if it is
      * @throws KafkaOperationException if the resource's configs could not be read, or the broker is not running
      */
-    public ConfigPlan plan(ConfigChange change) {
+    public ConfigPlan plan(ConfigUpdate change) {
         return plan(reads.forPlan(change), change);
     }
 
-    private ConfigPlan plan(SeenConfigs seen, ConfigChange change) {
+    private ConfigPlan plan(SeenConfigs seen, ConfigUpdate change) {
         return ConfigPlanner.plan(seen, change, writes -> new ConfigRun(calls, reads, time)
                 .send(change.resource(), writes, WriteMode.VALIDATE_ONLY));
     }
@@ -164,7 +164,7 @@ public final class Configs {
      * @throws KafkaOperationException as {@link #plan} does
      */
     public ConfigPlan planUndo(ConfigPlan applied) {
-        ConfigChange back = applied.basis().undo();
+        ConfigUpdate back = applied.basis().undo();
         SeenConfigs seen = reads.forPlan(back);
         return plan(seen, back).refusing(applied.basis().objectionsToUndo(seen));
     }

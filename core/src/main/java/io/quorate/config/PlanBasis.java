@@ -14,20 +14,21 @@ import java.util.TreeSet;
 import org.apache.kafka.common.Uuid;
 /** What a plan was made from, and what it writes. */
 final class PlanBasis {
-    private final ConfigChange change;
+    private final ConfigUpdate change;
     private final String clusterId;
     private final Optional<Uuid> topicId;
     private final Map<String, Optional<ConfigValue>> before = new TreeMap<>();
     private final Map<String, Optional<String>> writes = new TreeMap<>();
     private final Set<String> secrets = new TreeSet<>();
 
-    PlanBasis(SeenConfigs seen, ConfigChange change) {
+    PlanBasis(SeenConfigs seen, ConfigUpdate change) {
         this.change = change;
         this.clusterId = seen.state().clusterId();
         this.topicId = seen.topic().map(Topic::id);
         change.edits().forEach((key, wanted) -> {
             before.put(key, seen.own(key));
-            if (!Values.is(seen.own(key), wanted) || (wanted.isPresent() && Values.isStorePath(key))) {
+            // Brokers do not tell a logger's own level from one that it inherits.
+            if (!Values.is(seen.own(key), wanted) || Resources.isLoggers(change.resource()) || (wanted.isPresent() && Values.isStorePath(key))) {
                 writes.put(key, wanted);
             }
             if (ConfigKeys.isSensitive(seen, key)) {
@@ -36,7 +37,7 @@ final class PlanBasis {
         });
     }
 
-    ConfigChange change() {
+    ConfigUpdate change() {
         return change;
     }
 
@@ -103,12 +104,12 @@ final class PlanBasis {
                 .toList();
     }
 
-    ConfigChange undo() {
+    ConfigUpdate undo() {
         Map<String, Optional<String>> back = new TreeMap<>();
         writes.keySet()
                 .forEach(key -> back.put(key, before.getOrDefault(key, Optional.empty()).map(ConfigValue::value)));
         irreversible().forEach(back::remove);
-        return new ConfigChange(change.resource(), back, back.keySet(), true);
+        return new ConfigUpdate(change.resource(), back, back.keySet(), true);
     }
 
     List<String> objectionsToUndo(SeenConfigs now) {

@@ -92,7 +92,8 @@ class ConfigsAndAccessIT {
         try (Writer writer = Files.newBufferedWriter(file)) {
             client.store(writer, null);
         }
-        String jars = KafkaDistribution.of(KafkaDistribution.CURRENT).jars().stream()
+        // The release of kafka-tools on the class path, which has no ConfigCommand yet.
+        String jars = KafkaDistribution.of("4.3.1").jars().stream()
                 .map(Path::toString)
                 .collect(Collectors.joining(File.pathSeparator));
         configCommand = new KafkaTool("kafka.admin.ConfigCommand", jars, cluster.bootstrapServers(), file);
@@ -133,17 +134,17 @@ class ConfigsAndAccessIT {
         alterBothWays(Configs.group("billing"), "--group billing", "consumer.session.timeout.ms", "50000", "55000");
         alterBothWays(Configs.clientMetrics("apps"), "--client-metrics apps", "interval.ms", "20000", "30000");
 
-        apply(ConfigChange.of(Configs.clientMetrics("listed")).set("metrics", "org.apache.kafka.producer., org.apache.kafka.consumer."));
+        apply(ConfigUpdate.of(Configs.clientMetrics("listed")).set("metrics", "org.apache.kafka.producer., org.apache.kafka.consumer."));
         assertThat(configs.listClientMetrics()).contains("listed");
-        assertThat(configs.plan(ConfigChange.of(Configs.group("nobody")).set("consumer.session.timeout.ms", "50000")).notes().toString()).contains("does not exist");
+        assertThat(configs.plan(ConfigUpdate.of(Configs.group("nobody")).set("consumer.session.timeout.ms", "50000")).notes().toString()).contains("does not exist");
     }
 
     private void alterBothWays(ConfigResource resource, String entity, String key, String first, String second) {
         configCommand.run(entity + " --alter --add-config " + key + "=" + first);
         await(() -> configs.observe(resource).overrides().value(key).equals(Optional.of(first)));
-        apply(ConfigChange.of(resource).set(key, second));
+        apply(ConfigUpdate.of(resource).set(key, second));
         assertThat(configCommand.run(entity + " --describe")).contains(key + "=" + second);
-        apply(ConfigChange.of(resource).remove(key));
+        apply(ConfigUpdate.of(resource).remove(key));
         assertThat(configCommand.run(entity + " --describe")).doesNotContain(key + "=" + second);
     }
 
@@ -151,7 +152,7 @@ class ConfigsAndAccessIT {
     void aShorterRetentionNamesItsTopicsNeedsConsentAndCanBeUndone() throws Exception {
         createTopic("inherits", Map.of());
         createTopic("own", Map.of("retention.ms", "1000000"));
-        ConfigChange shorter = ConfigChange.of(Configs.cluster()).set("log.retention.ms", "3600000");
+        ConfigUpdate shorter = ConfigUpdate.of(Configs.cluster()).set("log.retention.ms", "3600000");
         ConfigPlan stale = configs.plan(shorter);
         createTopic("latecomer", Map.of());
         assertThat(configs.apply(stale, Risk.DATA_LOSS).describe()).contains("stale", "latecomer");
@@ -170,24 +171,24 @@ class ConfigsAndAccessIT {
 
     @Test
     void refusesWhatTheScriptAcceptsWithoutEffect() {
-        ConfigChange one = ConfigChange.of(Configs.broker(broker));
-        configCommand.run("--broker " + broker + " --alter --add-config num.io.treads=9,log.cleaner.threads=2");
+        ConfigUpdate one = ConfigUpdate.of(Configs.broker(broker));
+        configCommand.run("--broker " + broker + " --alter --add-config num.io.treads=9,log.cleaner.io.max.bytes.per.second=2000000");
         await(() -> configs.observe(one.resource()).describe().contains("num.io.treads=[hidden]"));
 
         assertThat(refusal(one.set("num.io.treads", "9"))).contains("did you mean num.io.threads?");
         assertThat(refusal(one.set("log.retention.hours", "9"))).contains("is static: use log.retention.ms");
         assertThat(refusal(one.set("num.io.threads", "100"))).contains("brokers would reject");
         assertThat(refusal(one.set("min.insync.replicas", "2"))).contains("brokers would reject");
-        assertThat(refusal(ConfigChange.of(Configs.cluster()).set("log.cleaner.threads", "1"))).contains("log.cleaner.threads=2 of its own");
-        apply(ConfigChange.of(Configs.cluster()).set("log.cleaner.threads", "1").keepBrokerOverrides());
-        apply(one.remove("num.io.treads").remove("log.cleaner.threads"));
+        assertThat(refusal(ConfigUpdate.of(Configs.cluster()).set("log.cleaner.io.max.bytes.per.second", "10000000"))).contains("log.cleaner.io.max.bytes.per.second=2000000 of its own");
+        apply(ConfigUpdate.of(Configs.cluster()).set("log.cleaner.io.max.bytes.per.second", "10000000").keepBrokerOverrides());
+        apply(one.remove("num.io.treads").remove("log.cleaner.io.max.bytes.per.second"));
     }
 
     @Test
     void undoesALoggerLevel() {
         String logger = "kafka.server.KafkaConfig";
         String describe = "--broker-logger " + broker + " --describe";
-        ConfigChange change = ConfigChange.of(Configs.loggers(broker));
+        ConfigUpdate change = ConfigUpdate.of(Configs.loggers(broker));
         assertThat(refusal(change.set("kafka.server.KafkaConfg", "DEBUG"))).contains("did you mean " + logger);
         assertThat(refusal(change.set(logger, "LOUD"))).contains("brokers would reject");
         assertThat(refusal(change.remove("root"))).contains("brokers would reject");
@@ -205,9 +206,9 @@ class ConfigsAndAccessIT {
     @Test
     void writesTheSameKeystorePathAgainAndShowsNoSecret() {
         Map<String, String> file = cluster.properties(broker);
-        String prefix = "listener.name.plaintext.ssl.keystore.";
-        ConfigChange one = ConfigChange.of(Configs.broker(broker));
-        ConfigChange reload = one.set(prefix + "location", Objects.requireNonNull(file.get("ssl.keystore.location")));
+        String prefix = "listener.name.sasl_ssl.ssl.keystore.";
+        ConfigUpdate one = ConfigUpdate.of(Configs.broker(broker));
+        ConfigUpdate reload = one.set(prefix + "location", Objects.requireNonNull(file.get("ssl.keystore.location")));
         apply(reload);
         assertThat(configs.apply(configs.plan(reload)).throwIfFailed().describe()).startsWith("Changed");
         assertThat(refusal(one.set("ssl.keystore.location", "/none"))).contains("listener prefix");
@@ -273,7 +274,7 @@ class ConfigsAndAccessIT {
             assertThat(ops.access().setPassword("eve", SCRAM_SHA_512, "secret").describe()).contains("Missing ACL: DESCRIBE on the cluster");
 
             quorate.access().apply(quorate.access().planAdd(AccessGrant.toUser("ops").role(AccessRole.OPERATE, "*").build().acls())).throwIfFailed();
-            ConfigPlan plan = ops.configs().plan(ConfigChange.of(Configs.cluster()).set("log.retention.ms", "1000"));
+            ConfigPlan plan = ops.configs().plan(ConfigUpdate.of(Configs.cluster()).set("log.retention.ms", "1000"));
             assertThat(plan.describe()).contains("topics that could not be seen", "DATA_LOSS");
 
             AccessOperations access = ops.access().as(Caller.of("User:ops"));
@@ -308,11 +309,11 @@ class ConfigsAndAccessIT {
                 .containsExactlyInAnyOrderElementsOf(printed);
     }
 
-    private void apply(ConfigChange change) {
+    private void apply(ConfigUpdate change) {
         configs.apply(configs.plan(change)).throwIfFailed();
     }
 
-    private String refusal(ConfigChange change) {
+    private String refusal(ConfigUpdate change) {
         OperationResult result = configs.apply(configs.plan(change), Risk.values());
         assertThat(result.isSuccess()).as(result.describe()).isFalse();
         return result.describe();

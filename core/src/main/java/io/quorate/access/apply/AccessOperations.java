@@ -171,7 +171,7 @@ public final class AccessOperations {
      *
      * @param plan what {@link #planAdd} or {@code planRemove} returned
      * @return a success if nothing was left out, and every step was done and read back
-     * @throws IllegalArgumentException if it has steps for another cluster
+     * @throws IllegalArgumentException if it was planned for another cluster
      */
     public OperationResult apply(AccessChanges plan) {
         return reconciler().applyAndConfirm(plan);

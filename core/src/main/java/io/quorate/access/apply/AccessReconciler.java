@@ -209,10 +209,7 @@ public final class AccessReconciler {
             return List.of();
         }
         AccessState now = observe();
-        if (!now.clusterId().equals(changes.clusterId())) {
-            throw new IllegalArgumentException("Did not change access: the changes were planned for cluster "
-                    + changes.clusterId() + ", and this is cluster " + now.clusterId() + ". Check bootstrap.servers.");
-        }
+        requireCluster(changes, now.clusterId());
         List<AccessStepResult> results =
                 new AccessRun(new AccessWrites(new AdminCalls(admin, callTimeout))::write, now, changes).apply(caller);
         awaitSeen(results.stream()
@@ -220,6 +217,13 @@ public final class AccessReconciler {
                 .map(AccessStepResult::step)
                 .toList(), ifUnseen);
         return results;
+    }
+
+    private static void requireCluster(AccessChanges changes, String clusterId) {
+        if (!clusterId.equals(changes.clusterId())) {
+            throw new IllegalArgumentException("Did not change access: the changes were planned for cluster "
+                    + changes.clusterId() + ", and this is cluster " + clusterId + ". Check bootstrap.servers.");
+        }
     }
 
     /**
@@ -234,6 +238,9 @@ public final class AccessReconciler {
 
     /** As {@link #applyPlan}, and no success unless brokers report every change. */
     OperationResult applyAndConfirm(AccessChanges changes) {
+        if (changes.steps().isEmpty()) {
+            requireCluster(changes, cluster(EnumSet.noneOf(Section.class)).clusterId());
+        }
         List<OperationResult> doubts = new ArrayList<>();
         List<OperationResult> results = new ArrayList<>(apply(
                 changes,

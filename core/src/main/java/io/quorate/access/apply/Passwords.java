@@ -10,6 +10,7 @@ import org.apache.kafka.clients.admin.ConfigEntry;
 import java.time.Duration;
 import org.apache.kafka.common.KafkaException;
 import java.util.List;
+import org.apache.kafka.common.Node;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import java.util.Map;
@@ -160,7 +161,7 @@ final class Passwords {
         List<String> used = new ArrayList<>();
         try {
             List<Integer> brokers = calls.cluster().describe().get().nodes().stream()
-                    .map(org.apache.kafka.common.Node::id)
+                    .map(Node::id)
                     .toList();
             calls.configs()
                     .describe(brokers, ConfigCalls::broker, (nodeId, config) -> config)

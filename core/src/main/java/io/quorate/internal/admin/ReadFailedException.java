@@ -18,7 +18,7 @@ public final class ReadFailedException extends KafkaOperationException {
         try {
             return read.get();
         } catch (KafkaException e) {
-            throw new ReadFailedException(what, AdminErrors.reason(e), e);
+            throw new ReadFailedException(what, AdminErrors.gap(what, e).cause(), e);
         }
     }
 }

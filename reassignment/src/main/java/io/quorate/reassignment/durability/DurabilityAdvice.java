@@ -131,7 +131,7 @@ public sealed interface DurabilityAdvice {
         public String describe() {
             return "Broker " + nodeId + " has min.insync.replicas=" + value + " of its own, and " + wanted
                     + " is wanted: topics that are created later follow it wherever this broker leads. Remove it"
-                    + " with quorate.configs(): ConfigChange.of(Configs.broker(" + nodeId
+                    + " with quorate.configs(): ConfigUpdate.of(Configs.broker(" + nodeId
                     + ")).remove(\"min.insync.replicas\").";
         }
     }

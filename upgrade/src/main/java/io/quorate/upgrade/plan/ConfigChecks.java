@@ -62,7 +62,7 @@ final class ConfigChecks {
         findings.failedIfAny(
                 PreflightCheck.ELR,
                 saw,
-                "Set it before (quorate.configs() with ConfigChange.of(Configs.cluster())"
+                "Set it before (quorate.configs() with ConfigUpdate.of(Configs.cluster())"
                         + ".set(\"min.insync.replicas\", ...)): a controller without the brokers' static value lowers it for every"
                         + " topic.");
     }

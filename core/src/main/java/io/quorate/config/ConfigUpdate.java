@@ -10,13 +10,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 /** What to set on one resource and what to remove from it. Immutable: each method returns a new change. Its text shows no value. */
-public final class ConfigChange {
+public final class ConfigUpdate {
     private final ConfigResource resource;
     private final Map<String, Optional<String>> edits;
     private final Set<String> unchecked;
     private final boolean keepsOverrides;
 
-    ConfigChange(
+    ConfigUpdate(
             ConfigResource resource,
             Map<String, Optional<String>> edits,
             Set<String> unchecked,
@@ -34,8 +34,8 @@ public final class ConfigChange {
      * @return the change
      * @throws IllegalArgumentException if the resource has no valid name
      */
-    public static ConfigChange of(ConfigResource resource) {
-        return new ConfigChange(Resources.checked(resource), Map.of(), Set.of(), false);
+    public static ConfigUpdate of(ConfigResource resource) {
+        return new ConfigUpdate(Resources.checked(resource), Map.of(), Set.of(), false);
     }
 
     /**
@@ -46,7 +46,7 @@ public final class ConfigChange {
      * @return the larger change
      * @throws IllegalArgumentException if the key is blank, or the change has it already
      */
-    public ConfigChange set(String key, String value) {
+    public ConfigUpdate set(String key, String value) {
         return with(key, Optional.of(value));
     }
 
@@ -59,10 +59,10 @@ public final class ConfigChange {
      * @return the larger change
      * @throws IllegalArgumentException if the key is blank, or the change has it already
      */
-    public ConfigChange setUnchecked(String key, String value) {
+    public ConfigUpdate setUnchecked(String key, String value) {
         Set<String> more = new HashSet<>(unchecked);
         more.add(key);
-        return new ConfigChange(resource, set(key, value).edits, more, keepsOverrides);
+        return new ConfigUpdate(resource, set(key, value).edits, more, keepsOverrides);
     }
 
     /**
@@ -72,16 +72,16 @@ public final class ConfigChange {
      * @return the larger change
      * @throws IllegalArgumentException if the key is blank, or the change has it already
      */
-    public ConfigChange remove(String key) {
+    public ConfigUpdate remove(String key) {
         return with(key, Optional.empty());
     }
 
     /** {@return the same change of the cluster's defaults, which is not refused if it has no effect on brokers with a value of their own} */
-    public ConfigChange keepBrokerOverrides() {
-        return new ConfigChange(resource, edits, unchecked, true);
+    public ConfigUpdate keepBrokerOverrides() {
+        return new ConfigUpdate(resource, edits, unchecked, true);
     }
 
-    private ConfigChange with(String key, Optional<String> value) {
+    private ConfigUpdate with(String key, Optional<String> value) {
         if (key.isBlank() || edits.containsKey(key)) {
             throw new IllegalArgumentException(
                     key.isBlank() ? "Expected a config key, found a blank one" : "The change has " + key + " twice");
@@ -93,7 +93,7 @@ public final class ConfigChange {
         }
         Map<String, Optional<String>> more = new HashMap<>(edits);
         more.put(key, value);
-        return new ConfigChange(resource, more, unchecked, keepsOverrides);
+        return new ConfigUpdate(resource, more, unchecked, keepsOverrides);
     }
 
     /** {@return what is changed} */

@@ -1,0 +1,32 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.internal;
+
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** The topics in which Kafka keeps its own state. Others whose names begin with {@code __} belong to applications. */
+public final class InternalTopics {
+    private static final Set<String> COMPACTED = Set.of("__consumer_offsets", "__transaction_state");
+
+    /** Kafka deletes their old records itself, or needs all of them. Brokers flag only the first as internal. */
+    private static final Set<String> UNLIMITED = Set.of("__share_group_state", "__remote_log_metadata", "__cluster_metadata");
+
+    private InternalTopics() {}
+
+    public static boolean contains(String topic) {
+        return COMPACTED.contains(topic) || UNLIMITED.contains(topic);
+    }
+
+    /** Why a config change could lose Kafka's state: a clause without a final period. No value stands for a removal. */
+    public static Optional<String> objection(String topic, String key, Optional<String> value) {
+        Map<String, String> required = COMPACTED.contains(topic)
+                ? Map.of("cleanup.policy", "compact")
+                : UNLIMITED.contains(topic)
+                        ? Map.of("cleanup.policy", "delete", "retention.ms", "-1", "retention.bytes", "-1")
+                        : Map.of();
+        return Optional.ofNullable(required.get(key))
+                .filter(needed -> !value.map(String::strip).equals(Optional.of(needed)))
+                .map(needed -> "it is one of Kafka's internal topics, and loses state unless it has " + key + "=" + needed);
+    }
+}
