@@ -187,9 +187,7 @@ final class ConfigRun {
         List<String> differences = new ArrayList<>(now.notes());
         ConfigValue.Source level = Resources.level(now.resource());
         change.edits().forEach((key, edit) -> {
-            Optional<String> wanted = Resources.isLoggers(now.resource())
-                    ? edit.or(() -> now.parentLevel(key).map(ConfigValue::value))
-                    : edit;
+            Optional<String> wanted = now.expected(key, edit);
             if (!Values.mayBe(now.own(key), wanted)) {
                 differences.add(key + " is " + Values.text(now.own(key)));
             }

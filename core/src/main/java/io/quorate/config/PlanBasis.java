@@ -117,9 +117,8 @@ final class PlanBasis {
         irreversible().forEach(key -> objections.add("the earlier value of " + key + " is sensitive, so it is unknown"));
         undo().edits().forEach((key, earlier) -> {
             Optional<ConfigValue> own = now.own(key);
-            boolean isAsWritten = Values.mayBe(own, writes.getOrDefault(key, Optional.empty()))
-                    || (Resources.isLoggers(change.resource()) && Values.is(own, now.parentLevel(key).map(ConfigValue::value)));
-            if (!isAsWritten && !Values.is(own, earlier)) {
+            Optional<String> written = now.expected(key, writes.getOrDefault(key, Optional.empty()));
+            if (!Values.mayBe(own, written) && !Values.is(own, earlier)) {
                 objections.add("somebody has changed " + key + " since, to " + Values.text(own));
             }
         });

@@ -41,6 +41,11 @@ record SeenConfigs(
                 : List.of(config);
     }
 
+    /** What {@link #own} is once an edit is applied. A logger always reports a level. */
+    Optional<String> expected(String key, Optional<String> edit) {
+        return Resources.isLoggers(resource) ? edit.or(() -> parentLevel(key).map(ConfigValue::value)) : edit;
+    }
+
     /** The level that a logger has without one of its own. */
     Optional<ConfigValue> parentLevel(String logger) {
         for (int dot = logger.lastIndexOf('.'); dot > 0; dot = logger.lastIndexOf('.', dot - 1)) {
