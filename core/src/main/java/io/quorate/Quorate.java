@@ -2,12 +2,12 @@
 package io.quorate;
 
 import io.quorate.access.apply.AccessOperations;
-import io.quorate.config.Configs;
 import io.quorate.access.apply.AccessReconciler;
 import io.quorate.backup.ClusterBackup;
 import io.quorate.backup.execute.ClusterRestore;
 import io.quorate.backup.observe.ClusterExport;
 import io.quorate.cluster.ClusterState;
+import io.quorate.config.Configs;
 import io.quorate.group.ConsumerGroups;
 import io.quorate.group.GroupChanges;
 import io.quorate.group.transaction.OpenTransactions;

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.access;
 
-import org.apache.kafka.common.acl.AclBinding;
-import io.quorate.cluster.ClusterFeatures;
-import java.util.Collection;
-import io.quorate.cluster.Observed;
 import io.quorate.backup.AccessBackup;
+import io.quorate.cluster.ClusterFeatures;
+import io.quorate.cluster.Observed;
+import java.util.Collection;
+import org.apache.kafka.common.acl.AclBinding;
 
 /**
  * The ACLs, quotas and users that were read from a cluster.

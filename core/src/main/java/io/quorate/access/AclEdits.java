@@ -1,21 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.access;
 
-import org.apache.kafka.common.acl.AclBinding;
+import io.quorate.access.AccessDrift.Kind;
+import io.quorate.cluster.Gap;
 import io.quorate.internal.AclHosts;
 import java.util.ArrayList;
 import java.util.Collection;
-import io.quorate.cluster.Gap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
+import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
-import java.util.Set;
-import io.quorate.access.AccessDrift.Kind;
 
 /** Turns ACLs that are to be added or removed into drifts, so that they are planned by the rules of declarations. */
 final class AclEdits {
@@ -41,13 +41,17 @@ final class AclEdits {
         Set<AclBinding> seen = new HashSet<>(state.access().acls().orElse(List.of()));
         AclIndex ofAnybody = AclIndex.ignoringPrincipals(seen);
         Set<AclBinding> going = new LinkedHashSet<>(absent);
-        AclIndex staying = new AclIndex(seen.stream().filter(acl -> !going.contains(acl)).toList());
+        AclIndex staying =
+                new AclIndex(seen.stream().filter(acl -> !going.contains(acl)).toList());
         for (AclBinding acl : new LinkedHashSet<>(present)) {
             if (ranges.mayIgnore(acl)) {
                 drifts.add(HostRanges.drift(acl));
             } else if (!seen.contains(acl)) {
                 boolean isFirst = state.withoutAcls() == AccessState.WithoutAcls.PERHAPS_ALLOWED
-                        && ofAnybody.covering(AclIndex.ANYBODY, acl.pattern()).findAny().isEmpty();
+                        && ofAnybody
+                                .covering(AclIndex.ANYBODY, acl.pattern())
+                                .findAny()
+                                .isEmpty();
                 drifts.add(missing(acl, isFirst));
             }
             denial(acl, staying).ifPresent(drifts::add);
@@ -107,11 +111,14 @@ final class AclEdits {
             }
             AclHosts.slip(host).ifPresent(slip -> problems.add("host '" + host + "' " + slip));
             if (pattern.resourceType() == ResourceType.TOPIC
-                    && !pattern.name().matches(pattern.patternType() == PatternType.LITERAL ? "\\*|[\\w.-]+" : "[\\w.-]+")) {
-                problems.add(AclText.describe(pattern) + " matches no topic; for a prefix use PatternType.PREFIXED, without *");
+                    && !pattern.name()
+                            .matches(pattern.patternType() == PatternType.LITERAL ? "\\*|[\\w.-]+" : "[\\w.-]+")) {
+                problems.add(AclText.describe(pattern)
+                        + " matches no topic; for a prefix use PatternType.PREFIXED, without *");
             }
             if (acl.isUnknown() || going.contains(acl)) {
-                problems.add(AclText.of(acl) + (acl.isUnknown() ? " has an UNKNOWN part" : " is both added and removed"));
+                problems.add(
+                        AclText.of(acl) + (acl.isUnknown() ? " has an UNKNOWN part" : " is both added and removed"));
             }
         }
         if (!problems.isEmpty()) {

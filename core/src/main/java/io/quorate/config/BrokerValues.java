@@ -1,17 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.config;
 
-import org.apache.kafka.clients.admin.Config;
-import org.apache.kafka.clients.admin.ConfigEntry;
 import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.ConfigValue;
+import io.quorate.internal.InheritedConfigs;
 import java.util.EnumMap;
 import java.util.HashMap;
-import io.quorate.internal.InheritedConfigs;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Config;
+import org.apache.kafka.clients.admin.ConfigEntry;
+
 /**
  * The values that one broker has for its configs, from all sources.
  *
@@ -67,7 +68,8 @@ record BrokerValues(Config config, boolean isRead, ConfigValue.Source level, Map
                 .or(() -> ConfigKeys.withoutListener(key).stream()
                         .flatMap(base -> strongest(base).stream())
                         .findFirst())
-                .or(() -> InheritedConfigs.topicKey(key).map(inherited()::get));
+                .or(() -> InheritedConfigs.topicKey(key)
+                        .flatMap(name -> Optional.ofNullable(inherited().get(name))));
     }
 
     /** What topics inherit, by their keys. */

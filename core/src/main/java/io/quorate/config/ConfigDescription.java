@@ -1,15 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.config;
 
+import io.quorate.internal.JsonObject;
+import io.quorate.internal.JsonText;
 import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.common.config.ConfigResource;
-import io.quorate.internal.JsonObject;
-import io.quorate.internal.JsonText;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
-import java.util.Optional;
+
 /** The configs of one resource, as a broker reported them. Brokers withhold sensitive values. Immutable. */
 public final class ConfigDescription {
     private final ConfigResource resource;

@@ -2,19 +2,20 @@
 package io.quorate.config;
 
 import io.quorate.internal.BrokerKeys;
-import java.util.stream.Collectors;
-import org.apache.kafka.clients.admin.ConfigEntry;
-import org.apache.kafka.common.config.ConfigResource;
 import io.quorate.internal.InheritedConfigs;
+import io.quorate.internal.NearestName;
 import java.util.List;
 import java.util.Locale;
-import java.util.regex.Matcher;
-import io.quorate.internal.NearestName;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import java.util.Set;
-import java.util.stream.Stream;
 import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.common.config.ConfigResource;
+
 /** Checks keys against those that brokers describe. Brokers accept any key for themselves, and then call its value sensitive. */
 final class ConfigKeys {
     private static final Pattern OF_LISTENER = Pattern.compile("listener\\.name\\.([^.]+)\\.(.+)");
@@ -45,14 +46,17 @@ final class ConfigKeys {
         List<String> bases = Resources.isBrokers(seen.resource()) ? withoutListener(key) : List.of();
         return (bases.isEmpty() ? List.of(key) : bases)
                 .stream()
-                        .flatMap(name -> seen.definitions().stream().flatMap(config -> Stream.ofNullable(config.get(name))))
+                        .flatMap(name ->
+                                seen.definitions().stream().flatMap(config -> Stream.ofNullable(config.get(name))))
                         .filter(ConfigKeys::isDefined)
                         .findFirst();
     }
 
     private static boolean isDefined(ConfigEntry entry) {
         // Brokers before 2.6 report no types.
-        return !entry.isSensitive() || entry.type() != ConfigEntry.ConfigType.UNKNOWN || BrokerKeys.isKnownToAnyRelease(entry.name());
+        return !entry.isSensitive()
+                || entry.type() != ConfigEntry.ConfigType.UNKNOWN
+                || BrokerKeys.isKnownToAnyRelease(entry.name());
     }
 
     private static Set<String> undescribed(ConfigResource resource) {
@@ -84,7 +88,9 @@ final class ConfigKeys {
         }
         if (definition.get().isReadOnly()) {
             String dynamic = key.replaceFirst("\\.(hours|minutes)$", ".ms");
-            boolean exists = definition(seen, dynamic).filter(entry -> !entry.isReadOnly()).isPresent();
+            boolean exists = definition(seen, dynamic)
+                    .filter(entry -> !entry.isReadOnly())
+                    .isPresent();
             return Optional.of(key + " is static: " + (exists ? "use " + dynamic + ", or " : "")
                     + "change it in the broker's properties file and restart the broker");
         }
@@ -97,12 +103,14 @@ final class ConfigKeys {
         seen.definitions().forEach(config -> config.entries().stream()
                 .filter(ConfigKeys::isDefined)
                 .forEach(entry -> known.add(entry.name())));
-        String base = withoutListener(key).stream().reduce((first, last) -> last).orElse(key);
+        String base =
+                withoutListener(key).stream().reduce((first, last) -> last).orElse(key);
         Optional<String> meant = Stream.concat(
                         InheritedConfigs.brokerKey(key).stream(), InheritedConfigs.topicKey(key).stream())
                 .filter(known::contains)
                 .findFirst()
-                .or(() -> NearestName.of(base, known).map(near -> key.substring(0, key.length() - base.length()) + near));
+                .or(() ->
+                        NearestName.of(base, known).map(near -> key.substring(0, key.length() - base.length()) + near));
         String advice = Resources.isBrokers(resource) ? "; for a key of a plug-in use setUnchecked" : "";
         return (Resources.isLoggers(resource)
                         ? "broker " + resource.name() + " has no logger " + key

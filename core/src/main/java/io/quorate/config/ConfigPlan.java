@@ -1,25 +1,26 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.config;
 
+import io.quorate.cluster.ConfigValue;
+import io.quorate.internal.JsonObject;
+import io.quorate.internal.JsonText;
+import io.quorate.topic.ConfigRisk;
+import io.quorate.topic.Risk;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.stream.Collectors;
-import org.apache.kafka.common.config.ConfigResource;
-import io.quorate.topic.ConfigRisk;
-import io.quorate.cluster.ConfigValue;
 import java.util.EnumMap;
 import java.util.EnumSet;
-import io.quorate.internal.JsonObject;
-import io.quorate.internal.JsonText;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 import java.util.Optional;
-import io.quorate.topic.Risk;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.kafka.common.config.ConfigResource;
+import org.jspecify.annotations.Nullable;
+
 /** What a {@link ConfigUpdate} would do. No method shows a sensitive value. Immutable. */
 public final class ConfigPlan {
     private static final int SHOWN = 10;
@@ -157,7 +158,10 @@ public final class ConfigPlan {
         if (!refusals.isEmpty()) {
             lines.add("Refused to change the configs of " + subject + ":");
         } else {
-            lines.add(basis.writes().isEmpty() ? "Nothing to change on " + subject + "." : "Will change " + subject + ":");
+            lines.add(
+                    basis.writes().isEmpty()
+                            ? "Nothing to change on " + subject + "."
+                            : "Will change " + subject + ":");
         }
         lines.addAll(refusals);
         lines.addAll(lines(effects));

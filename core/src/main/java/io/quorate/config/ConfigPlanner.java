@@ -1,27 +1,28 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.config;
 
-import io.quorate.internal.InternalTopics;
-import io.quorate.internal.admin.AdminErrors;
-import java.util.ArrayList;
-import org.apache.kafka.common.config.ConfigResource;
-import io.quorate.topic.ConfigRisk;
-import io.quorate.cluster.ConfigValue;
 import io.quorate.availability.ElrImpact;
-import java.util.function.Function;
+import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.Gap;
-import org.apache.kafka.common.KafkaException;
+import io.quorate.internal.InternalTopics;
+import io.quorate.internal.Rejections;
+import io.quorate.internal.admin.AdminErrors;
+import io.quorate.topic.ConfigRisk;
+import io.quorate.topic.Risk;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.regex.Pattern;
-import io.quorate.internal.Rejections;
-import io.quorate.topic.Risk;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.config.ConfigResource;
+
 /** Decides what a change would do, and what speaks against it. */
 final class ConfigPlanner {
     /** A wrong value of these keeps clients or other brokers from connecting. */
-    private static final Pattern CONNECTIONS =
-            Pattern.compile("(.*\\.)?(listeners|listener\\.security\\..*|ssl\\..*|sasl\\..*|principal\\.builder\\.class|max\\.connection.*)");
+    private static final Pattern CONNECTIONS = Pattern.compile(
+            "(.*\\.)?(listeners|listener\\.security\\..*|ssl\\..*|sasl\\..*|principal\\.builder\\.class|max\\.connection.*)");
 
     private final SeenConfigs seen;
     private final ConfigResource resource;
@@ -58,13 +59,15 @@ final class ConfigPlanner {
         change.edits().forEach((key, wanted) -> ConfigKeys.objection(seen, key, wanted, change)
                 .ifPresent(refusals::add));
         if (Resources.isTopic(resource) && seen.topic().isEmpty()) {
-            refusals.add("the topic could not be described: " + seen.state().topics().gaps().stream()
-                    .map(Gap::describe)
-                    .findFirst()
-                    .orElse("it does not exist"));
+            refusals.add("the topic could not be described: "
+                    + seen.state().topics().gaps().stream()
+                            .map(Gap::describe)
+                            .findFirst()
+                            .orElse("it does not exist"));
         }
         if (Resources.isTopic(resource)) {
-            basis.writes().forEach((key, wanted) -> InternalTopics.objection(resource.name(), key, wanted).ifPresent(refusals::add));
+            basis.writes().forEach((key, wanted) -> InternalTopics.objection(resource.name(), key, wanted)
+                    .ifPresent(refusals::add));
         }
     }
 
@@ -82,24 +85,32 @@ final class ConfigPlanner {
         if (Resources.isBrokers(resource)) {
             seen.brokers().forEach(this::judgeBroker);
             effects.addAll(TopicEffects.ofBrokerChange(seen, basis));
-            effects.stream().filter(effect -> effect.risks().containsKey(Risk.DATA_LOSS)).forEach(this::protectInternal);
+            effects.stream()
+                    .filter(effect -> effect.risks().containsKey(Risk.DATA_LOSS))
+                    .forEach(this::protectInternal);
         } else if (Resources.isTopic(resource)) {
             effects.addAll(TopicEffects.ofTopicChange(seen, basis));
         } else {
-            basis.shown().forEach((key, value) -> effects.add(new ConfigPlan.Effect(
-                    Resources.subject(resource),
-                    key,
-                    Values.of(seen.config().get(key)),
-                    value.or(() -> afterRemoval(key)),
-                    List.of())));
+            basis.shown()
+                    .forEach((key, value) -> effects.add(new ConfigPlan.Effect(
+                            Resources.subject(resource),
+                            key,
+                            Values.of(seen.config().get(key)),
+                            value.or(() -> afterRemoval(key)),
+                            List.of())));
         }
         basis.change().edits().forEach(this::remark);
-        basis.irreversible().forEach(key -> notes.add("the current value of " + key + " cannot be read, so there is no way back"));
+        basis.irreversible()
+                .forEach(key -> notes.add("the current value of " + key + " cannot be read, so there is no way back"));
     }
 
     private void protectInternal(ConfigPlan.Effect effect) {
-        InternalTopics.objection(effect.subject().replaceFirst("^topic ", ""), effect.key(), effect.after().map(ConfigValue::value))
-                .ifPresent(reason -> refusals.add(effect.subject() + " inherits " + effect.key() + ": " + reason + "; set that on the topic first"));
+        InternalTopics.objection(
+                        effect.subject().replaceFirst("^topic ", ""),
+                        effect.key(),
+                        effect.after().map(ConfigValue::value))
+                .ifPresent(reason -> refusals.add(effect.subject() + " inherits " + effect.key() + ": " + reason
+                        + "; set that on the topic first"));
     }
 
     private void remark(String key, Optional<String> wanted) {
@@ -129,10 +140,11 @@ final class ConfigPlanner {
             Optional<ConfigValue> from = before.effective(key);
             Optional<ConfigValue> to = after.effective(key);
             boolean shadowed = resource.isDefault()
-                    && to.filter(value -> value.source() == ConfigValue.Source.DYNAMIC_BROKER).isPresent();
+                    && to.filter(value -> value.source() == ConfigValue.Source.DYNAMIC_BROKER)
+                            .isPresent();
             if (shadowed && !Values.is(to, wanted)) {
-                String text = "broker " + nodeId + " has " + key + "=" + to.orElseThrow().value()
-                        + " of its own, which overrides the cluster's default";
+                String text = "broker " + nodeId + " has " + key + "="
+                        + to.orElseThrow().value() + " of its own, which overrides the cluster's default";
                 if (wanted.isEmpty() || basis.change().keepsOverrides()) {
                     notes.add(text);
                 } else {
@@ -141,7 +153,8 @@ final class ConfigPlanner {
             }
             if (basis.writes().containsKey(key)) {
                 boolean stays = shadowed || Values.is(from, to.map(ConfigValue::value));
-                effects.add(new ConfigPlan.Effect("broker " + nodeId, key, from, to, stays ? List.of() : risks(key, from, to)));
+                effects.add(new ConfigPlan.Effect(
+                        "broker " + nodeId, key, from, to, stays ? List.of() : risks(key, from, to)));
             }
         });
     }
@@ -152,7 +165,8 @@ final class ConfigPlanner {
                 && old.isPresent()
                 && number(to).filter(limit -> limit >= old.get()).isPresent();
         return CONNECTIONS.matcher(key).matches() && !raisesLimit
-                ? List.of(new ConfigRisk(Risk.AVAILABILITY, "clients or other brokers may no longer be able to connect"))
+                ? List.of(
+                        new ConfigRisk(Risk.AVAILABILITY, "clients or other brokers may no longer be able to connect"))
                 : List.of();
     }
 

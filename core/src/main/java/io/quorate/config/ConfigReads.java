@@ -1,26 +1,27 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.config;
 
-import io.quorate.internal.ClientFeature;
-import org.apache.kafka.common.KafkaException;
-import io.quorate.internal.admin.AdminCalls;
-import java.util.ArrayList;
 import io.quorate.cluster.Broker;
-import io.quorate.observe.ClusterObserver;
 import io.quorate.cluster.ClusterState;
-import java.util.stream.Collectors;
-import org.apache.kafka.clients.admin.Config;
-import org.apache.kafka.common.config.ConfigResource;
-import java.util.EnumSet;
 import io.quorate.cluster.Gap;
+import io.quorate.internal.ClientFeature;
+import io.quorate.internal.admin.AdminCalls;
+import io.quorate.internal.admin.ReadFailedException;
+import io.quorate.observe.ClusterObserver;
+import io.quorate.observe.Section;
+import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import io.quorate.internal.admin.ReadFailedException;
-import io.quorate.observe.Section;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.Config;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.config.ConfigResource;
+
 /** Reads configs, and what else a plan needs. */
 final class ConfigReads {
     private final AdminCalls calls;
@@ -40,7 +41,8 @@ final class ConfigReads {
 
     private Config config(ConfigResource resource) {
         return ReadFailedException.orThrow(
-                what(resource), () -> calls.configs().describeWithSynonyms(resource).get());
+                what(resource),
+                () -> calls.configs().describeWithSynonyms(resource).get());
     }
 
     private static String what(ConfigResource resource) {
@@ -74,7 +76,9 @@ final class ConfigReads {
             List<Gap> gaps = readBrokers(state.onlineBrokers(), brokers);
             if (brokers.isEmpty()) {
                 throw new ReadFailedException(
-                        "the configs of any broker", gaps.stream().map(Gap::describe).collect(Collectors.joining("; ")), null);
+                        "the configs of any broker",
+                        gaps.stream().map(Gap::describe).collect(Collectors.joining("; ")),
+                        null);
             }
             for (Broker broker : state.brokers().orElse(List.of())) {
                 if (brokers.putIfAbsent(broker.nodeId(), BrokerValues.unread(config)) == null) {
@@ -98,7 +102,9 @@ final class ConfigReads {
         }
         if (reachesTopics) {
             TopicEffects.unseen(state).ifPresent(gap -> notes.add("could not see " + gap.describe()));
-            state.topicConfigs().gaps().stream().findFirst().ifPresent(gap -> notes.add("could not see " + gap.describe()));
+            state.topicConfigs().gaps().stream()
+                    .findFirst()
+                    .ifPresent(gap -> notes.add("could not see " + gap.describe()));
         }
         return new SeenConfigs(resource, config, state, brokers, notes);
     }
@@ -110,7 +116,9 @@ final class ConfigReads {
         }
         try {
             var listing = calls.withoutRetries().groups().list();
-            return listing.errors().isEmpty() && listing.groups().stream().noneMatch(group -> group.groupId().equals(groupId));
+            return listing.errors().isEmpty()
+                    && listing.groups().stream()
+                            .noneMatch(group -> group.groupId().equals(groupId));
         } catch (KafkaException e) {
             return false; // only a note depends on it
         }
@@ -123,7 +131,8 @@ final class ConfigReads {
         Map<Integer, BrokerValues> brokers = new TreeMap<>();
         List<Gap> gaps = List.of();
         if (resource.equals(Resources.CLUSTER)) {
-            Set<Integer> asked = new TreeSet<>(observer(Set.of()).build().observe().onlineBrokers());
+            Set<Integer> asked =
+                    new TreeSet<>(observer(Set.of()).build().observe().onlineBrokers());
             before.brokers().forEach((nodeId, broker) -> {
                 if (!broker.isRead()) {
                     asked.remove(nodeId);
@@ -133,19 +142,26 @@ final class ConfigReads {
         } else if (Resources.isBrokers(resource)) {
             brokers.put(Integer.valueOf(resource.name()), BrokerValues.of(config));
         }
-        return new SeenConfigs(resource, config, before.state(), brokers, gaps.stream().map(Gap::describe).toList());
+        return new SeenConfigs(
+                resource,
+                config,
+                before.state(),
+                brokers,
+                gaps.stream().map(Gap::describe).toList());
     }
 
     private List<Gap> readBrokers(Set<Integer> nodeIds, Map<Integer, BrokerValues> into) {
         return calls.configs()
                 .describeBrokersWithSynonyms(nodeIds)
-                .collect(nodeId -> "configs of broker " + nodeId, (nodeId, config) -> into.put(nodeId, BrokerValues.of(config)));
+                .collect(
+                        nodeId -> "configs of broker " + nodeId,
+                        (nodeId, config) -> into.put(nodeId, BrokerValues.of(config)));
     }
 
     private ClusterState state(ConfigResource resource, boolean reachesTopics) {
         if (reachesTopics) {
-            ClusterObserver.Builder all =
-                    observer(EnumSet.of(Section.TOPICS, Section.TOPIC_CONFIGS, Section.FEATURES, Section.REASSIGNMENTS));
+            ClusterObserver.Builder all = observer(
+                    EnumSet.of(Section.TOPICS, Section.TOPIC_CONFIGS, Section.FEATURES, Section.REASSIGNMENTS));
             return (assumeVisible ? all.assumeAllTopicsVisible() : all).build().observe();
         }
         if (Resources.isTopic(resource)) {
@@ -160,6 +176,8 @@ final class ConfigReads {
     }
 
     private ClusterObserver.Builder observer(Set<Section> sections) {
-        return ClusterObserver.builder(calls.admin()).callTimeout(calls.callTimeout()).sections(sections);
+        return ClusterObserver.builder(calls.admin())
+                .callTimeout(calls.callTimeout())
+                .sections(sections);
     }
 }

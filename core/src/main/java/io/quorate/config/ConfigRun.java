@@ -1,32 +1,32 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.config;
 
-import io.quorate.internal.admin.AdminCalls;
-import org.apache.kafka.clients.admin.AlterConfigOp;
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.stream.Collectors;
-import org.apache.kafka.clients.admin.ConfigEntry;
-import org.apache.kafka.common.config.ConfigResource;
 import io.quorate.cluster.ConfigValue;
-import java.time.Duration;
-import org.apache.kafka.common.KafkaException;
 import io.quorate.error.KafkaOperationException;
-import java.util.List;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import java.util.Map;
-import io.quorate.result.OperationResult;
-import java.util.Optional;
-import io.quorate.internal.poll.Poller;
+import io.quorate.error.OperationInterruptedException;
+import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.Recheck;
-import io.quorate.topic.Risk;
-import java.util.Set;
-import java.util.stream.Stream;
-import io.quorate.time.Time;
 import io.quorate.internal.admin.WriteMode;
 import io.quorate.internal.admin.WriteOutcome;
-import io.quorate.error.OperationInterruptedException;
+import io.quorate.internal.poll.Poller;
+import io.quorate.result.OperationResult;
+import io.quorate.time.Time;
+import io.quorate.topic.Risk;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.config.ConfigResource;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Applies a plan: checks that it still holds, writes, and reads back. */
 final class ConfigRun {
@@ -66,12 +66,14 @@ final class ConfigRun {
         if (!basis.writes().isEmpty()) {
             try {
                 AdminCalls.writeAndRecheck(
-                        () -> send(plan.resource(), basis.writes(), WriteMode.APPLY).ifPresent(error -> {
-                            throw error;
-                        }),
+                        () -> send(plan.resource(), basis.writes(), WriteMode.APPLY)
+                                .ifPresent(error -> {
+                                    throw error;
+                                }),
                         () -> recheck(fresh, accepted));
             } catch (KafkaException e) {
-                return new WriteOutcome(false, basis.redact(WriteOutcome.failed(what, e).describe()));
+                return new WriteOutcome(
+                        false, basis.redact(WriteOutcome.failed(what, e).describe()));
             }
             LOG.info("Changed {} on {}", basis.writes().keySet(), subject);
         }
@@ -102,9 +104,11 @@ final class ConfigRun {
         List<String> stale = new ArrayList<>(plan.basis().changedByOthers(seen));
         if (stale.isEmpty()) {
             // Consent is to what the plan showed. A topic that is new and not at risk makes no difference.
-            Set<String> shown = plan.effects().stream().flatMap(ConfigRun::hazards).collect(Collectors.toSet());
+            Set<String> shown =
+                    plan.effects().stream().flatMap(ConfigRun::hazards).collect(Collectors.toSet());
             Map<String, Set<Optional<String>>> outcomes = plan.effects().stream()
-                    .collect(Collectors.groupingBy(ConfigRun::place, Collectors.mapping(ConfigRun::outcome, Collectors.toSet())));
+                    .collect(Collectors.groupingBy(
+                            ConfigRun::place, Collectors.mapping(ConfigRun::outcome, Collectors.toSet())));
             stale.addAll(ConfigPlan.lines(fresh.effects().stream()
                     .filter(effect -> !hazards(effect).allMatch(shown::contains)
                             || endsOtherwise(effect, outcomes.getOrDefault(place(effect), Set.of())))
@@ -113,18 +117,19 @@ final class ConfigRun {
         if (!stale.isEmpty()) {
             return Optional.of("the plan is stale (" + String.join("; ", stale) + "); plan again");
         }
-        List<Risk> lacking = fresh.risks().stream().filter(risk -> !accepted.contains(risk)).toList();
+        List<Risk> lacking =
+                fresh.risks().stream().filter(risk -> !accepted.contains(risk)).toList();
         List<ConfigPlan.Effect> risky = fresh.effects().stream()
                 .filter(effect -> !Collections.disjoint(effect.risks().keySet(), lacking))
                 .toList();
         return lacking.isEmpty()
                 ? Optional.empty()
-                : Optional.of("there is no consent to " + lacking + "\n  " + String.join("\n  ", ConfigPlan.lines(risky)));
+                : Optional.of(
+                        "there is no consent to " + lacking + "\n  " + String.join("\n  ", ConfigPlan.lines(risky)));
     }
 
     private static Stream<String> hazards(ConfigPlan.Effect effect) {
-        return effect.risks().keySet().stream()
-                .map(risk -> place(effect) + " " + risk);
+        return effect.risks().keySet().stream().map(risk -> place(effect) + " " + risk);
     }
 
     /** A removal ends with another value if somebody has changed the default since. */
@@ -148,7 +153,8 @@ final class ConfigRun {
         writes.forEach((key, value) -> operations.add(new AlterConfigOp(
                 new ConfigEntry(key, value.orElse("")),
                 value.isPresent() ? AlterConfigOp.OpType.SET : AlterConfigOp.OpType.DELETE)));
-        return Optional.ofNullable(calls.configs().alter(Map.of(resource, operations), mode).get(resource));
+        return Optional.ofNullable(
+                calls.configs().alter(Map.of(resource, operations), mode).get(resource));
     }
 
     private OperationResult readBack(ConfigPlan plan, SeenConfigs before) {
@@ -157,7 +163,10 @@ final class ConfigRun {
         Poller.Result<List<String>> missing = Poller.every(Duration.ofMillis(100), time)
                 .timeout(SEEN_WITHIN)
                 .inARow(Resources.isBrokers(plan.resource()) || Resources.isLoggers(plan.resource()) ? 1 : 2)
-                .until("the configs of " + subject, () -> unconfirmed(plan.basis().change(), before), List::isEmpty);
+                .until(
+                        "the configs of " + subject,
+                        () -> unconfirmed(plan.basis().change(), before),
+                        List::isEmpty);
         boolean wrote = !plan.basis().writes().isEmpty();
         if (!missing.last().isEmpty()) {
             return new WriteOutcome(
@@ -166,7 +175,8 @@ final class ConfigRun {
                             + ", but brokers did not report it within " + SEEN_WITHIN.toSeconds() + " s: "
                             + String.join("; ", missing.last()));
         }
-        List<String> lines = new ArrayList<>(List.of(wrote ? "Changed " + subject + ":" : "Nothing to change on " + subject + "."));
+        List<String> lines =
+                new ArrayList<>(List.of(wrote ? "Changed " + subject + ":" : "Nothing to change on " + subject + "."));
         lines.addAll(ConfigPlan.lines(plan.effects()));
         plan.notes().forEach(note -> lines.add("Note: " + note));
         return WriteOutcome.done(String.join("\n  ", lines));
@@ -194,7 +204,8 @@ final class ConfigRun {
             now.brokers().forEach((nodeId, broker) -> {
                 // A broker may store a default that it cannot apply, for example more than twice its threads.
                 Optional<ConfigValue> inUse = Values.of(broker.config().get(key));
-                boolean applies = wanted.isPresent() && inUse.filter(value -> value.source() == level).isPresent();
+                boolean applies = wanted.isPresent()
+                        && inUse.filter(value -> value.source() == level).isPresent();
                 if (!Values.mayBe(Optional.ofNullable(broker.bySource(key).get(level)), wanted)
                         || (applies && !Values.mayBe(inUse, wanted))) {
                     differences.add("broker " + nodeId + " has " + key + "=" + Values.text(inUse));

@@ -2,13 +2,14 @@
 package io.quorate.config;
 
 import java.util.Collections;
-import org.apache.kafka.common.config.ConfigResource;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import org.apache.kafka.common.config.ConfigResource;
+
 /** What to set on one resource and what to remove from it. Immutable: each method returns a new change. Its text shows no value. */
 public final class ConfigUpdate {
     private final ConfigResource resource;

@@ -1,22 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.config;
 
-import org.apache.kafka.clients.admin.Admin;
-import io.quorate.internal.admin.AdminCalls;
-import java.util.Arrays;
 import io.quorate.internal.ClientFeature;
-import io.quorate.internal.admin.ConfigCalls;
-import org.apache.kafka.common.config.ConfigResource;
-import java.time.Duration;
 import io.quorate.internal.Durations;
+import io.quorate.internal.admin.AdminCalls;
+import io.quorate.internal.admin.ConfigCalls;
+import io.quorate.internal.admin.ReadFailedException;
+import io.quorate.internal.admin.WriteMode;
+import io.quorate.result.OperationResult;
+import io.quorate.time.Time;
+import io.quorate.topic.Risk;
+import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
-import io.quorate.result.OperationResult;
-import io.quorate.internal.admin.ReadFailedException;
-import io.quorate.topic.Risk;
 import java.util.Set;
-import io.quorate.time.Time;
-import io.quorate.internal.admin.WriteMode;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.config.ConfigResource;
+
 /**
  * Reads and changes the configs of brokers, the cluster, topics, groups, loggers and client metrics.
  *
@@ -125,8 +126,9 @@ public final class Configs {
      */
     public List<String> listClientMetrics() {
         return ReadFailedException.orThrow(
-                "the subscriptions to client metrics",
-                () -> calls.configs().metricsSubscriptions().get().stream().sorted().toList());
+                "the subscriptions to client metrics", () -> calls.configs().metricsSubscriptions().get().stream()
+                        .sorted()
+                        .toList());
     }
 
     /**

@@ -1,17 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.config;
 
+import io.quorate.cluster.ConfigValue;
+import io.quorate.cluster.Topic;
 import java.util.ArrayList;
 import java.util.Collections;
-import io.quorate.cluster.ConfigValue;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import io.quorate.cluster.Topic;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.apache.kafka.common.Uuid;
+
 /** What a plan was made from, and what it writes. */
 final class PlanBasis {
     private final ConfigUpdate change;
@@ -28,7 +29,9 @@ final class PlanBasis {
         change.edits().forEach((key, wanted) -> {
             before.put(key, seen.own(key));
             // Brokers do not tell a logger's own level from one that it inherits.
-            if (!Values.is(seen.own(key), wanted) || Resources.isLoggers(change.resource()) || (wanted.isPresent() && Values.isStorePath(key))) {
+            if (!Values.is(seen.own(key), wanted)
+                    || Resources.isLoggers(change.resource())
+                    || (wanted.isPresent() && Values.isStorePath(key))) {
                 writes.put(key, wanted);
             }
             if (ConfigKeys.isSensitive(seen, key)) {
@@ -107,14 +110,16 @@ final class PlanBasis {
     ConfigUpdate undo() {
         Map<String, Optional<String>> back = new TreeMap<>();
         writes.keySet()
-                .forEach(key -> back.put(key, before.getOrDefault(key, Optional.empty()).map(ConfigValue::value)));
+                .forEach(key ->
+                        back.put(key, before.getOrDefault(key, Optional.empty()).map(ConfigValue::value)));
         irreversible().forEach(back::remove);
         return new ConfigUpdate(change.resource(), back, back.keySet(), true);
     }
 
     List<String> objectionsToUndo(SeenConfigs now) {
         List<String> objections = new ArrayList<>(otherResource(now).stream().toList());
-        irreversible().forEach(key -> objections.add("the earlier value of " + key + " is sensitive, so it is unknown"));
+        irreversible()
+                .forEach(key -> objections.add("the earlier value of " + key + " is sensitive, so it is unknown"));
         undo().edits().forEach((key, earlier) -> {
             Optional<ConfigValue> own = now.own(key);
             Optional<String> written = now.expected(key, writes.getOrDefault(key, Optional.empty()));

@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.config;
 
-import org.apache.kafka.clients.admin.ConfigEntry;
-import org.apache.kafka.common.config.ConfigResource;
 import io.quorate.cluster.ConfigValue;
 import java.util.Locale;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.common.config.ConfigResource;
+
 /** What differs between the types of resources. Types and sources are compared by name, because old clients have no GROUP. */
 final class Resources {
     static final ConfigResource CLUSTER = new ConfigResource(ConfigResource.Type.BROKER, "");
@@ -54,14 +55,17 @@ final class Resources {
 
     /** Whether a value from this source is set on the resource itself. */
     static boolean owns(ConfigResource resource, ConfigEntry.ConfigSource source) {
-        String own = resource.equals(CLUSTER) ? "DEFAULT_BROKER" : resource.type().name();
+        String own =
+                resource.equals(CLUSTER) ? "DEFAULT_BROKER" : resource.type().name();
         return source.name().equals("DYNAMIC_" + own + "_CONFIG");
     }
 
     /** The source of a value that is set on the resource. */
     static ConfigValue.Source level(ConfigResource resource) {
         if (isBrokers(resource)) {
-            return resource.isDefault() ? ConfigValue.Source.DYNAMIC_CLUSTER_DEFAULT : ConfigValue.Source.DYNAMIC_BROKER;
+            return resource.isDefault()
+                    ? ConfigValue.Source.DYNAMIC_CLUSTER_DEFAULT
+                    : ConfigValue.Source.DYNAMIC_BROKER;
         }
         return isTopic(resource) ? ConfigValue.Source.DYNAMIC_TOPIC : ConfigValue.Source.OTHER;
     }

@@ -2,13 +2,14 @@
 package io.quorate.config;
 
 import io.quorate.cluster.ClusterState;
-import org.apache.kafka.clients.admin.Config;
-import org.apache.kafka.common.config.ConfigResource;
 import io.quorate.cluster.ConfigValue;
+import io.quorate.cluster.Topic;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import io.quorate.cluster.Topic;
+import org.apache.kafka.clients.admin.Config;
+import org.apache.kafka.common.config.ConfigResource;
+
 /**
  * What was read for a plan.
  *

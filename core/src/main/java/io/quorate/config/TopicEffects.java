@@ -2,31 +2,36 @@
 package io.quorate.config;
 
 import io.quorate.cluster.ClusterState;
-import java.util.Collection;
-import java.util.stream.Collectors;
-import io.quorate.topic.ConfigRisk;
 import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.ConfigValue;
-import java.util.function.Function;
 import io.quorate.cluster.Gap;
-import java.util.HashMap;
+import io.quorate.cluster.Partition;
+import io.quorate.cluster.Topic;
 import io.quorate.internal.InheritedConfigs;
+import io.quorate.topic.ConfigRisk;
+import java.util.Collection;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import io.quorate.cluster.Partition;
 import java.util.Set;
-import io.quorate.cluster.Topic;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+
 /** What a change does to topics, judged by the rules of declarations. Each replica follows the defaults of its own broker. */
 final class TopicEffects {
     /** Stands for the topics that were not seen, in the state in which a change does most harm. */
     private static final Topic UNSEEN = Topic.builder("unseen")
-            .partition(Partition.builder(0).replicas(List.of(0)).isr(List.of()).leader(Partition.NO_LEADER).build())
+            .partition(Partition.builder(0)
+                    .replicas(List.of(0))
+                    .isr(List.of())
+                    .leader(Partition.NO_LEADER)
+                    .build())
             .build();
 
     private final Set<ConfigPlan.Effect> effects = new LinkedHashSet<>();
@@ -71,8 +76,9 @@ final class TopicEffects {
                     .forEach(defaults -> keys.forEach(key -> all.inherit(subject, topic, own, defaults, key)));
         }
         if (unseen(state).isPresent()) {
-            brokers.values().forEach(defaults -> keys.forEach(
-                    key -> all.inherit("topics that could not be seen", UNSEEN, Optional.empty(), defaults, key)));
+            brokers.values()
+                    .forEach(defaults -> keys.forEach(key ->
+                            all.inherit("topics that could not be seen", UNSEEN, Optional.empty(), defaults, key)));
         }
         return all.effects;
     }
@@ -95,24 +101,30 @@ final class TopicEffects {
         }
         // Where the overrides are unknown, so is every other config.
         UnaryOperator<Map<String, ConfigValue>> effective = inherited -> own.map(values -> merged(inherited, values))
-                .orElseGet(() -> inherited.containsKey(key) ? Map.of(key, Objects.requireNonNull(inherited.get(key))) : Map.of());
+                .orElseGet(() -> inherited.containsKey(key)
+                        ? Map.of(key, Objects.requireNonNull(inherited.get(key)))
+                        : Map.of());
         add(subject, topic, key, effective.apply(defaults.before()), effective.apply(defaults.after()));
     }
 
     static Collection<ConfigPlan.Effect> ofTopicChange(SeenConfigs seen, PlanBasis basis) {
         Topic topic = seen.topic().orElseThrow();
         Map<String, ConfigValue> described = new HashMap<>();
-        seen.config().entries().forEach(entry -> Values.of(entry).ifPresent(value -> described.put(entry.name(), value)));
+        seen.config().entries().forEach(entry -> Values.of(entry)
+                .ifPresent(value -> described.put(entry.name(), value)));
         Map<String, ConfigValue> own = overrides(described);
 
         TopicEffects all = new TopicEffects();
-        List<Map<String, ConfigValue>> alternatives = hosts(topic, seen.brokers().keySet()).stream()
+        List<Map<String, ConfigValue>> alternatives = hosts(
+                        topic, seen.brokers().keySet())
+                .stream()
                 .map(nodeId -> Optional.ofNullable(seen.brokers().get(nodeId))
                         .map(BrokerValues::inherited)
                         .orElse(Map.of()))
                 .distinct()
                 .toList();
-        for (Map<String, ConfigValue> inherited : alternatives.isEmpty() ? List.of(Map.<String, ConfigValue>of()) : alternatives) {
+        for (Map<String, ConfigValue> inherited :
+                alternatives.isEmpty() ? List.of(Map.<String, ConfigValue>of()) : alternatives) {
             Map<String, ConfigValue> defaults = merged(inherited, Map.of());
             Map<String, ConfigValue> before = new HashMap<>(described);
             before.putAll(inherited);
@@ -139,7 +151,8 @@ final class TopicEffects {
 
     private static Map<String, ConfigValue> merged(Map<String, ConfigValue> inherited, Map<String, ConfigValue> own) {
         Map<String, ConfigValue> all = new HashMap<>(inherited);
-        InheritedConfigs.offUnlessSet().forEach(key -> all.put(key, new ConfigValue("false", ConfigValue.Source.DEFAULT)));
+        InheritedConfigs.offUnlessSet()
+                .forEach(key -> all.put(key, new ConfigValue("false", ConfigValue.Source.DEFAULT)));
         all.putAll(own);
         return all;
     }

@@ -1,17 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.config;
 
+import io.quorate.cluster.ConfigValue;
 import java.math.BigDecimal;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.common.config.ConfigResource;
-import io.quorate.cluster.ConfigValue;
-import java.util.Locale;
 import org.jspecify.annotations.Nullable;
-import java.util.Optional;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
+
 /** Reads and compares single values. */
 final class Values {
     private static final Pattern NUMBER = Pattern.compile("[+-]?\\d{1,30}(\\.\\d{0,30})?([eE][+-]?\\d{1,3})?");
@@ -50,9 +51,10 @@ final class Values {
 
     /** Whether a value that was read is certainly the wanted one. */
     static boolean is(Optional<ConfigValue> seen, Optional<String> wanted) {
-        return seen.isEmpty() || wanted.isEmpty()
-                ? seen.isEmpty() && wanted.isEmpty()
-                : !seen.get().isHidden() && same(seen.get().value(), wanted.get());
+        if (seen.isEmpty() || wanted.isEmpty()) {
+            return seen.isEmpty() && wanted.isEmpty();
+        }
+        return !seen.get().isHidden() && same(seen.get().value(), wanted.get());
     }
 
     /** The same, or it cannot be compared: it is sensitive, or a config provider resolves it. */
@@ -64,7 +66,7 @@ final class Values {
     }
 
     /** Brokers report values parsed: without spaces around list elements, numbers and booleans in Java's form. */
-    static boolean same(String one, String other) {
+    private static boolean same(String one, String other) {
         return normalised(one).equals(normalised(other));
     }
 

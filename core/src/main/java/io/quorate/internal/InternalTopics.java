@@ -10,7 +10,8 @@ public final class InternalTopics {
     private static final Set<String> COMPACTED = Set.of("__consumer_offsets", "__transaction_state");
 
     /** Kafka deletes their old records itself, or needs all of them. Brokers flag only the first as internal. */
-    private static final Set<String> UNLIMITED = Set.of("__share_group_state", "__remote_log_metadata", "__cluster_metadata");
+    private static final Set<String> UNLIMITED =
+            Set.of("__share_group_state", "__remote_log_metadata", "__cluster_metadata");
 
     private InternalTopics() {}
 
@@ -27,6 +28,7 @@ public final class InternalTopics {
                         : Map.of();
         return Optional.ofNullable(required.get(key))
                 .filter(needed -> !value.map(String::strip).equals(Optional.of(needed)))
-                .map(needed -> "it is one of Kafka's internal topics, and loses state unless it has " + key + "=" + needed);
+                .map(needed ->
+                        "it is one of Kafka's internal topics, and loses state unless it has " + key + "=" + needed);
     }
 }

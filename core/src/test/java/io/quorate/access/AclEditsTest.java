@@ -1,28 +1,30 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.access;
 
-import org.apache.kafka.common.acl.AclBinding;
-import io.quorate.cluster.ClusterFeatures;
-import java.util.List;
-import java.util.Map;
-import io.quorate.topic.Mode;
-import io.quorate.cluster.Observed;
-import io.quorate.topic.Risk;
-import java.util.Set;
-import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static io.quorate.access.Seen.allow;
 import static io.quorate.access.Seen.deny;
 import static org.apache.kafka.common.acl.AclOperation.ALTER;
 import static org.apache.kafka.common.acl.AclOperation.READ;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.cluster.ClusterFeatures;
+import io.quorate.cluster.Observed;
+import io.quorate.topic.Mode;
+import io.quorate.topic.Risk;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.apache.kafka.common.acl.AclBinding;
+import org.junit.jupiter.api.Test;
 
 class AclEditsTest {
     private static final Observed<ClusterFeatures> FEATURES = Observed.present(new ClusterFeatures(Map.of()));
     private static final AclBinding READS = allow("User:shop", READ, "shop.*");
     private static final AclBinding DENIAL = deny("User:shop", READ, "shop.audit");
 
-    private static AccessChanges plan(AccessState state, List<AclBinding> add, List<AclBinding> remove, AccessConsent... consents) {
+    private static AccessChanges plan(
+            AccessState state, List<AclBinding> add, List<AclBinding> remove, AccessConsent... consents) {
         return state.compareAcls(add, remove, FEATURES).plan(Mode.RECONCILE, Set.of(consents), Caller.of("User:ops"));
     }
 
@@ -32,20 +34,26 @@ class AclEditsTest {
 
         assertThat(plan(empty, List.of(READS), List.of()).steps()).hasSize(1);
         assertThat(plan(empty, List.of(READS, DENIAL), List.of()).steps()).isEmpty();
-        assertThat(plan(empty, List.of(READS, DENIAL), List.of(), new AccessConsent("User:shop", Risk.AVAILABILITY)).steps()).hasSize(2);
+        assertThat(plan(empty, List.of(READS, DENIAL), List.of(), new AccessConsent("User:shop", Risk.AVAILABILITY))
+                        .steps())
+                .hasSize(2);
     }
 
     @Test
     void theFirstAclOfAResourceThatMayBeOpenNeedsConsent() {
         AccessState open = Seen.state(List.of(), List.of(), AccessState.WithoutAcls.PERHAPS_ALLOWED);
 
-        assertThat(plan(open, List.of(READS), List.of()).describe()).contains("first ACL", "no consent to AVAILABILITY");
+        assertThat(plan(open, List.of(READS), List.of()).describe())
+                .contains("first ACL", "no consent to AVAILABILITY");
     }
 
     @Test
     void onlyADenialOfTheWholeRightIsAViolation() {
-        assertThat(plan(Seen.acls(List.of(DENIAL)), List.of(READS), List.of()).leftOut()).isEmpty();
-        assertThat(plan(Seen.acls(List.of(deny("User:*", READ, "*"))), List.of(READS), List.of()).describe()).contains("has no effect");
+        assertThat(plan(Seen.acls(List.of(DENIAL)), List.of(READS), List.of()).leftOut())
+                .isEmpty();
+        assertThat(plan(Seen.acls(List.of(deny("User:*", READ, "*"))), List.of(READS), List.of())
+                        .describe())
+                .contains("has no effect");
     }
 
     @Test
@@ -55,16 +63,28 @@ class AclEditsTest {
 
         assertThat(plan(state, List.of(), List.of()).steps()).isEmpty();
         assertThat(plan(state, List.of(), List.of(READS)).steps()).isEmpty();
-        assertThat(plan(state, List.of(), List.of(READS, control), new AccessConsent("User:shop", Risk.UNKNOWN_OWNER), new AccessConsent("User:ops", Risk.UNKNOWN_OWNER)).steps())
+        assertThat(plan(
+                                state,
+                                List.of(),
+                                List.of(READS, control),
+                                new AccessConsent("User:shop", Risk.UNKNOWN_OWNER),
+                                new AccessConsent("User:ops", Risk.UNKNOWN_OWNER))
+                        .steps())
                 .containsExactly(new AccessStep.RemoveAcl(READS));
     }
 
     @Test
     void aclsThatCouldNeverMatchAreRefusedTogether() {
-        List<AclBinding> wrong = List.of(allow("shop", READ, "a"), allow("User:User:shop", READ, "a"), Seen.from("localhost", READS), allow("User:shop", READ, "*.orders"));
+        List<AclBinding> wrong = List.of(
+                allow("shop", READ, "a"),
+                allow("User:User:shop", READ, "a"),
+                Seen.from("localhost", READS),
+                allow("User:shop", READ, "*.orders"));
 
         assertThatThrownBy(() -> plan(Seen.acls(List.of()), wrong, List.of()))
                 .hasMessageContainingAll("found 'shop'", "found 'User:User:shop'", "127.0.0.1", "matches no topic");
-        assertThat(plan(Seen.acls(List.of()), List.of(Seen.from("10.0.0.0/8", READS)), List.of()).steps()).isEmpty();
+        assertThat(plan(Seen.acls(List.of()), List.of(Seen.from("10.0.0.0/8", READS)), List.of())
+                        .steps())
+                .isEmpty();
     }
 }

@@ -1,26 +1,26 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.config;
 
-import org.apache.kafka.clients.admin.Config;
-import org.apache.kafka.clients.admin.ConfigEntry;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import io.quorate.topic.Risk;
-import java.util.Set;
-import org.junit.jupiter.api.Test;
-import io.quorate.cluster.TopicVisibility;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static io.quorate.config.Scene.entry;
 import static org.apache.kafka.clients.admin.ConfigEntry.ConfigSource.DYNAMIC_BROKER_CONFIG;
 import static org.apache.kafka.clients.admin.ConfigEntry.ConfigSource.DYNAMIC_BROKER_LOGGER_CONFIG;
 import static org.apache.kafka.clients.admin.ConfigEntry.ConfigSource.DYNAMIC_DEFAULT_BROKER_CONFIG;
 import static org.apache.kafka.clients.admin.ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG;
 import static org.apache.kafka.clients.admin.ConfigEntry.ConfigSource.STATIC_BROKER_CONFIG;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.cluster.TopicVisibility;
+import io.quorate.topic.Risk;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.apache.kafka.clients.admin.Config;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.errors.TimeoutException;
+import org.junit.jupiter.api.Test;
 
 class ConfigPlannerTest {
     private static final ConfigUpdate CLUSTER = ConfigUpdate.of(Configs.cluster());
@@ -31,7 +31,10 @@ class ConfigPlannerTest {
     private final Scene scene = new Scene().withBroker(1);
 
     private static List<String> atRisk(ConfigPlan plan) {
-        return plan.effects().stream().filter(effect -> !effect.risks().isEmpty()).map(ConfigPlan.Effect::subject).toList();
+        return plan.effects().stream()
+                .filter(effect -> !effect.risks().isEmpty())
+                .map(ConfigPlan.Effect::subject)
+                .toList();
     }
 
     @Test
@@ -45,7 +48,9 @@ class ConfigPlannerTest {
         ConfigPlan plan = scene.plan(ONE_DAY);
 
         assertThat(atRisk(plan)).containsExactly("topic both");
-        assertThat(plan.describe()).contains("broker 2: log.retention.ms 3600000 (STATIC_BROKER) -> 86400000").doesNotContain("topic own");
+        assertThat(plan.describe())
+                .contains("broker 2: log.retention.ms 3600000 (STATIC_BROKER) -> 86400000")
+                .doesNotContain("topic own");
         assertThat(plan.toJson()).contains("\"DATA_LOSS\"", "\"value\": \"604800000\"", "\"clusterId\": \"here\"");
         assertThat(scene.plan(FOREVER).risks()).isEmpty();
     }
@@ -57,15 +62,20 @@ class ConfigPlannerTest {
         scene.visibility = TopicVisibility.partial(Set.of("secret"));
 
         assertThat(atRisk(scene.plan(ONE_DAY)))
-                .containsExactly("topic denied (its configs could not be read)", "topic down", "topics that could not be seen");
+                .containsExactly(
+                        "topic denied (its configs could not be read)", "topic down", "topics that could not be seen");
         assertThat(scene.plan(FOREVER).risks()).isEmpty();
     }
 
     @Test
     void aShadowedDefaultIsRefusedUnlessThatIsAccepted() {
-        scene.withBroker(2, entry("log.retention.ms", "5", DYNAMIC_BROKER_CONFIG)).withTopic("second", Map.of(), 2);
+        scene.withBroker(2, entry("log.retention.ms", "5", DYNAMIC_BROKER_CONFIG))
+                .withTopic("second", Map.of(), 2);
 
-        assertThat(scene.plan(ONE_DAY).refusals()).singleElement().asString().contains("broker 2 has log.retention.ms=5");
+        assertThat(scene.plan(ONE_DAY).refusals())
+                .singleElement()
+                .asString()
+                .contains("broker 2 has log.retention.ms=5");
         assertThat(scene.plan(ONE_DAY.keepBrokerOverrides()).refusals()).isEmpty();
         assertThat(scene.plan(ONE_DAY.keepBrokerOverrides()).describe()).doesNotContain("topic second");
         assertThat(scene.plan(CLUSTER.set("log.retention.ms", "5")).refusals()).isEmpty();
@@ -80,9 +90,15 @@ class ConfigPlannerTest {
 
         assertThat(plan.refusals()).hasSize(4);
         assertThat(plan + plan.toJson())
-                .contains("did you mean log.retention.ms?", "did you mean listener.name.outside.ssl.key.password?", "expected one of [outside]", "is static")
+                .contains(
+                        "did you mean log.retention.ms?",
+                        "did you mean listener.name.outside.ssl.key.password?",
+                        "expected one of [outside]",
+                        "is static")
                 .doesNotContain("hunter2");
-        assertThat(scene.plan(BROKER.setUnchecked("plugin.key", "hunter2")).describe()).startsWith("Will change").doesNotContain("hunter2");
+        assertThat(scene.plan(BROKER.setUnchecked("plugin.key", "hunter2")).describe())
+                .startsWith("Will change")
+                .doesNotContain("hunter2");
         assertThatThrownBy(() -> BROKER.set("password=hunter2", "")).hasMessageNotContaining("hunter2");
         assertThatThrownBy(() -> BROKER.set("a", "1").remove("a")).hasMessageContaining("twice");
         assertThatThrownBy(() -> Configs.broker(-1)).hasMessageContaining("broker id");
@@ -93,20 +109,26 @@ class ConfigPlannerTest {
     void aSecretIsNeverQuotedAndCannotBeRestored() {
         String key = "listener.name.outside.ssl.key.password";
         ConfigUpdate update = BROKER.set(key, "hunter2");
-        SeenConfigs seen = scene.withBroker(1, entry(key, null, DYNAMIC_BROKER_CONFIG)).seen(update.resource());
+        SeenConfigs seen =
+                scene.withBroker(1, entry(key, null, DYNAMIC_BROKER_CONFIG)).seen(update.resource());
 
-        ConfigPlan rejected = ConfigPlanner.plan(seen, update, writes -> Optional.of(new InvalidRequestException("bad hunter2")));
+        ConfigPlan rejected =
+                ConfigPlanner.plan(seen, update, writes -> Optional.of(new InvalidRequestException("bad hunter2")));
         ConfigPlan unvalidated = ConfigPlanner.plan(seen, update, writes -> Optional.of(new TimeoutException("late")));
 
         assertThat(rejected.refusals()).singleElement().asString().endsWith("bad [hidden]");
         assertThat(unvalidated.describe()).contains("not validated", "no way back", "consent to [AVAILABILITY]");
-        assertThat(unvalidated.basis().objectionsToUndo(seen)).singleElement().asString().contains("sensitive");
+        assertThat(unvalidated.basis().objectionsToUndo(seen))
+                .singleElement()
+                .asString()
+                .contains("sensitive");
     }
 
     @Test
     void anEqualValueIsNotWrittenExceptForThePathOfAStore() {
         String path = "listener.name.outside.ssl.keystore.location";
-        scene.withBroker(1, entry(path, "/key", DYNAMIC_BROKER_CONFIG), entry("max.connections", "50", DYNAMIC_BROKER_CONFIG));
+        scene.withBroker(
+                1, entry(path, "/key", DYNAMIC_BROKER_CONFIG), entry("max.connections", "50", DYNAMIC_BROKER_CONFIG));
 
         ConfigPlan plan = scene.plan(BROKER.set(path, "/key").set("max.connections", " 50"));
 
@@ -120,22 +142,36 @@ class ConfigPlannerTest {
     @Test
     void eligibleLeaderReplicasAndInternalTopicsAreProtected() {
         scene.elr = 1;
-        scene.withTopic("__share_group_state", Map.of(), 1, 2).withTopic("__consumer_offsets", Map.of("cleanup.policy", "compact"), 1);
+        scene.withTopic("__share_group_state", Map.of(), 1, 2)
+                .withTopic("__consumer_offsets", Map.of("cleanup.policy", "compact"), 1);
 
-        assertThat(scene.plan(CLUSTER.set("min.insync.replicas", "2")).refusals().toString()).contains("eligible leader replicas");
-        assertThat(scene.plan(CLUSTER.set("log.retention.bytes", "9")).refusals().toString()).contains("__share_group_state inherits");
+        assertThat(scene.plan(CLUSTER.set("min.insync.replicas", "2"))
+                        .refusals()
+                        .toString())
+                .contains("eligible leader replicas");
+        assertThat(scene.plan(CLUSTER.set("log.retention.bytes", "9"))
+                        .refusals()
+                        .toString())
+                .contains("__share_group_state inherits");
         scene.described = new Config(List.of(entry("cleanup.policy", "compact", DYNAMIC_TOPIC_CONFIG)));
-        assertThat(scene.plan(ConfigUpdate.of(Configs.topic("__consumer_offsets")).remove("cleanup.policy")).refusals().toString()).contains("internal topics");
+        assertThat(scene.plan(ConfigUpdate.of(Configs.topic("__consumer_offsets"))
+                                .remove("cleanup.policy"))
+                        .refusals()
+                        .toString())
+                .contains("internal topics");
     }
 
     @Test
     void aRemovalFromATopicIsJudgedByTheDefaultsOfItsBrokers() {
-        scene.withTopic("orders", Map.of(), 1).described = new Config(List.of(entry("retention.ms", "999999999", DYNAMIC_TOPIC_CONFIG)));
+        scene.withTopic("orders", Map.of(), 1).described =
+                new Config(List.of(entry("retention.ms", "999999999", DYNAMIC_TOPIC_CONFIG)));
         ConfigUpdate removal = ConfigUpdate.of(Configs.topic("orders")).remove("retention.ms");
         ConfigPlan plan = scene.plan(removal);
 
         assertThat(plan.describe()).contains("-> 604800000 (DEFAULT); DATA_LOSS");
-        assertThat(scene.withBroker(1, entry("log.retention.hours", "1", STATIC_BROKER_CONFIG)).objection(plan, Risk.DATA_LOSS)).contains("stale");
+        assertThat(scene.withBroker(1, entry("log.retention.hours", "1", STATIC_BROKER_CONFIG))
+                        .objection(plan, Risk.DATA_LOSS))
+                .contains("stale");
         scene.brokers.clear();
         assertThat(scene.plan(removal).describe()).contains("-> none or unknown; DATA_LOSS");
     }
@@ -145,8 +181,11 @@ class ConfigPlannerTest {
         ConfigPlan plan = scene.withTopic("orders", Map.of(), 1).plan(ONE_DAY);
 
         assertThat(scene.objection(plan)).contains("no consent to [DATA_LOSS]");
-        assertThat(scene.withTopic("harmless", Map.of("cleanup.policy", "compact"), 1).objection(plan, Risk.DATA_LOSS)).isEmpty();
-        assertThat(scene.withTopic("new", Map.of(), 1).objection(plan, Risk.DATA_LOSS)).contains("stale", "topic new");
+        assertThat(scene.withTopic("harmless", Map.of("cleanup.policy", "compact"), 1)
+                        .objection(plan, Risk.DATA_LOSS))
+                .isEmpty();
+        assertThat(scene.withTopic("new", Map.of(), 1).objection(plan, Risk.DATA_LOSS))
+                .contains("stale", "topic new");
         scene.described = new Config(List.of(entry("log.retention.ms", "7", DYNAMIC_DEFAULT_BROKER_CONFIG)));
         assertThat(scene.objection(plan, Risk.DATA_LOSS)).contains("stale", "is 7");
         scene.clusterId = "there";
@@ -158,8 +197,12 @@ class ConfigPlannerTest {
         ConfigEntry written = entry("log.retention.ms", "86400000", DYNAMIC_DEFAULT_BROKER_CONFIG);
         scene.withBroker(2, written).described = new Config(List.of(written));
 
-        assertThat(ConfigRun.differences(ONE_DAY, scene.seen(Configs.cluster()))).singleElement().asString().startsWith("broker 1");
-        assertThat(ConfigRun.differences(ONE_DAY, scene.withBroker(1, written).seen(Configs.cluster()))).isEmpty();
+        assertThat(ConfigRun.differences(ONE_DAY, scene.seen(Configs.cluster())))
+                .singleElement()
+                .asString()
+                .startsWith("broker 1");
+        assertThat(ConfigRun.differences(ONE_DAY, scene.withBroker(1, written).seen(Configs.cluster())))
+                .isEmpty();
     }
 
     @Test
@@ -169,14 +212,20 @@ class ConfigPlannerTest {
         scene.described = new Config(List.of(entry("root", "TRACE", DYNAMIC_BROKER_LOGGER_CONFIG)));
 
         assertThat(plan.basis().undo().edits()).containsExactly(Map.entry("root", Optional.of("INFO")));
-        assertThat(plan.basis().objectionsToUndo(scene.seen(plan.resource()))).singleElement().asString().contains("TRACE");
+        assertThat(plan.basis().objectionsToUndo(scene.seen(plan.resource())))
+                .singleElement()
+                .asString()
+                .contains("TRACE");
     }
 
     @Test
     void aDescriptionShowsNoSensitiveValueEvenIfABrokerSendsOne() {
-        ConfigDescription description = new ConfigDescription(Configs.broker(1), Scene.broker(entry("ssl.key.password", "hunter2", STATIC_BROKER_CONFIG)));
+        ConfigDescription description = new ConfigDescription(
+                Configs.broker(1), Scene.broker(entry("ssl.key.password", "hunter2", STATIC_BROKER_CONFIG)));
 
-        assertThat(description + description.toJson()).contains("log.retention.ms is not set", "\"sensitive\": true").doesNotContain("hunter2");
+        assertThat(description + description.toJson())
+                .contains("log.retention.ms is not set", "\"sensitive\": true")
+                .doesNotContain("hunter2");
         assertThat(description.value("ssl.key.password")).isEmpty();
     }
 }

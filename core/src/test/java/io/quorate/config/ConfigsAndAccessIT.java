@@ -1,68 +1,60 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.config;
 
+import static io.quorate.config.RawClients.await;
+import static io.quorate.config.RawClients.commandConfig;
+import static io.quorate.config.RawClients.createTopic;
+import static io.quorate.config.RawClients.logsIn;
+import static org.apache.kafka.clients.admin.ScramMechanism.SCRAM_SHA_256;
+import static org.apache.kafka.clients.admin.ScramMechanism.SCRAM_SHA_512;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.Quorate;
 import io.quorate.access.AccessConsent;
-import org.apache.kafka.common.acl.AccessControlEntryFilter;
+import io.quorate.access.AccessGrant;
+import io.quorate.access.AccessRole;
+import io.quorate.access.Caller;
 import io.quorate.access.apply.AccessOperations;
+import io.quorate.cluster.ConfigSet;
+import io.quorate.result.OperationResult;
+import io.quorate.testkit.cluster.TestCluster;
+import io.quorate.testkit.distribution.KafkaDistribution;
+import io.quorate.testkit.security.Security;
+import io.quorate.topic.Risk;
+import java.io.File;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.ScramCredentialInfo;
+import org.apache.kafka.clients.admin.ScramMechanism;
+import org.apache.kafka.common.acl.AccessControlEntryFilter;
 import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
-import org.apache.kafka.clients.admin.Admin;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
-import io.quorate.access.Caller;
-import java.util.stream.Collectors;
-import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.common.config.ConfigResource;
-import io.quorate.cluster.ConfigSet;
-import java.time.Duration;
-import java.util.concurrent.ExecutionException;
-import java.io.File;
-import java.nio.file.Files;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
-import org.apache.kafka.clients.admin.NewTopic;
-import java.util.Objects;
-import io.quorate.result.OperationResult;
-import java.util.Optional;
-import java.nio.file.Path;
-import java.util.regex.Pattern;
 import org.apache.kafka.common.resource.PatternType;
-import io.quorate.internal.poll.Poller;
-import java.util.Properties;
-import io.quorate.Quorate;
 import org.apache.kafka.common.resource.ResourcePatternFilter;
 import org.apache.kafka.common.resource.ResourceType;
-import io.quorate.topic.Risk;
-import org.apache.kafka.clients.admin.ScramCredentialInfo;
-import org.apache.kafka.clients.admin.ScramMechanism;
-import io.quorate.testkit.security.Security;
-import java.util.function.Supplier;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import io.quorate.testkit.cluster.TestCluster;
 import org.junit.jupiter.api.TestInstance;
-import io.quorate.time.Time;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Timeout;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.apache.kafka.clients.admin.ScramMechanism.SCRAM_SHA_256;
-import static org.apache.kafka.clients.admin.ScramMechanism.SCRAM_SHA_512;
-
-import io.quorate.access.AccessGrant;
-import io.quorate.access.AccessRole;
-import io.quorate.testkit.distribution.KafkaDistribution;
-import java.io.Writer;
-import java.util.concurrent.Callable;
-import org.apache.kafka.common.config.types.Password;
-import org.apache.kafka.common.errors.SaslAuthenticationException;
 
 /** Configs, passwords and ACLs on one secured broker, beside Kafka's ConfigCommand and AclCommand. */
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ConfigsAndAccessIT {
-    private static final Pattern CONFIG_LINE = Pattern.compile("(?m)^ +(\\S+?)=(.*) sensitive=(true|false) synonyms=\\{(\\w*)");
+    private static final Pattern CONFIG_LINE =
+            Pattern.compile("(?m)^ +(\\S+?)=(.*) sensitive=(true|false) synonyms=\\{(\\w*)");
     private static final Pattern ACL_LINE = Pattern.compile("\\(principal=[^)]*\\)");
 
     private TestCluster cluster;
@@ -86,19 +78,18 @@ class ConfigsAndAccessIT {
         quorate = Quorate.using(cluster.admin());
         configs = quorate.configs();
 
-        Properties client = new Properties();
-        cluster.clientConfig().forEach((key, value) -> client.setProperty(key, value instanceof Password secret ? secret.value() : value.toString()));
-        Path file = cluster.directory().resolve("command.properties");
-        try (Writer writer = Files.newBufferedWriter(file)) {
-            client.store(writer, null);
-        }
+        Path file = commandConfig(cluster);
         // The release of kafka-tools on the class path, which has no ConfigCommand yet.
         String jars = KafkaDistribution.of("4.3.1").jars().stream()
                 .map(Path::toString)
                 .collect(Collectors.joining(File.pathSeparator));
         configCommand = new KafkaTool("kafka.admin.ConfigCommand", jars, cluster.bootstrapServers(), file);
         cluster.closeFirst(configCommand);
-        aclCommand = new KafkaTool("org.apache.kafka.tools.AclCommand", System.getProperty("java.class.path"), cluster.bootstrapServers(), file);
+        aclCommand = new KafkaTool(
+                "org.apache.kafka.tools.AclCommand",
+                System.getProperty("java.class.path"),
+                cluster.bootstrapServers(),
+                file);
         cluster.closeFirst(aclCommand);
     }
 
@@ -109,14 +100,19 @@ class ConfigsAndAccessIT {
 
     @Test
     void describesEveryValueAsTheScriptDoes() throws Exception {
-        createTopic("described", Map.of("segment.ms", "700000"));
+        createTopic(cluster, "described", Map.of("segment.ms", "700000"));
 
         assertSame(Configs.topic("described"), "--topic described");
         assertSame(Configs.broker(broker), "--broker " + broker);
-        assertThat(configs.observe(Configs.topic("described")).overrides().entries()).extracting(ConfigEntry::name).containsExactly("segment.ms");
+        assertThat(configs.observe(Configs.topic("described")).overrides().entries())
+                .extracting(ConfigEntry::name)
+                .containsExactly("segment.ms");
         assertThat(configs.observe(Configs.broker(broker)).describe())
-                .contains("log.segment.bytes=50000000 (STATIC_BROKER_CONFIG), overrides log.segment.bytes=1073741824", "ssl.key.password=[hidden]");
-        assertThatThrownBy(() -> configs.observe(Configs.broker(77))).hasMessageContaining("broker 77 is down or does not exist");
+                .contains(
+                        "log.segment.bytes=50000000 (STATIC_BROKER_CONFIG), overrides log.segment.bytes=1073741824",
+                        "ssl.key.password=[hidden]");
+        assertThatThrownBy(() -> configs.observe(Configs.broker(77)))
+                .hasMessageContaining("broker 77 is down or does not exist");
 
         ConfigSet shown = quorate.topicOperations().configs("described");
         assertThat(shown.value("retention.ms")).contains("172800000");
@@ -125,18 +121,23 @@ class ConfigsAndAccessIT {
 
     @Test
     void changesEachTypeOfResourceAsTheScriptDoes() throws Exception {
-        createTopic("altered", Map.of());
+        createTopic(cluster, "altered", Map.of());
 
         alterBothWays(Configs.topic("altered"), "--topic altered", "segment.ms", "700000", "800000");
         alterBothWays(Configs.broker(broker), "--broker " + broker, "log.cleaner.backoff.ms", "20000", "30000");
-        alterBothWays(Configs.broker(broker), "--broker " + broker, "leader.replication.throttled.rate", "20000", "30000");
+        alterBothWays(
+                Configs.broker(broker), "--broker " + broker, "leader.replication.throttled.rate", "20000", "30000");
         alterBothWays(Configs.cluster(), "--broker-defaults", "log.cleaner.backoff.ms", "20000", "30000");
         alterBothWays(Configs.group("billing"), "--group billing", "consumer.session.timeout.ms", "50000", "55000");
         alterBothWays(Configs.clientMetrics("apps"), "--client-metrics apps", "interval.ms", "20000", "30000");
 
-        apply(ConfigUpdate.of(Configs.clientMetrics("listed")).set("metrics", "org.apache.kafka.producer., org.apache.kafka.consumer."));
+        apply(ConfigUpdate.of(Configs.clientMetrics("listed"))
+                .set("metrics", "org.apache.kafka.producer., org.apache.kafka.consumer."));
         assertThat(configs.listClientMetrics()).contains("listed");
-        assertThat(configs.plan(ConfigUpdate.of(Configs.group("nobody")).set("consumer.session.timeout.ms", "50000")).notes().toString()).contains("does not exist");
+        assertThat(configs.plan(ConfigUpdate.of(Configs.group("nobody")).set("consumer.session.timeout.ms", "50000"))
+                        .notes()
+                        .toString())
+                .contains("does not exist");
     }
 
     private void alterBothWays(ConfigResource resource, String entity, String key, String first, String second) {
@@ -150,15 +151,17 @@ class ConfigsAndAccessIT {
 
     @Test
     void aShorterRetentionNamesItsTopicsNeedsConsentAndCanBeUndone() throws Exception {
-        createTopic("inherits", Map.of());
-        createTopic("own", Map.of("retention.ms", "1000000"));
+        createTopic(cluster, "inherits", Map.of());
+        createTopic(cluster, "own", Map.of("retention.ms", "1000000"));
         ConfigUpdate shorter = ConfigUpdate.of(Configs.cluster()).set("log.retention.ms", "3600000");
         ConfigPlan stale = configs.plan(shorter);
-        createTopic("latecomer", Map.of());
+        createTopic(cluster, "latecomer", Map.of());
         assertThat(configs.apply(stale, Risk.DATA_LOSS).describe()).contains("stale", "latecomer");
 
         ConfigPlan plan = configs.plan(shorter);
-        assertThat(plan.describe()).contains("topic inherits", "172800000 (STATIC_BROKER) -> 3600000").doesNotContain("topic own");
+        assertThat(plan.describe())
+                .contains("topic inherits", "172800000 (STATIC_BROKER) -> 3600000")
+                .doesNotContain("topic own");
         assertThat(configs.apply(plan).describe()).contains("no consent to [DATA_LOSS]");
         configs.apply(plan, Risk.DATA_LOSS).throwIfFailed();
         assertThat(configCommand.run("--topic inherits --describe --all")).contains(" retention.ms=3600000 ");
@@ -172,15 +175,19 @@ class ConfigsAndAccessIT {
     @Test
     void refusesWhatTheScriptAcceptsWithoutEffect() {
         ConfigUpdate one = ConfigUpdate.of(Configs.broker(broker));
-        configCommand.run("--broker " + broker + " --alter --add-config num.io.treads=9,log.cleaner.io.max.bytes.per.second=2000000");
+        configCommand.run("--broker " + broker
+                + " --alter --add-config num.io.treads=9,log.cleaner.io.max.bytes.per.second=2000000");
         await(() -> configs.observe(one.resource()).describe().contains("num.io.treads=[hidden]"));
 
         assertThat(refusal(one.set("num.io.treads", "9"))).contains("did you mean num.io.threads?");
         assertThat(refusal(one.set("log.retention.hours", "9"))).contains("is static: use log.retention.ms");
         assertThat(refusal(one.set("num.io.threads", "100"))).contains("brokers would reject");
         assertThat(refusal(one.set("min.insync.replicas", "2"))).contains("brokers would reject");
-        assertThat(refusal(ConfigUpdate.of(Configs.cluster()).set("log.cleaner.io.max.bytes.per.second", "10000000"))).contains("log.cleaner.io.max.bytes.per.second=2000000 of its own");
-        apply(ConfigUpdate.of(Configs.cluster()).set("log.cleaner.io.max.bytes.per.second", "10000000").keepBrokerOverrides());
+        assertThat(refusal(ConfigUpdate.of(Configs.cluster()).set("log.cleaner.io.max.bytes.per.second", "10000000")))
+                .contains("log.cleaner.io.max.bytes.per.second=2000000 of its own");
+        apply(ConfigUpdate.of(Configs.cluster())
+                .set("log.cleaner.io.max.bytes.per.second", "10000000")
+                .keepBrokerOverrides());
         apply(one.remove("num.io.treads").remove("log.cleaner.io.max.bytes.per.second"));
     }
 
@@ -210,7 +217,8 @@ class ConfigsAndAccessIT {
         ConfigUpdate one = ConfigUpdate.of(Configs.broker(broker));
         ConfigUpdate reload = one.set(prefix + "location", Objects.requireNonNull(file.get("ssl.keystore.location")));
         apply(reload);
-        assertThat(configs.apply(configs.plan(reload)).throwIfFailed().describe()).startsWith("Changed");
+        assertThat(configs.apply(configs.plan(reload)).throwIfFailed().describe())
+                .startsWith("Changed");
         assertThat(refusal(one.set("ssl.keystore.location", "/none"))).contains("listener prefix");
 
         String secret = Objects.requireNonNull(file.get("ssl.keystore.password"));
@@ -224,42 +232,60 @@ class ConfigsAndAccessIT {
     void setsAndDeletesPasswordsThatRealLoginsProve() {
         AccessOperations unnamed = quorate.access();
         AccessOperations access = unnamed.as(Caller.of("User:quorate")).brokersLogInAs("quorate");
-        ScramMechanism used = ScramMechanism.fromMechanismName(String.valueOf(cluster.clientConfig().get("sasl.mechanism")));
+        ScramMechanism used = ScramMechanism.fromMechanismName(
+                String.valueOf(cluster.clientConfig().get("sasl.mechanism")));
 
         unnamed.setPassword("alice", used, "first").throwIfFailed();
-        await(() -> logsIn("alice", "first"));
+        await(() -> logsIn(cluster, "alice", "first"));
         configCommand.run("--user bob --alter --add-config " + used.mechanismName() + "=[password=other]");
         await(() -> access.listUsers().containsKey("bob"));
         assertThat(access.listUsers().get("alice")).isEqualTo(access.listUsers().get("bob"));
 
         assertThat(unnamed.setPassword("alice", used, "second").describe()).contains("brokersLogInAs");
         access.setPassword("alice", used, "second").throwIfFailed();
-        await(() -> logsIn("alice", "second") && !logsIn("alice", "first"));
+        await(() -> logsIn(cluster, "alice", "second") && !logsIn(cluster, "alice", "first"));
 
-        assertThat(access.deletePassword("quorate", used, Risk.AVAILABILITY).isSuccess()).isFalse();
+        assertThat(access.deletePassword("quorate", used, Risk.AVAILABILITY).isSuccess())
+                .isFalse();
         assertThat(access.deletePassword("alicx", used).describe()).contains("did you mean alice?");
         ScramMechanism other = used == SCRAM_SHA_256 ? SCRAM_SHA_512 : SCRAM_SHA_256;
-        access.setPassword("alice", new ScramCredentialInfo(other, 8192), "third").throwIfFailed();
-        assertThat(access.deletePassword("alice", used).throwIfFailed().describe()).contains("can still log in");
-        await(() -> !logsIn("alice", "second"));
-        assertThat(configCommand.run("--user alice --describe")).contains(other.mechanismName() + "=iterations=8192").doesNotContain(used.mechanismName());
+        access.setPassword("alice", new ScramCredentialInfo(other, 8192), "third")
+                .throwIfFailed();
+        assertThat(access.deletePassword("alice", used).throwIfFailed().describe())
+                .contains("can still log in");
+        await(() -> !logsIn(cluster, "alice", "second"));
+        assertThat(configCommand.run("--user alice --describe"))
+                .contains(other.mechanismName() + "=iterations=8192")
+                .doesNotContain(used.mechanismName());
     }
 
     @Test
     void addsListsAndRemovesAclsAsTheScriptDoes() {
         AccessOperations access = quorate.access().as(Caller.superUser());
-        aclCommand.run("--add --allow-principal User:script --operation Read --topic shop. --resource-pattern-type prefixed");
-        access.apply(access.planAdd(AccessGrant.toUser("java").role(AccessRole.READ_TOPICS, "shop.orders").build().acls())).throwIfFailed();
+        aclCommand.run(
+                "--add --allow-principal User:script --operation Read --topic shop. --resource-pattern-type prefixed");
+        access.apply(access.planAdd(AccessGrant.toUser("java")
+                        .role(AccessRole.READ_TOPICS, "shop.orders")
+                        .build()
+                        .acls()))
+                .throwIfFailed();
 
-        AclBindingFilter applying = new AclBindingFilter(new ResourcePatternFilter(ResourceType.TOPIC, "shop.orders", PatternType.MATCH), AccessControlEntryFilter.ANY);
+        AclBindingFilter applying = new AclBindingFilter(
+                new ResourcePatternFilter(ResourceType.TOPIC, "shop.orders", PatternType.MATCH),
+                AccessControlEntryFilter.ANY);
         String list = "--list --topic shop.orders --resource-pattern-type match";
         await(() -> access.listAcls(applying).size() == 2);
         assertThat(ACL_LINE.matcher(aclCommand.run(list)).results().map(match -> match.group()))
-                .containsExactlyInAnyOrderElementsOf(access.listAcls(applying).stream().map(acl -> acl.entry().toString()).toList());
+                .containsExactlyInAnyOrderElementsOf(access.listAcls(applying).stream()
+                        .map(acl -> acl.entry().toString())
+                        .toList());
 
-        assertThat(access.apply(access.planRemove(of("User:script"))).describe()).contains("no consent to UNKNOWN_OWNER");
-        assertThat(access.apply(access.planRemove(of("User:scirpt"))).isSuccess()).isFalse();
-        access.apply(access.planRemove(of("User:script"), new AccessConsent("User:script", Risk.UNKNOWN_OWNER))).throwIfFailed();
+        assertThat(access.apply(access.planRemove(of("User:script"))).describe())
+                .contains("no consent to UNKNOWN_OWNER");
+        assertThat(access.apply(access.planRemove(of("User:scirpt"))).isSuccess())
+                .isFalse();
+        access.apply(access.planRemove(of("User:script"), new AccessConsent("User:script", Risk.UNKNOWN_OWNER)))
+                .throwIfFailed();
         assertThat(aclCommand.run(list)).contains("User:java").doesNotContain("User:script");
         aclCommand.run("--remove --force --allow-principal User:java --operation Read --topic shop.orders");
         await(() -> access.listAcls(applying).isEmpty());
@@ -267,44 +293,48 @@ class ConfigsAndAccessIT {
 
     @Test
     void aRestrictedPrincipalLearnsWhatItLacksAndCannotLockItselfOut() throws Exception {
-        createTopic("hidden", Map.of());
+        createTopic(cluster, "hidden", Map.of());
         try (Admin admin = Admin.create(cluster.principal("ops"))) {
             Quorate ops = Quorate.using(admin);
-            assertThatThrownBy(() -> ops.configs().observe(Configs.cluster())).hasMessageContaining("Missing ACL: DESCRIBE_CONFIGS on the cluster");
-            assertThat(ops.access().setPassword("eve", SCRAM_SHA_512, "secret").describe()).contains("Missing ACL: DESCRIBE on the cluster");
+            assertThatThrownBy(() -> ops.configs().observe(Configs.cluster()))
+                    .hasMessageContaining("Missing ACL: DESCRIBE_CONFIGS on the cluster");
+            assertThat(ops.access().setPassword("eve", SCRAM_SHA_512, "secret").describe())
+                    .contains("Missing ACL: DESCRIBE on the cluster");
 
-            quorate.access().apply(quorate.access().planAdd(AccessGrant.toUser("ops").role(AccessRole.OPERATE, "*").build().acls())).throwIfFailed();
-            ConfigPlan plan = ops.configs().plan(ConfigUpdate.of(Configs.cluster()).set("log.retention.ms", "1000"));
+            quorate.access()
+                    .apply(quorate.access()
+                            .planAdd(AccessGrant.toUser("ops")
+                                    .role(AccessRole.OPERATE, "*")
+                                    .build()
+                                    .acls()))
+                    .throwIfFailed();
+            ConfigPlan plan =
+                    ops.configs().plan(ConfigUpdate.of(Configs.cluster()).set("log.retention.ms", "1000"));
             assertThat(plan.describe()).contains("topics that could not be seen", "DATA_LOSS");
 
             AccessOperations access = ops.access().as(Caller.of("User:ops"));
-            OperationResult result = access.apply(access.planRemove(of("User:ops"), new AccessConsent("User:ops", Risk.UNKNOWN_OWNER)));
+            OperationResult result =
+                    access.apply(access.planRemove(of("User:ops"), new AccessConsent("User:ops", Risk.UNKNOWN_OWNER)));
             assertThat(result.describe()).contains("would take the control of the cluster");
             assertThat(access.listAcls(of("User:ops"))).hasSize(3);
         }
     }
 
     private static AclBindingFilter of(String principal) {
-        return new AclBindingFilter(ResourcePatternFilter.ANY, new AccessControlEntryFilter(principal, null, AclOperation.ANY, AclPermissionType.ANY));
-    }
-
-    private boolean logsIn(String user, String password) throws Exception {
-        Map<String, Object> client = new HashMap<>(cluster.clientConfig());
-        client.put("sasl.jaas.config", "org.apache.kafka.common.security.scram.ScramLoginModule required username=\"" + user + "\" password=\"" + password + "\";");
-        try (Admin admin = Admin.create(client)) {
-            return admin.describeCluster().clusterId().get() != null;
-        } catch (ExecutionException e) {
-            assertThat(e).hasCauseInstanceOf(SaslAuthenticationException.class);
-            return false;
-        }
+        return new AclBindingFilter(
+                ResourcePatternFilter.ANY,
+                new AccessControlEntryFilter(principal, null, AclOperation.ANY, AclPermissionType.ANY));
     }
 
     private void assertSame(ConfigResource resource, String entity) {
-        List<String> printed = CONFIG_LINE.matcher(configCommand.run(entity + " --describe --all")).results()
+        List<String> printed = CONFIG_LINE
+                .matcher(configCommand.run(entity + " --describe --all"))
+                .results()
                 .map(line -> line.group(1) + "=" + line.group(2) + " " + line.group(3) + " " + line.group(4))
                 .toList();
         assertThat(configs.observe(resource).entries().stream()
-                        .map(entry -> entry.name() + "=" + entry.value() + " " + entry.isSensitive() + " " + (entry.synonyms().isEmpty() ? "" : entry.source())))
+                        .map(entry -> entry.name() + "=" + entry.value() + " " + entry.isSensitive() + " "
+                                + (entry.synonyms().isEmpty() ? "" : entry.source())))
                 .hasSizeGreaterThan(20)
                 .containsExactlyInAnyOrderElementsOf(printed);
     }
@@ -317,21 +347,5 @@ class ConfigsAndAccessIT {
         OperationResult result = configs.apply(configs.plan(change), Risk.values());
         assertThat(result.isSuccess()).as(result.describe()).isFalse();
         return result.describe();
-    }
-
-    private void createTopic(String name, Map<String, String> values) throws Exception {
-        cluster.admin().createTopics(List.of(new NewTopic(name, 1, (short) 1).configs(values))).all().get();
-        await(() -> cluster.admin().listTopics().names().get().contains(name));
-    }
-
-    private static void await(Callable<Boolean> condition) {
-        Supplier<Boolean> poll = () -> {
-            try {
-                return condition.call();
-            } catch (Exception e) {
-                throw new AssertionError(e);
-            }
-        };
-        assertThat(Poller.every(Duration.ofMillis(100), Time.system()).timeout(Duration.ofMinutes(1)).until("the broker", poll, met -> met).isMet()).isTrue();
     }
 }

@@ -1,17 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.config;
 
-import java.io.File;
-import java.io.IOException;
-import java.nio.file.Path;
-import java.io.PrintStream;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.BufferedReader;
+import java.io.File;
+import java.io.IOException;
 import java.io.InputStreamReader;
+import java.io.PrintStream;
 import java.io.UncheckedIOException;
 import java.lang.reflect.Method;
 import java.net.URISyntaxException;
+import java.nio.file.Path;
 
 /** One of Kafka's tools in a child JVM, which runs many commands: a JVM for each would cost seconds. */
 final class KafkaTool implements AutoCloseable {
@@ -24,7 +24,11 @@ final class KafkaTool implements AutoCloseable {
 
     KafkaTool(String mainClass, String classPath, String bootstrapServers, Path commandConfig)
             throws IOException, URISyntaxException {
-        Path self = Path.of(KafkaTool.class.getProtectionDomain().getCodeSource().getLocation().toURI());
+        Path self = Path.of(KafkaTool.class
+                .getProtectionDomain()
+                .getCodeSource()
+                .getLocation()
+                .toURI());
         process = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-XX:TieredStopAtLevel=1",

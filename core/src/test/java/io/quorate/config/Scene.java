@@ -1,30 +1,30 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.config;
 
-import java.util.ArrayList;
+import io.quorate.availability.ElrImpact;
 import io.quorate.cluster.ClusterFeatures;
 import io.quorate.cluster.ClusterState;
-import org.apache.kafka.clients.admin.Config;
-import org.apache.kafka.clients.admin.ConfigEntry;
-import org.apache.kafka.common.config.ConfigResource;
 import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.ConfigValue;
-import io.quorate.availability.ElrImpact;
-import java.util.HashMap;
-import java.time.Instant;
-import java.util.List;
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
-import java.util.Objects;
 import io.quorate.cluster.Observed;
-import java.util.Optional;
 import io.quorate.cluster.Partition;
-import io.quorate.topic.Risk;
-import java.util.Set;
 import io.quorate.cluster.Topic;
 import io.quorate.cluster.TopicVisibility;
+import io.quorate.topic.Risk;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import org.apache.kafka.clients.admin.Config;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.ConfigEntry.ConfigSource;
+import org.apache.kafka.common.config.ConfigResource;
+import org.jspecify.annotations.Nullable;
 
 /** A cluster as a plan would have read it. */
 final class Scene {
@@ -38,7 +38,15 @@ final class Scene {
 
     static ConfigEntry entry(String key, @Nullable String value, ConfigSource source) {
         boolean secret = key.contains("password");
-        return new ConfigEntry(key, value, source, secret, key.endsWith(".hours"), List.of(), secret ? ConfigEntry.ConfigType.PASSWORD : ConfigEntry.ConfigType.STRING, null);
+        return new ConfigEntry(
+                key,
+                value,
+                source,
+                secret,
+                key.endsWith(".hours"),
+                List.of(),
+                secret ? ConfigEntry.ConfigType.PASSWORD : ConfigEntry.ConfigType.STRING,
+                null);
     }
 
     /** A broker with a week of retention, and these entries instead of its defaults. */
@@ -63,9 +71,15 @@ final class Scene {
     }
 
     Scene withTopic(String name, Map<String, String> overrides, Integer... replicas) {
-        topics.put(name, Topic.builder(name)
-                .partition(Partition.builder(0).replicas(List.of(replicas)).isr(List.of(replicas[0])).leader(replicas[0]).build())
-                .build());
+        topics.put(
+                name,
+                Topic.builder(name)
+                        .partition(Partition.builder(0)
+                                .replicas(List.of(replicas))
+                                .isr(List.of(replicas[0]))
+                                .leader(replicas[0])
+                                .build())
+                        .build());
         Map<String, ConfigValue> values = new HashMap<>();
         overrides.forEach((key, value) -> values.put(key, new ConfigValue(value, ConfigValue.Source.DYNAMIC_TOPIC)));
         topicConfigs.put(name, new ConfigSet(values));
@@ -80,7 +94,8 @@ final class Scene {
                 .topicVisibility(visibility)
                 .build();
         Config config = Resources.isBrokers(resource) && !resource.isDefault()
-                ? Objects.requireNonNull(brokers.get(Integer.valueOf(resource.name()))).config()
+                ? Objects.requireNonNull(brokers.get(Integer.valueOf(resource.name())))
+                        .config()
                 : described;
         return new SeenConfigs(resource, config, state, new TreeMap<>(brokers), List.of());
     }
@@ -91,6 +106,7 @@ final class Scene {
 
     /** Why the plan would not be applied to the scene as it is now; empty text if it would. */
     String objection(ConfigPlan plan, Risk... accepted) {
-        return ConfigRun.objection(plan, plan(plan.basis().change()), seen(plan.resource()), Set.of(accepted)).orElse("");
+        return ConfigRun.objection(plan, plan(plan.basis().change()), seen(plan.resource()), Set.of(accepted))
+                .orElse("");
     }
 }

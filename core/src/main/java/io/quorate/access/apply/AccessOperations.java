@@ -5,34 +5,35 @@ import io.quorate.access.AccessChanges;
 import io.quorate.access.AccessConsent;
 import io.quorate.access.AccessDrift;
 import io.quorate.access.AccessState;
-import org.apache.kafka.common.acl.AclBinding;
-import org.apache.kafka.common.acl.AclBindingFilter;
 import io.quorate.access.AclText;
-import org.apache.kafka.clients.admin.Admin;
-import io.quorate.internal.admin.AdminCalls;
-import java.util.Arrays;
 import io.quorate.access.Caller;
 import io.quorate.cluster.ClusterFeatures;
+import io.quorate.cluster.Observed;
+import io.quorate.internal.Durations;
+import io.quorate.internal.admin.AdminCalls;
+import io.quorate.internal.admin.ReadFailedException;
 import io.quorate.observe.ClusterObserver;
+import io.quorate.observe.Section;
+import io.quorate.result.OperationResult;
+import io.quorate.time.Time;
+import io.quorate.topic.Mode;
+import io.quorate.topic.Risk;
+import java.time.Duration;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
-import java.time.Duration;
-import io.quorate.internal.Durations;
 import java.util.EnumSet;
 import java.util.List;
-import io.quorate.topic.Mode;
 import java.util.Objects;
-import io.quorate.cluster.Observed;
-import io.quorate.result.OperationResult;
 import java.util.Optional;
-import io.quorate.internal.admin.ReadFailedException;
-import io.quorate.topic.Risk;
-import org.apache.kafka.clients.admin.ScramCredentialInfo;
-import org.apache.kafka.clients.admin.ScramMechanism;
-import io.quorate.observe.Section;
 import java.util.Set;
 import java.util.SortedMap;
-import io.quorate.time.Time;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ScramCredentialInfo;
+import org.apache.kafka.clients.admin.ScramMechanism;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclBindingFilter;
+
 /**
  * Single changes of ACLs and SCRAM passwords. To keep access as declared, use {@link AccessReconciler}.
  *
@@ -71,7 +72,10 @@ public final class AccessOperations {
      */
     public static AccessOperations using(Admin admin, Duration callTimeout, Time time) {
         return new AccessOperations(
-                new AdminCalls(admin, Durations.positive("callTimeout", callTimeout)), time, Caller.unknown(), Set.of());
+                new AdminCalls(admin, Durations.positive("callTimeout", callTimeout)),
+                time,
+                Caller.unknown(),
+                Set.of());
     }
 
     /**
@@ -146,24 +150,31 @@ public final class AccessOperations {
      */
     public AccessChanges planRemove(AclBindingFilter filter, AccessConsent... consents) {
         AccessState state = reconciler().observe();
-        List<AclBinding> matching = state.access().acls().orElse(List.of()).stream().filter(filter::matches).toList();
+        List<AclBinding> matching = state.access().acls().orElse(List.of()).stream()
+                .filter(filter::matches)
+                .toList();
         if (matching.isEmpty() && state.access().acls().isComplete()) {
             String remedy = "check the filter";
-            AccessDrift none = new AccessDrift(AccessDrift.Kind.UNDECLARED_RIGHT, "ACLs", "none matches " + filter, remedy, List.of());
+            AccessDrift none = new AccessDrift(
+                    AccessDrift.Kind.UNDECLARED_RIGHT, "ACLs", "none matches " + filter, remedy, List.of());
             return new AccessChanges(state.clusterId(), List.of(), List.of(new AccessChanges.LeftOut(none, remedy)));
         }
         return plan(state, List.of(), matching, consents);
     }
 
     private AccessChanges plan(
-            AccessState state, Collection<AclBinding> present, Collection<AclBinding> absent, AccessConsent... consents) {
+            AccessState state,
+            Collection<AclBinding> present,
+            Collection<AclBinding> absent,
+            AccessConsent... consents) {
         Observed<ClusterFeatures> features = ClusterObserver.builder(calls.admin())
                 .callTimeout(calls.callTimeout())
                 .sections(EnumSet.of(Section.FEATURES))
                 .build()
                 .observe()
                 .features();
-        return state.compareAcls(present, absent, features).plan(Mode.RECONCILE, Set.copyOf(Arrays.asList(consents)), caller);
+        return state.compareAcls(present, absent, features)
+                .plan(Mode.RECONCILE, Set.copyOf(Arrays.asList(consents)), caller);
     }
 
     /**
@@ -217,7 +228,8 @@ public final class AccessOperations {
      * @throws IllegalArgumentException if the name, the credential or the password cannot be right
      */
     public OperationResult setPassword(String user, ScramCredentialInfo credential, String password, Risk... accepted) {
-        return passwords().set(user, credential.mechanism(), Optional.of(credential.iterations()), password, consents(accepted));
+        return passwords()
+                .set(user, credential.mechanism(), Optional.of(credential.iterations()), password, consents(accepted));
     }
 
     /**

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.access.apply;
 
-import io.quorate.internal.admin.WriteOutcome;
 import io.quorate.access.AccessChanges;
 import io.quorate.access.AccessConsent;
 import io.quorate.access.AccessPolicy;
@@ -18,6 +17,7 @@ import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.internal.Durations;
 import io.quorate.internal.admin.AdminCalls;
+import io.quorate.internal.admin.WriteOutcome;
 import io.quorate.internal.poll.Poller;
 import io.quorate.observe.ClusterObservationException;
 import io.quorate.observe.ClusterObserver;
@@ -212,10 +212,12 @@ public final class AccessReconciler {
         requireCluster(changes, now.clusterId());
         List<AccessStepResult> results =
                 new AccessRun(new AccessWrites(new AdminCalls(admin, callTimeout))::write, now, changes).apply(caller);
-        awaitSeen(results.stream()
-                .filter(AccessStepResult::isDone)
-                .map(AccessStepResult::step)
-                .toList(), ifUnseen);
+        awaitSeen(
+                results.stream()
+                        .filter(AccessStepResult::isDone)
+                        .map(AccessStepResult::step)
+                        .toList(),
+                ifUnseen);
         return results;
     }
 
@@ -245,7 +247,8 @@ public final class AccessReconciler {
         List<OperationResult> results = new ArrayList<>(apply(
                 changes,
                 unseen -> doubts.add(new WriteOutcome(
-                        false, "Not confirmed within " + SEEN_WITHIN.toSeconds() + " s: " + String.join("; ", unseen)))));
+                        false,
+                        "Not confirmed within " + SEEN_WITHIN.toSeconds() + " s: " + String.join("; ", unseen)))));
         results.addAll(doubts);
         return summary(changes, results);
     }

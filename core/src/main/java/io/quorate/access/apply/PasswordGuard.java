@@ -1,13 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.access.apply;
 
-import java.util.function.BooleanSupplier;
 import io.quorate.access.Caller;
-import java.util.List;
 import io.quorate.internal.NearestName;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
+
 /** Keeps a change of a SCRAM password from locking out the caller or the brokers. */
 record PasswordGuard(Caller caller, Set<String> brokerUsers) {
     /**
@@ -18,7 +19,8 @@ record PasswordGuard(Caller caller, Set<String> brokerUsers) {
      */
     Optional<String> againstReplacing(String user, Set<String> holders, BooleanSupplier brokersMayUse) {
         if (callerName().filter(user::equals).isPresent()) {
-            return Optional.of("it is the caller's own, so this client could open no new connection; consent to AVAILABILITY");
+            return Optional.of(
+                    "it is the caller's own, so this client could open no new connection; consent to AVAILABILITY");
         }
         if (brokerUsers.contains(user)) {
             return Optional.of("brokers log in with it, and could not reconnect to each other until their"
@@ -43,7 +45,8 @@ record PasswordGuard(Caller caller, Set<String> brokerUsers) {
         return users.contains(name.get())
                 ? Optional.empty()
                 : NearestName.of(name.get(), List.of(user))
-                        .map(meant -> "the caller " + name.get() + " is no SCRAM user, and may be a misspelling of " + meant);
+                        .map(meant ->
+                                "the caller " + name.get() + " is no SCRAM user, and may be a misspelling of " + meant);
     }
 
     /** A misspelt name protects nobody, so it counts as none. */
@@ -51,15 +54,18 @@ record PasswordGuard(Caller caller, Set<String> brokerUsers) {
         if ((!brokerUsers.isEmpty() && holders.containsAll(brokerUsers)) || !brokersMayUse.getAsBoolean()) {
             return Optional.empty();
         }
-        return Optional.of("brokers may log in to each other with it: they use this mechanism, or their configs could not be read"
-                + " (DESCRIBE_CONFIGS on the cluster); "
-                + (brokerUsers.isEmpty() ? "" : "not all of " + new TreeSet<>(brokerUsers) + " have such a password; ")
-                + "name their users with brokersLogInAs(...), or consent to AVAILABILITY");
+        return Optional.of(
+                "brokers may log in to each other with it: they use this mechanism, or their configs could not be read"
+                        + " (DESCRIBE_CONFIGS on the cluster); "
+                        + (brokerUsers.isEmpty()
+                                ? ""
+                                : "not all of " + new TreeSet<>(brokerUsers) + " have such a password; ")
+                        + "name their users with brokersLogInAs(...), or consent to AVAILABILITY");
     }
 
     private Optional<String> callerName() {
-        return caller.principal()
-                .filter(principal -> principal.contains(":"))
-                .map(principal -> principal.substring(principal.indexOf(':') + 1).strip());
+        return caller.principal().filter(principal -> principal.contains(":")).map(principal -> principal
+                .substring(principal.indexOf(':') + 1)
+                .strip());
     }
 }

@@ -1,35 +1,36 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.access.apply;
 
+import io.quorate.internal.NearestName;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.AdminErrors;
-import java.util.ArrayList;
-import java.util.stream.Collectors;
 import io.quorate.internal.admin.ConfigCalls;
-import org.apache.kafka.clients.admin.ConfigEntry;
+import io.quorate.internal.admin.Recheck;
+import io.quorate.internal.admin.WriteOutcome;
+import io.quorate.internal.poll.Poller;
+import io.quorate.result.OperationResult;
+import io.quorate.time.Time;
 import java.time.Duration;
-import org.apache.kafka.common.KafkaException;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.ScramCredentialInfo;
+import org.apache.kafka.clients.admin.ScramMechanism;
+import org.apache.kafka.clients.admin.UserScramCredentialDeletion;
+import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.Node;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import java.util.Map;
-import io.quorate.internal.NearestName;
-import io.quorate.result.OperationResult;
-import java.util.Optional;
-import io.quorate.internal.poll.Poller;
-import io.quorate.internal.admin.Recheck;
-import org.apache.kafka.clients.admin.ScramCredentialInfo;
-import org.apache.kafka.clients.admin.ScramMechanism;
-import java.util.Set;
-import java.util.SortedMap;
-import java.util.stream.Stream;
-import java.util.function.Supplier;
-import io.quorate.time.Time;
-import java.util.TreeMap;
-import org.apache.kafka.clients.admin.UserScramCredentialDeletion;
-import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
-import io.quorate.internal.admin.WriteOutcome;
+
 /** Sets and deletes SCRAM credentials. */
 final class Passwords {
     /** The limits of Kafka's {@code ScramMechanism}; the lower one is the default of its tools. */
@@ -56,7 +57,8 @@ final class Passwords {
     }
 
     /** The iterations by user. */
-    private static Map<String, Integer> holders(Map<String, List<ScramCredentialInfo>> users, ScramMechanism mechanism) {
+    private static Map<String, Integer> holders(
+            Map<String, List<ScramCredentialInfo>> users, ScramMechanism mechanism) {
         Map<String, Integer> holders = new TreeMap<>();
         users.forEach((name, credentials) -> credentials.stream()
                 .filter(credential -> credential.mechanism() == mechanism)
@@ -64,9 +66,12 @@ final class Passwords {
         return holders;
     }
 
-    OperationResult set(String user, ScramMechanism mechanism, Optional<Integer> wanted, String password, boolean consent) {
+    OperationResult set(
+            String user, ScramMechanism mechanism, Optional<Integer> wanted, String password, boolean consent) {
         String subject = subject(user, mechanism);
-        require(!user.startsWith("User:") && user.equals(user.strip()), "a user name without 'User:' and outer spaces, found '" + user + "'");
+        require(
+                !user.startsWith("User:") && user.equals(user.strip()),
+                "a user name without 'User:' and outer spaces, found '" + user + "'");
         require(!password.isEmpty(), "a password, found an empty one");
         wanted.ifPresent(number -> require(
                 number >= MIN_ITERATIONS && number <= MAX_ITERATIONS,
@@ -85,7 +90,8 @@ final class Passwords {
             return WriteOutcome.refused("replace " + subject, objection.get());
         }
         int iterations = wanted.or(() -> before).orElse(MIN_ITERATIONS);
-        var upsertion = new UserScramCredentialUpsertion(user, new ScramCredentialInfo(mechanism, iterations), password);
+        var upsertion =
+                new UserScramCredentialUpsertion(user, new ScramCredentialInfo(mechanism, iterations), password);
         try {
             // No read tells whose password is stored, and the same write twice does no harm.
             AdminCalls.writeAndRecheck(() -> calls.access().alterScram(upsertion), () -> Recheck.NOT_APPLIED);
@@ -114,7 +120,9 @@ final class Passwords {
             return WriteOutcome.refused(
                     what,
                     "there is none"
-                            + NearestName.of(user, holders).map(meant -> "; did you mean " + meant + "?").orElse(""));
+                            + NearestName.of(user, holders)
+                                    .map(meant -> "; did you mean " + meant + "?")
+                                    .orElse(""));
         }
         Optional<String> objection = guard.againstDeleting(user, users.keySet())
                 .or(() -> consent ? Optional.empty() : guard.mayBeOfBrokers(holders, () -> brokersMayUse(mechanism)));
@@ -139,7 +147,8 @@ final class Passwords {
     private OperationResult confirm(String done, String user, ScramMechanism mechanism, Optional<Integer> iterations) {
         Supplier<String> doubt = () -> {
             try {
-                return iterations.equals(Optional.ofNullable(holders(users(), mechanism).get(user)))
+                return iterations.equals(
+                                Optional.ofNullable(holders(users(), mechanism).get(user)))
                         ? ""
                         : "they list the earlier state";
             } catch (KafkaException e) {
@@ -153,7 +162,9 @@ final class Passwords {
                 .last();
         return last.isEmpty()
                 ? WriteOutcome.done(done + ".")
-                : new WriteOutcome(false, done + ", but brokers did not confirm it within " + SEEN_WITHIN.toSeconds() + " s: " + last);
+                : new WriteOutcome(
+                        false,
+                        done + ", but brokers did not confirm it within " + SEEN_WITHIN.toSeconds() + " s: " + last);
     }
 
     /** True unless a broker says otherwise, and none that answers uses it. */

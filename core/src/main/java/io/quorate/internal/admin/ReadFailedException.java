@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.internal.admin;
 
-import org.apache.kafka.common.KafkaException;
 import io.quorate.error.KafkaOperationException;
-import org.jspecify.annotations.Nullable;
 import java.util.function.Supplier;
+import org.apache.kafka.common.KafkaException;
+import org.jspecify.annotations.Nullable;
+
 /** A read whose caller cannot continue without the value has failed. Callers know it as a {@link KafkaOperationException}. */
 public final class ReadFailedException extends KafkaOperationException {
     private static final long serialVersionUID = 1L;

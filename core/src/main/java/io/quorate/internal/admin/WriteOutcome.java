@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.internal.admin;
 
-import org.apache.kafka.common.KafkaException;
 import io.quorate.result.OperationResult;
+import org.apache.kafka.common.KafkaException;
+
 /** The result of an operation that has no details beyond its text. */
 public record WriteOutcome(boolean isSuccess, String describe) implements OperationResult {
     public static WriteOutcome done(String text) {

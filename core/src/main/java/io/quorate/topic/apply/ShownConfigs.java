@@ -1,17 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.topic.apply;
 
-import io.quorate.internal.admin.AdminCalls;
-import io.quorate.observe.ClusterObserver;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.ConfigValue;
+import io.quorate.internal.InheritedConfigs;
+import io.quorate.internal.admin.AdminCalls;
+import io.quorate.observe.ClusterObserver;
+import io.quorate.observe.Section;
 import java.util.EnumSet;
 import java.util.HashMap;
-import io.quorate.internal.InheritedConfigs;
 import java.util.Map;
-import io.quorate.observe.Section;
 import java.util.Set;
+
 /** Chooses the configs of a topic that a person wants to see: all that somebody has set anywhere, and those that decide about records. */
 final class ShownConfigs {
     /** Brokers call a retention that follows {@code log.retention.hours} a default, whatever its value. */
@@ -39,7 +40,9 @@ final class ShownConfigs {
 
     static ConfigSet of(ConfigSet all) {
         Map<String, ConfigValue> shown = new HashMap<>(all.values());
-        shown.entrySet().removeIf(entry -> entry.getValue().source() == ConfigValue.Source.DEFAULT && !ALWAYS.contains(entry.getKey()));
+        shown.entrySet()
+                .removeIf(entry ->
+                        entry.getValue().source() == ConfigValue.Source.DEFAULT && !ALWAYS.contains(entry.getKey()));
         return new ConfigSet(shown);
     }
 }

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.topic.yaml;
 
-import io.quorate.internal.AclHosts;
 import io.quorate.access.AccessGrant;
 import io.quorate.access.AccessPolicy;
 import io.quorate.access.AccessRole;
 import io.quorate.backup.QuotaBackup;
+import io.quorate.internal.AclHosts;
 import io.quorate.topic.Ownership;
 import java.util.Arrays;
 import java.util.HashSet;
