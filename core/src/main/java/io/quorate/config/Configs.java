@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.config;
 
+import io.quorate.error.KafkaOperationException;
 import io.quorate.internal.ClientFeature;
 import io.quorate.internal.Durations;
 import io.quorate.internal.admin.AdminCalls;

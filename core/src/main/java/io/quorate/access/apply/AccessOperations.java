@@ -9,6 +9,7 @@ import io.quorate.access.AclText;
 import io.quorate.access.Caller;
 import io.quorate.cluster.ClusterFeatures;
 import io.quorate.cluster.Observed;
+import io.quorate.error.KafkaOperationException;
 import io.quorate.internal.Durations;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.ReadFailedException;
