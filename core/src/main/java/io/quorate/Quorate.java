@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate;
 
+import io.quorate.access.apply.AccessOperations;
 import io.quorate.access.apply.AccessReconciler;
 import io.quorate.backup.ClusterBackup;
 import io.quorate.backup.execute.ClusterRestore;
 import io.quorate.backup.observe.ClusterExport;
 import io.quorate.cluster.ClusterState;
+import io.quorate.config.Configs;
 import io.quorate.election.Elections;
 import io.quorate.group.ConsumerGroups;
 import io.quorate.group.GroupChanges;
@@ -240,6 +242,17 @@ public final class Quorate implements AutoCloseable {
         return PolicyReconciler.of(topics(), AccessReconciler.using(admin, callTimeout, time));
     }
 
+    /** {@return single changes of ACLs and SCRAM passwords} */
+    public AccessOperations access() {
+        return AccessOperations.using(admin, callTimeout, time);
+    }
+
+    /** {@return what reads the configs of brokers, topics, groups and loggers, and changes them by a plan} */
+    public Configs configs() {
+        Configs configs = Configs.using(admin, callTimeout, time);
+        return assumeVisible ? configs.assumeAllTopicsVisible() : configs;
+    }
+
     /** {@return single operations on single topics: list, configs, partitions, offsets, delete} */
     public TopicOperations topicOperations() {
         return TopicOperations.using(admin, callTimeout);
@@ -252,15 +265,6 @@ public final class Quorate implements AutoCloseable {
                     + " settings. Use Quorate.connect(...) instead of Quorate.using(admin).");
         }
         return records;
-    }
-
-    /** Closes the clients that {@code connect} created, and ends running reads of records. Does nothing after {@link #using}. */
-    @Override
-    public void close() {
-        if (records != null) {
-            closed = true;
-            admin.close(callTimeout);
-        }
     }
 
     /** {@return what deletes the oldest records of partitions by a plan} */
@@ -320,6 +324,15 @@ public final class Quorate implements AutoCloseable {
     /** {@return the clock} */
     public Time time() {
         return time;
+    }
+
+    /** Closes the clients that {@code connect} created, and ends running reads of records. Does nothing after {@link #using}. */
+    @Override
+    public void close() {
+        if (records != null) {
+            closed = true;
+            admin.close(callTimeout);
+        }
     }
 
     /** Builds a {@link Quorate}. Not thread-safe. */

@@ -59,6 +59,7 @@ public final class Floors {
         "io.quorate.health.monitor",
         "io.quorate.health.probe",
         "io.quorate.records",
+        "io.quorate.config",
         "io.quorate..apply..",
         "io.quorate..execute..",
         "io.quorate..throttle..",

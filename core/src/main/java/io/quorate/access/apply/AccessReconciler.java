@@ -17,6 +17,7 @@ import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.internal.Durations;
 import io.quorate.internal.admin.AdminCalls;
+import io.quorate.internal.admin.WriteOutcome;
 import io.quorate.internal.poll.Poller;
 import io.quorate.observe.ClusterObservationException;
 import io.quorate.observe.ClusterObserver;
@@ -32,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.apache.kafka.clients.admin.Admin;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -197,21 +199,33 @@ public final class AccessReconciler {
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted; what was changed stays
      */
     public List<AccessStepResult> apply(AccessChanges changes) {
+        return apply(
+                changes,
+                unseen -> LOG.warn("Changed access, but brokers did not report it within {}: {}", SEEN_WITHIN, unseen));
+    }
+
+    private List<AccessStepResult> apply(AccessChanges changes, Consumer<List<String>> ifUnseen) {
         if (changes.steps().isEmpty()) {
             return List.of();
         }
         AccessState now = observe();
-        if (!now.clusterId().equals(changes.clusterId())) {
-            throw new IllegalArgumentException("Did not change access: the changes were planned for cluster "
-                    + changes.clusterId() + ", and this is cluster " + now.clusterId() + ". Check bootstrap.servers.");
-        }
+        requireCluster(changes, now.clusterId());
         List<AccessStepResult> results =
                 new AccessRun(new AccessWrites(new AdminCalls(admin, callTimeout))::write, now, changes).apply(caller);
-        awaitSeen(results.stream()
-                .filter(AccessStepResult::isDone)
-                .map(AccessStepResult::step)
-                .toList());
+        awaitSeen(
+                results.stream()
+                        .filter(AccessStepResult::isDone)
+                        .map(AccessStepResult::step)
+                        .toList(),
+                ifUnseen);
         return results;
+    }
+
+    private static void requireCluster(AccessChanges changes, String clusterId) {
+        if (!clusterId.equals(changes.clusterId())) {
+            throw new IllegalArgumentException("Did not change access: the changes were planned for cluster "
+                    + changes.clusterId() + ", and this is cluster " + clusterId + ". Check bootstrap.servers.");
+        }
     }
 
     /**
@@ -221,7 +235,26 @@ public final class AccessReconciler {
      * @return a success if every step was done and the plan left no violation out
      */
     public OperationResult applyPlan(AccessChanges changes) {
-        List<OperationResult> results = new ArrayList<>(apply(changes));
+        return summary(changes, apply(changes));
+    }
+
+    /** As {@link #applyPlan}, and no success unless brokers report every change. */
+    OperationResult applyAndConfirm(AccessChanges changes) {
+        if (changes.steps().isEmpty()) {
+            requireCluster(changes, cluster(EnumSet.noneOf(Section.class)).clusterId());
+        }
+        List<OperationResult> doubts = new ArrayList<>();
+        List<OperationResult> results = new ArrayList<>(apply(
+                changes,
+                unseen -> doubts.add(new WriteOutcome(
+                        false,
+                        "Not confirmed within " + SEEN_WITHIN.toSeconds() + " s: " + String.join("; ", unseen)))));
+        results.addAll(doubts);
+        return summary(changes, results);
+    }
+
+    private static OperationResult summary(AccessChanges changes, List<? extends OperationResult> ofSteps) {
+        List<OperationResult> results = new ArrayList<>(ofSteps);
         changes.leftOut()
                 .forEach(left -> results.add(OperationResult.ofFailures(List.of(new Gap(
                         left.drift().subject(),
@@ -231,7 +264,7 @@ public final class AccessReconciler {
     }
 
     /** Brokers hear of a change from the controller a moment later: who looks again must not see what was before. */
-    private void awaitSeen(List<AccessStep> done) {
+    private void awaitSeen(List<AccessStep> done, Consumer<List<String>> ifUnseen) {
         Poller.Result<List<String>> unseen = Poller.every(Duration.ofMillis(200), time)
                 .timeout(SEEN_WITHIN)
                 .until(
@@ -239,7 +272,7 @@ public final class AccessReconciler {
                         () -> new StepStates(SeenAccess.observe(admin, callTimeout)).unseen(done),
                         List::isEmpty);
         if (!unseen.isMet()) {
-            LOG.warn("Changed access, but brokers did not report it within {}: {}", SEEN_WITHIN, unseen.last());
+            ifUnseen.accept(unseen.last());
         }
     }
 

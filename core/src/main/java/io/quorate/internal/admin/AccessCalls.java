@@ -8,11 +8,13 @@ import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterClientQuotasOptions;
+import org.apache.kafka.clients.admin.AlterUserScramCredentialsOptions;
 import org.apache.kafka.clients.admin.CreateAclsOptions;
 import org.apache.kafka.clients.admin.DeleteAclsOptions;
 import org.apache.kafka.clients.admin.DescribeAclsOptions;
 import org.apache.kafka.clients.admin.DescribeClientQuotasOptions;
 import org.apache.kafka.clients.admin.DescribeUserScramCredentialsOptions;
+import org.apache.kafka.clients.admin.UserScramCredentialAlteration;
 import org.apache.kafka.clients.admin.UserScramCredentialsDescription;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.acl.AclBinding;
@@ -52,6 +54,14 @@ public final class AccessCalls {
                                 List.of(), new DescribeUserScramCredentialsOptions().timeoutMs(timeoutMs))
                         .all())
                 .needsOnCluster(AclOperation.DESCRIBE));
+    }
+
+    /** One at a time: a request may name a user only once. */
+    public void alterScram(UserScramCredentialAlteration change) {
+        calls.write(Call.single("AlterUserScramCredentials", timeoutMs -> admin.alterUserScramCredentials(
+                                List.of(change), new AlterUserScramCredentialsOptions().timeoutMs(timeoutMs))
+                        .all())
+                .needsOnCluster(AclOperation.ALTER));
     }
 
     /** An ACL that exists already is no failure. */

@@ -39,11 +39,12 @@ import org.apache.kafka.common.Uuid;
  * <p>Thread-safe. The caller owns {@code Admin} and closes it.
  */
 public final class TopicOperations {
+    private final AdminCalls calls;
     private final TopicLookup lookup;
     private final TopicEdits edits;
 
     private TopicOperations(Admin admin, Duration callTimeout) {
-        AdminCalls calls = new AdminCalls(admin, callTimeout);
+        this.calls = new AdminCalls(admin, callTimeout);
         this.lookup = new TopicLookup(calls);
         this.edits = new TopicEdits(calls);
     }
@@ -159,7 +160,7 @@ public final class TopicOperations {
     }
 
     /**
-     * Reads the configs of a topic that are set on it or decide about safety. Changes nothing.
+     * Reads the configs of a topic that are set on it or on its brokers, or decide about safety and retention. Changes nothing.
      *
      * @param topic its name
      * @return the configs with where each comes from
@@ -167,9 +168,10 @@ public final class TopicOperations {
      * @throws io.quorate.observe.ClusterObservationException if no broker answers
      */
     public ConfigSet configs(String topic) {
-        ClusterState state = lookup.observer(Set.of(topic), false).observe();
+        ClusterState state = ShownConfigs.observe(calls, topic);
         TopicLookup.complete(state.topicConfigs().gaps(), "read the configs of topic " + topic);
         return Optional.ofNullable(state.topicConfigs().orElse(Map.of()).get(topic))
+                .map(ShownConfigs::of)
                 .orElseThrow(() -> TopicLookup.absent("read the configs of", topic));
     }
 

@@ -2,6 +2,7 @@
 package io.quorate.topic.yaml;
 
 import io.quorate.access.AclText;
+import io.quorate.internal.AclHosts;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
