@@ -53,6 +53,8 @@
     <quorate.it.order>reversealphabetical</quorate.it.order>
     <!-- The JUnit tag expression that selects integration tests; the slow profile negates it. -->
     <quorate.it.tags>smoke</quorate.it.tags>
+    <!-- The highest JIT tier of unit tests. The optimizing compiler (4) pays off only in a module with long simulations. -->
+    <quorate.unit.jit>1</quorate.unit.jit>
     <quorate.boot.skip>true</quorate.boot.skip>
     <snakeyaml.engine.version>2.10</snakeyaml.engine.version>
     <j2html.version>1.6.0</j2html.version>
@@ -425,7 +427,7 @@
           <version>3.5.4</version>
           <configuration>
             <forkCount>2</forkCount>
-            <argLine>@{argLine} -XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>
+            <argLine>@{argLine} -XX:TieredStopAtLevel=${quorate.unit.jit} -XX:+UseSerialGC</argLine>
             <includes>
               <include>**/*Test.java</include>
               <include>**/*Properties.java</include>

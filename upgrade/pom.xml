@@ -13,6 +13,7 @@
   <description>Replacing binaries node by node</description>
 
   <properties>
+    <quorate.unit.jit>4</quorate.unit.jit>
     <quorate.module.name>io.quorate.upgrade</quorate.module.name>
     <quorate.module.phase>prepare-package</quorate.module.phase>
     <quorate.pure.packages>io.quorate.upgrade.plan:io.quorate.upgrade.version</quorate.pure.packages>
