@@ -71,6 +71,21 @@ class NamesInTextsTest {
         assertThat(unknown).as("names in texts that nobody finds").isEmpty();
     }
 
+    @Test
+    void textsNameOnlyScriptsThatNoCallReplaces() throws Exception {
+        Pattern script = Pattern.compile("kafka-[a-z-]+\\.sh");
+        Set<String> named = new TreeSet<>();
+        for (ClassFile type : KnownNames.read().ours()) {
+            for (String text : type.literals()) {
+                script.matcher(text).results().forEach(found -> named.add(found.group()));
+            }
+        }
+
+        // Two run on a node. No call upgrades kraft.version alone, or replaces the directory of a voter.
+        assertThat(named)
+                .isSubsetOf("kafka-storage.sh", "kafka-server-start.sh", "kafka-features.sh", "kafka-metadata-quorum.sh");
+    }
+
     private static boolean isSentence(String text) {
         return THREE_WORDS.matcher(text).find()
                 && !MARKUP_OR_LINES.matcher(text).find();

@@ -168,8 +168,8 @@ public final class PartitionAssignment {
             if (partitions[index] != expected) {
                 problems.add(topics[topicOf[index]] + "-" + expected + " is missing, and "
                         + topics[topicOf[index]] + "-" + partitions[index]
-                        + " is there. To plan from it, a file must name every partition of its topics: take it with"
-                        + " kafka-reassign-partitions --generate.");
+                        + " is there. To plan from it, a file must name every partition of its topics: write it with"
+                        + " ReassignmentJson.writeAssignment.");
             }
         }
         problems.throwIfAny();
