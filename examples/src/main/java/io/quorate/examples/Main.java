@@ -11,6 +11,7 @@ import io.quorate.examples.offline.OfflinePlan;
 import io.quorate.examples.offline.SampleTraffic;
 import io.quorate.examples.onetothree.OneToThree;
 import io.quorate.examples.rollingupgrade.RollingUpgrade;
+import io.quorate.examples.runbooks.Runbooks;
 import io.quorate.examples.scaleout.ScaleOut;
 import io.quorate.examples.topics.ExportTopics;
 import io.quorate.examples.topics.ValidateTopics;
@@ -42,6 +43,7 @@ import picocli.CommandLine.ParameterException;
             ValidateTopics.class,
             AuditClient.class,
             Groups.class,
+            Runbooks.class,
             Health.class,
             Backup.class,
             Restore.class,

@@ -26,6 +26,7 @@ class MainIT {
                         "validate-topics",
                         "audit-client",
                         "groups",
+                        "runbook",
                         "health",
                         "backup",
                         "restore",

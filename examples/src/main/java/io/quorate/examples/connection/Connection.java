@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.examples.connection;
 
+import io.quorate.Quorate;
 import io.quorate.client.AdminPreset;
 import io.quorate.client.ClientConfig;
 import io.quorate.internal.DataFile;
@@ -86,6 +87,21 @@ public final class Connection {
      */
     public Admin openForChanges() {
         return open(settings(AdminPreset.operations(servers(), CLIENT_ID)));
+    }
+
+    /**
+     * Connects with the file's settings, so that records can be read and written, too.
+     *
+     * @return the entry to the cluster; the caller closes it
+     */
+    public Quorate connect() {
+        Map<String, String> settings = new HashMap<>(file());
+        settings.put(ClientSettings.BOOTSTRAP, servers());
+        try {
+            return Quorate.connect(settings);
+        } catch (IllegalArgumentException e) {
+            throw bad(String.valueOf(e.getMessage()));
+        }
     }
 
     private String servers() {
