@@ -1,0 +1,58 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.examples;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Compiles the Java of the page about Kafka's scripts, with the variables and imports that the page shows. */
+class ScriptsPageTest {
+    @Test
+    void everyLineCompiles(@TempDir Path directory) throws IOException {
+        String page = Files.readString(Path.of("../docs/instead-of-scripts.md"));
+        List<String> blocks = found("(?s)```java\n(.*?)```", page);
+        String tables = page.substring(page.indexOf("### Connecting"), page.indexOf("### Not offered"));
+        List<String> lines = new ArrayList<>(found("(?m)^\\|[^|\n]+\\| `([^`]+)` \\|", tables));
+        assertThat(blocks).as("variables and imports").hasSize(2);
+        assertThat(lines)
+                .as("one line of Java in each row")
+                .isNotEmpty()
+                .hasSameSizeAs(found("(?m)^(\\| (?!\\w+ \\| Java ).*)", tables));
+        found("`(quorate\\.\\w+\\(\\))`", page).forEach(call -> lines.add(call + ";"));
+
+        Path source = Files.writeString(
+                directory.resolve("Page.java"),
+                blocks.get(1)
+                        + "class Page { void lines(io.quorate.upgrade.Upgrades upgrades,"
+                        + " io.quorate.upgrade.plan.UpgradePlan upgradePlan) throws Exception {\n"
+                        + blocks.get(0) + "{ " + String.join(" }\n{ ", lines) + " }\n} }");
+        ByteArrayOutputStream errors = new ByteArrayOutputStream();
+        int exitCode = ToolProvider.getSystemJavaCompiler()
+                .run(
+                        null,
+                        errors,
+                        errors,
+                        "-proc:none",
+                        "-Xlint:deprecation",
+                        "-Werror",
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        source.toString());
+
+        assertThat(exitCode).as(errors.toString(StandardCharsets.UTF_8)).isZero();
+    }
+
+    private static List<String> found(String regex, String text) {
+        return Pattern.compile(regex).matcher(text).results().map(match -> match.group(1)).toList();
+    }
+}
