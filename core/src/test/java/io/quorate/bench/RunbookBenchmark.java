@@ -72,23 +72,35 @@ public final class RunbookBenchmark {
     private double seconds(String name, Way way) throws IOException, InterruptedException {
         TopicPartition partition = new TopicPartition(name, 0);
         String group = name + "-idle";
-        Live.get(cluster.admin().createTopics(List.of(new NewTopic(name, 1, (short) 1))).all());
+        Live.get(cluster.admin()
+                .createTopics(List.of(new NewTopic(name, 1, (short) 1)))
+                .all());
         try (var producer =
                 new KafkaProducer<>(cluster.clientConfig(), new StringSerializer(), new StringSerializer())) {
             for (int number = 0; number < 20; number++) {
-                long time = Instant.now().minus(Duration.ofDays(number < 10 ? 2 : 0)).toEpochMilli();
+                long time = Instant.now()
+                        .minus(Duration.ofDays(number < 10 ? 2 : 0))
+                        .toEpochMilli();
                 Live.get(producer.send(new ProducerRecord<>(name, 0, time, "key", "value")));
             }
         }
-        Live.get(cluster.admin().alterConsumerGroupOffsets(group, Map.of(partition, new OffsetAndMetadata(20))).all());
+        Live.get(cluster.admin()
+                .alterConsumerGroupOffsets(group, Map.of(partition, new OffsetAndMetadata(20)))
+                .all());
 
         long start = System.nanoTime();
         way.run(name);
         double seconds = (System.nanoTime() - start) / 1e9;
 
-        long first = Live.get(cluster.admin().listOffsets(Map.of(partition, OffsetSpec.earliest())).partitionResult(partition)).offset();
-        if (first != 10 || Live.get(cluster.admin().listGroups().all()).stream().anyMatch(left -> left.groupId().equals(group))) {
-            throw new IllegalStateException(name + ": the group is left, or the log starts at " + first + ", not at 10");
+        long first = Live.get(cluster.admin()
+                        .listOffsets(Map.of(partition, OffsetSpec.earliest()))
+                        .partitionResult(partition))
+                .offset();
+        if (first != 10
+                || Live.get(cluster.admin().listGroups().all()).stream()
+                        .anyMatch(left -> left.groupId().equals(group))) {
+            throw new IllegalStateException(
+                    name + ": the group is left, or the log starts at " + first + ", not at 10");
         }
         return seconds;
     }
@@ -105,7 +117,8 @@ public final class RunbookBenchmark {
         tool("TopicCommand", "--describe --under-replicated-partitions");
         tool("LogDirsCommand", "--describe");
         long dayAgo = Instant.now().minus(Duration.ofDays(1)).toEpochMilli();
-        String found = tool("GetOffsetShell", "--topic " + name + " --time " + dayAgo).strip();
+        String found =
+                tool("GetOffsetShell", "--topic " + name + " --time " + dayAgo).strip();
         Path file = Files.writeString(
                 cluster.directory().resolve("offsets.json"),
                 "{\"version\":1,\"partitions\":[{\"topic\":\"" + name + "\",\"partition\":0,\"offset\":"

@@ -67,12 +67,16 @@ class RunbooksIT {
     void housekeepingDeletesOnlyOldRecordsAndMatchingGroups() throws Exception {
         TopicPartition audit = create("audit");
         long old = Instant.now().minus(Duration.ofDays(2)).toEpochMilli();
-        send(root, List.of(
-                new ProducerRecord<>("audit", 0, old, "a", "old"),
-                new ProducerRecord<>("audit", 0, old, "b", "old"),
-                new ProducerRecord<>("audit", "c", "new")));
+        send(
+                root,
+                List.of(
+                        new ProducerRecord<>("audit", 0, old, "a", "old"),
+                        new ProducerRecord<>("audit", 0, old, "b", "old"),
+                        new ProducerRecord<>("audit", "c", "new")));
         for (String group : List.of("tmp-1", "reports")) {
-            admin.alterConsumerGroupOffsets(group, Map.of(audit, new OffsetAndMetadata(1))).all().get();
+            admin.alterConsumerGroupOffsets(group, Map.of(audit, new OffsetAndMetadata(1)))
+                    .all()
+                    .get();
         }
         String command = "housekeeping --trim audit --older-than P1D --delete-groups tmp-";
 
@@ -84,7 +88,9 @@ class RunbooksIT {
         run(0, command + " --yes");
         assertThat(read(root, audit)).extracting(ConsumerRecord::value).containsExactly("new");
         assertThat(groups()).contains("reports").doesNotContain("tmp-1");
-        assertThat(admin.listConsumerGroupOffsets("reports").partitionsToOffsetAndMetadata().get())
+        assertThat(admin.listConsumerGroupOffsets("reports")
+                        .partitionsToOffsetAndMetadata()
+                        .get())
                 .hasEntrySatisfying(audit, commit -> assertThat(commit.offset()).isEqualTo(2));
     }
 
@@ -131,7 +137,9 @@ class RunbooksIT {
         ProducerRecord<String, String> letter = new ProducerRecord<>("payments.DLT", "1", "declined");
         letter.headers().add("cause", "timeout".getBytes(UTF_8));
         send(root, List.of(letter, new ProducerRecord<>("payments.DLT", "2", null)));
-        admin.alterConsumerGroupOffsets("billing", Map.of(payments, new OffsetAndMetadata(0))).all().get();
+        admin.alterConsumerGroupOffsets("billing", Map.of(payments, new OffsetAndMetadata(0)))
+                .all()
+                .get();
         String command = "on-call --topic payments --dead-letters payments.DLT --group billing";
 
         assertThat(run(0, command)).contains("billing", "offset 1, key 2", "Will copy 2 ", "Nothing was changed");
@@ -181,11 +189,16 @@ class RunbooksIT {
     }
 
     private long offset(TopicPartition partition, OffsetSpec spec) throws Exception {
-        return admin.listOffsets(Map.of(partition, spec)).partitionResult(partition).get().offset();
+        return admin.listOffsets(Map.of(partition, spec))
+                .partitionResult(partition)
+                .get()
+                .offset();
     }
 
     private List<String> groups() throws Exception {
-        return admin.listGroups().all().get().stream().map(GroupListing::groupId).toList();
+        return admin.listGroups().all().get().stream()
+                .map(GroupListing::groupId)
+                .toList();
     }
 
     /** Each turn is a request to the broker, and the timeout of the test ends the loop. */
@@ -210,7 +223,8 @@ class RunbooksIT {
         try (var consumer = new KafkaConsumer<>(config, new StringDeserializer(), new StringDeserializer())) {
             consumer.assign(List.of(partition));
             consumer.seekToBeginning(List.of(partition));
-            long end = Objects.requireNonNull(consumer.endOffsets(List.of(partition)).get(partition));
+            long end = Objects.requireNonNull(
+                    consumer.endOffsets(List.of(partition)).get(partition));
             while (consumer.position(partition) < end) {
                 consumer.poll(Duration.ofMillis(100)).forEach(records::add);
             }

@@ -66,7 +66,9 @@ final class Housekeeping implements Callable<Integer> {
 
             RecordDeletionPlan trim = null;
             if (topic != null && age != null) {
-                trim = quorate.recordDeletion().plan(topic, quorate.time().now().minus(age)).movingGroups();
+                trim = quorate.recordDeletion()
+                        .plan(topic, quorate.time().now().minus(age))
+                        .movingGroups();
                 System.out.println(trim.describe().stripTrailing());
                 if (!trim.problems().isEmpty()) {
                     return 1;
@@ -91,7 +93,8 @@ final class Housekeeping implements Callable<Integer> {
             }
             if (!leftovers.isEmpty()) {
                 success &= Runbooks.report(
-                        "Groups", OperationResult.ofFailures(quorate.groupChanges().deleteGroups(leftovers)));
+                        "Groups",
+                        OperationResult.ofFailures(quorate.groupChanges().deleteGroups(leftovers)));
             }
             success &= Runbooks.report("Leaders", quorate.elections().electPreferred());
             return success ? 0 : 1;

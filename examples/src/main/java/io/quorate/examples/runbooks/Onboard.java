@@ -80,7 +80,8 @@ final class Onboard implements Callable<Integer> {
                     .role(AccessRole.GROUPS, user)
                     .build()
                     .acls());
-            System.out.println(hasTopic ? "Topic " + topic + " exists and is kept." : "Will create topic " + topic + ".");
+            System.out.println(
+                    hasTopic ? "Topic " + topic + " exists and is kept." : "Will create topic " + topic + ".");
             System.out.println(
                     hasPassword
                             ? "User " + user + " exists and keeps its password; the file is not used."
@@ -96,8 +97,10 @@ final class Onboard implements Callable<Integer> {
             }
 
             if (!hasTopic) {
-                quorate.topicOperations().create(new NewTopic(topic, Optional.ofNullable(partitions), Optional.empty()));
-                System.out.println(quorate.topicOperations().describeTable(topic).stripTrailing());
+                quorate.topicOperations()
+                        .create(new NewTopic(topic, Optional.ofNullable(partitions), Optional.empty()));
+                System.out.println(
+                        quorate.topicOperations().describeTable(topic).stripTrailing());
             }
             if (!hasPassword && !Runbooks.report("Password", access.setPassword(user, mechanism, password))) {
                 return 1;
@@ -115,7 +118,8 @@ final class Onboard implements Callable<Integer> {
             }
             return lines.get(0);
         } catch (IOException e) {
-            throw Runbooks.bad(spec, "--password-file was not read: " + e.getClass().getSimpleName());
+            throw Runbooks.bad(
+                    spec, "--password-file was not read: " + e.getClass().getSimpleName());
         }
     }
 }

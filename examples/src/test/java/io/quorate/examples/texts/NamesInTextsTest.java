@@ -83,7 +83,8 @@ class NamesInTextsTest {
 
         // Two run on a node. No call upgrades kraft.version alone, or replaces the directory of a voter.
         assertThat(named)
-                .isSubsetOf("kafka-storage.sh", "kafka-server-start.sh", "kafka-features.sh", "kafka-metadata-quorum.sh");
+                .isSubsetOf(
+                        "kafka-storage.sh", "kafka-server-start.sh", "kafka-features.sh", "kafka-metadata-quorum.sh");
     }
 
     private static boolean isSentence(String text) {
