@@ -21,6 +21,10 @@ final class ConfigKeys {
     private static final Pattern OF_LISTENER = Pattern.compile("listener\\.name\\.([^.]+)\\.(.+)");
     private static final Pattern OF_MECHANISM = Pattern.compile("[^.]+\\.(sasl\\..+|connections\\.max\\.reauth\\.ms)");
 
+    /** The dynamic configs that brokers look up for each listener. */
+    private static final Pattern PER_LISTENER = Pattern.compile("(ssl|sasl)\\..+|principal\\.builder\\.class"
+            + "|max\\.connections|max\\.connection\\.creation\\.rate|num\\.network\\.threads|connections\\..+");
+
     /** Dynamic on every release, but older brokers describe them as read-only, or not at all. */
     private static final Set<String> THROTTLES = Set.of(
             "leader.replication.throttled.rate",
@@ -94,6 +98,10 @@ final class ConfigKeys {
             return Optional.of(key + " is static: " + (exists ? "use " + dynamic + ", or " : "")
                     + "change it in the broker's properties file and restart the broker");
         }
+        String base = definition.get().name();
+        if (!base.equals(key) && !PER_LISTENER.matcher(base).matches()) {
+            return Optional.of(key + " would have no effect: " + base + " cannot be set for one listener");
+        }
         return change.edits().containsKey("listeners") ? Optional.empty() : unknownListener(seen, key);
     }
 
@@ -106,11 +114,16 @@ final class ConfigKeys {
         String base =
                 withoutListener(key).stream().reduce((first, last) -> last).orElse(key);
         Optional<String> meant = Stream.concat(
-                        InheritedConfigs.brokerKey(key).stream(), InheritedConfigs.topicKey(key).stream())
+                        Stream.concat(InheritedConfigs.brokerKey(key).stream(), InheritedConfigs.topicKey(key).stream()),
+                        Stream.of("consumer." + key, key.replaceFirst("^group\\.", "")))
                 .filter(known::contains)
                 .findFirst()
                 .or(() ->
                         NearestName.of(base, known).map(near -> key.substring(0, key.length() - base.length()) + near));
+        if (Resources.isLoggers(resource) && known.isEmpty()) {
+            return "broker " + resource.name() + " reports no loggers, so " + key
+                    + " cannot be changed; brokers change log levels only with Log4j";
+        }
         String advice = Resources.isBrokers(resource) ? "; for a key of a plug-in use setUnchecked" : "";
         return (Resources.isLoggers(resource)
                         ? "broker " + resource.name() + " has no logger " + key

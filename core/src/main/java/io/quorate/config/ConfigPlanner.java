@@ -7,23 +7,17 @@ import io.quorate.cluster.Gap;
 import io.quorate.internal.InternalTopics;
 import io.quorate.internal.Rejections;
 import io.quorate.internal.admin.AdminErrors;
-import io.quorate.topic.ConfigRisk;
 import io.quorate.topic.Risk;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.regex.Pattern;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.ConfigResource;
 
 /** Decides what a change would do, and what speaks against it. */
 final class ConfigPlanner {
-    /** A wrong value of these keeps clients or other brokers from connecting. */
-    private static final Pattern CONNECTIONS = Pattern.compile(
-            "(.*\\.)?(listeners|listener\\.security\\..*|ssl\\..*|sasl\\..*|principal\\.builder\\.class|max\\.connection.*)");
-
     private final SeenConfigs seen;
     private final ConfigResource resource;
     private final PlanBasis basis;
@@ -46,7 +40,7 @@ final class ConfigPlanner {
         ConfigPlanner planner = new ConfigPlanner(seen, change);
         planner.checkKeys();
         if (planner.refusals.isEmpty() && !planner.basis.writes().isEmpty()) {
-            validator.apply(planner.basis.writes()).ifPresent(planner::validationFailed);
+            validator.apply(planner.basis.toValidate()).ifPresent(planner::validationFailed);
         }
         if (planner.refusals.isEmpty()) {
             planner.judge();
@@ -154,25 +148,8 @@ final class ConfigPlanner {
             if (basis.writes().containsKey(key)) {
                 boolean stays = shadowed || Values.is(from, to.map(ConfigValue::value));
                 effects.add(new ConfigPlan.Effect(
-                        "broker " + nodeId, key, from, to, stays ? List.of() : risks(key, from, to)));
+                        "broker " + nodeId, key, from, to, stays ? List.of() : BrokerRisks.of(key, from, to)));
             }
         });
-    }
-
-    private static List<ConfigRisk> risks(String key, Optional<ConfigValue> from, Optional<ConfigValue> to) {
-        Optional<Long> old = number(from);
-        boolean raisesLimit = key.contains("max.connection")
-                && old.isPresent()
-                && number(to).filter(limit -> limit >= old.get()).isPresent();
-        return CONNECTIONS.matcher(key).matches() && !raisesLimit
-                ? List.of(
-                        new ConfigRisk(Risk.AVAILABILITY, "clients or other brokers may no longer be able to connect"))
-                : List.of();
-    }
-
-    private static Optional<Long> number(Optional<ConfigValue> value) {
-        return value.map(known -> known.value().strip())
-                .filter(text -> text.matches("\\d{1,18}"))
-                .map(Long::valueOf);
     }
 }

@@ -80,8 +80,13 @@ final class ConfigRun {
         return readBack(fresh, seen);
     }
 
-    private static ConfigPlan replan(ConfigPlan plan, SeenConfigs seen) {
-        return ConfigPlanner.plan(seen, plan.basis().change(), writes -> Optional.empty());
+    /** The write itself is validated, except for the file of a reload, which may have been replaced since the plan was made. */
+    private ConfigPlan replan(ConfigPlan plan, SeenConfigs seen) {
+        boolean reloads = new PlanBasis(seen, plan.basis().change()).reloads();
+        return ConfigPlanner.plan(
+                seen,
+                plan.basis().change(),
+                writes -> reloads ? send(plan.resource(), writes, WriteMode.VALIDATE_ONLY) : Optional.empty());
     }
 
     private Recheck recheck(ConfigPlan plan, Set<Risk> accepted) {
@@ -199,7 +204,7 @@ final class ConfigRun {
         change.edits().forEach((key, edit) -> {
             Optional<String> wanted = now.expected(key, edit);
             if (!Values.mayBe(now.own(key), wanted)) {
-                differences.add(key + " is " + Values.text(now.own(key)));
+                differences.add(key + " is " + Values.ownText(now.own(key)));
             }
             now.brokers().forEach((nodeId, broker) -> {
                 // A broker may store a default that it cannot apply, for example more than twice its threads.

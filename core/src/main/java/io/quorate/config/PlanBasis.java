@@ -21,6 +21,7 @@ final class PlanBasis {
     private final Map<String, Optional<ConfigValue>> before = new TreeMap<>();
     private final Map<String, Optional<String>> writes = new TreeMap<>();
     private final Set<String> secrets = new TreeSet<>();
+    private final Set<String> reloads = new TreeSet<>();
 
     PlanBasis(SeenConfigs seen, ConfigUpdate change) {
         this.change = change;
@@ -33,6 +34,11 @@ final class PlanBasis {
                     || Resources.isLoggers(change.resource())
                     || (wanted.isPresent() && Values.isStorePath(key))) {
                 writes.put(key, wanted);
+            }
+            if (wanted.isPresent()
+                    && Values.isStorePath(key)
+                    && seen.brokers().values().stream().anyMatch(broker -> Values.is(broker.effective(key), wanted))) {
+                reloads.add(key);
             }
             if (ConfigKeys.isSensitive(seen, key)) {
                 secrets.add(key);
@@ -51,6 +57,22 @@ final class PlanBasis {
     /** The edits that change something, or may. */
     Map<String, Optional<String>> writes() {
         return Collections.unmodifiableMap(writes);
+    }
+
+    /** Whether a keystore or truststore is to be read again from the path that it has. */
+    boolean reloads() {
+        return !reloads.isEmpty();
+    }
+
+    /**
+     * The writes for brokers to validate. They open a store only if its path differs, and only log a reload that fails, so the path of
+     * a reload is spelled in another way.
+     */
+    Map<String, Optional<String>> toValidate() {
+        Map<String, Optional<String>> probes = new TreeMap<>(writes);
+        reloads.forEach(key -> probes.computeIfPresent(
+                key, (same, path) -> path.map(text -> text.replaceFirst("([/\\\\])([^/\\\\]+)$", "$1.$1$2"))));
+        return probes;
     }
 
     boolean isSecret(String key) {
@@ -93,7 +115,7 @@ final class PlanBasis {
         change.edits().forEach((key, wanted) -> {
             Optional<ConfigValue> was = before.getOrDefault(key, Optional.empty());
             if (!now.own(key).equals(was) && !Values.is(now.own(key), wanted)) {
-                changed.add(key + " was " + Values.text(was) + ", and is " + Values.text(now.own(key)) + " now");
+                changed.add(key + " was " + Values.ownText(was) + ", and is " + Values.ownText(now.own(key)) + " now");
             }
         });
         return changed;
@@ -124,7 +146,7 @@ final class PlanBasis {
             Optional<ConfigValue> own = now.own(key);
             Optional<String> written = now.expected(key, writes.getOrDefault(key, Optional.empty()));
             if (!Values.mayBe(own, written) && !Values.is(own, earlier)) {
-                objections.add("somebody has changed " + key + " since, to " + Values.text(own));
+                objections.add("somebody has changed " + key + " since, to " + (own.isEmpty() ? "its default" : Values.text(own)));
             }
         });
         return objections;

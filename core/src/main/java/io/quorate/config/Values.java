@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads and compares single values. */
 final class Values {
-    private static final Pattern NUMBER = Pattern.compile("[+-]?\\d{1,30}(\\.\\d{0,30})?([eE][+-]?\\d{1,3})?");
+    private static final Pattern NUMBER = Pattern.compile("[+-]?(\\d{1,30}(\\.\\d{0,30})?|\\.\\d{1,30})([eE][+-]?\\d{1,3})?");
     private static final Pattern STORE = Pattern.compile("listener\\.name\\.[^.]+\\.ssl\\.(key|trust)store\\.location");
 
     private Values() {}
@@ -62,7 +62,14 @@ final class Values {
         return is(seen, wanted)
                 || (seen.isPresent()
                         && wanted.isPresent()
-                        && (seen.get().isHidden() || wanted.get().contains("${")));
+                        && (seen.get().isHidden()
+                                || wanted.get().contains("${")
+                                || same(seen.get().value(), withoutDuplicates(wanted.get()))));
+    }
+
+    /** Newer brokers drop them from a list. */
+    private static String withoutDuplicates(String list) {
+        return Stream.of(list.split(",", -1)).map(String::strip).distinct().collect(Collectors.joining(","));
     }
 
     /** Brokers report values parsed: without spaces around list elements, numbers and booleans in Java's form. */
@@ -89,5 +96,10 @@ final class Values {
         return value.map(known -> (known.value().isEmpty() ? "''" : known.value())
                         + (known.source() == ConfigValue.Source.OTHER ? "" : " (" + known.source() + ")"))
                 .orElse("none or unknown");
+    }
+
+    /** For the value on a resource itself, which is known even if there is none. */
+    static String ownText(Optional<ConfigValue> value) {
+        return value.isEmpty() ? "not set" : text(value);
     }
 }

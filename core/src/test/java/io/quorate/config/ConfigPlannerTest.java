@@ -228,4 +228,55 @@ class ConfigPlannerTest {
                 .doesNotContain("hunter2");
         assertThat(description.value("ssl.key.password")).isEmpty();
     }
+
+    @Test
+    void theFileOfAReloadIsValidatedUnderAnotherSpellingOfItsPath() {
+        String path = "listener.name.outside.ssl.keystore.location";
+
+        assertThat(scene.plan(BROKER.set(path, "/key")).basis().toValidate()).containsEntry(path, Optional.of("/./key"));
+        assertThat(scene.plan(BROKER.set(path, "/key")).basis().writes()).containsEntry(path, Optional.of("/key"));
+        assertThat(scene.plan(BROKER.set(path, "/new")).basis().toValidate()).containsEntry(path, Optional.of("/new"));
+    }
+
+    @Test
+    void aListenerPrefixOnAConfigOfTheWholeBrokerIsRefused() {
+        assertThat(scene.plan(BROKER.set("listener.name.outside.log.retention.ms", "1"))
+                        .describe())
+                .contains("Refused", "log.retention.ms cannot be set for one listener");
+        assertThat(scene.plan(BROKER.set("listener.name.outside.max.connections", "200"))
+                        .refusals())
+                .isEmpty();
+    }
+
+    @Test
+    void aRateOrAnExpiryInTheWrongUnitNeedsConsent() {
+        String rate = "leader.replication.throttled.rate";
+        String expiry = "producer.id.expiration.ms";
+        scene.withBroker(1, entry(expiry, "86400000", STATIC_BROKER_CONFIG));
+
+        assertThat(scene.plan(BROKER.set(rate, "50")).risks()).containsExactly(Risk.AVAILABILITY);
+        assertThat(scene.plan(BROKER.set(expiry, "3600")).risks()).containsExactly(Risk.PRODUCER_BREAK);
+        assertThat(scene.plan(BROKER.set(rate, "50000000").set(expiry, "3600000"))
+                        .risks())
+                .isEmpty();
+    }
+
+    @Test
+    void aValueIsConfirmedInTheFormThatBrokersReport() {
+        scene.withBroker(
+                1,
+                entry("log.cleaner.min.cleanable.ratio", "0.5", DYNAMIC_BROKER_CONFIG),
+                entry("log.cleanup.policy", "delete", DYNAMIC_BROKER_CONFIG));
+        ConfigUpdate update =
+                BROKER.set("log.cleaner.min.cleanable.ratio", ".50").set("log.cleanup.policy", "delete, delete");
+
+        assertThat(ConfigRun.differences(update, scene.seen(update.resource()))).isEmpty();
+    }
+
+    @Test
+    void aBrokerWithoutLog4jIsNotMistakenForAMisspeltLogger() {
+        assertThat(scene.plan(ConfigUpdate.of(Configs.loggers(1)).set("root", "DEBUG"))
+                        .describe())
+                .contains("reports no loggers");
+    }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.config;
 
+import java.nio.file.Files;
 import static io.quorate.config.RawClients.await;
 import static io.quorate.config.RawClients.commandConfig;
 import static io.quorate.config.RawClients.createTopic;
@@ -211,7 +212,7 @@ class ConfigsAndAccessIT {
     }
 
     @Test
-    void writesTheSameKeystorePathAgainAndShowsNoSecret() {
+    void writesTheSameKeystorePathAgainAndShowsNoSecret() throws Exception {
         Map<String, String> file = cluster.properties(broker);
         String prefix = "listener.name.sasl_ssl.ssl.keystore.";
         ConfigUpdate one = ConfigUpdate.of(Configs.broker(broker));
@@ -219,6 +220,16 @@ class ConfigsAndAccessIT {
         apply(reload);
         assertThat(configs.apply(configs.plan(reload)).throwIfFailed().describe())
                 .startsWith("Changed");
+        ConfigPlan beforeTheDamage = configs.plan(reload);
+        Path store = Path.of(Objects.requireNonNull(file.get("ssl.keystore.location")));
+        byte[] intact = Files.readAllBytes(store);
+        try {
+            Files.writeString(store, "not a keystore");
+            assertThat(refusal(reload)).contains("Failed to load SSL keystore");
+            assertThat(configs.apply(beforeTheDamage).describe()).contains("Did not", "Failed to load SSL keystore");
+        } finally {
+            Files.write(store, intact);
+        }
         assertThat(refusal(one.set("ssl.keystore.location", "/none"))).contains("listener prefix");
 
         String secret = Objects.requireNonNull(file.get("ssl.keystore.password"));
