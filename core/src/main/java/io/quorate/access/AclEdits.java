@@ -1,6 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.access;
 
+import org.apache.kafka.common.resource.Resource;
+import org.apache.kafka.common.acl.AclOperation;
+import java.util.stream.Collectors;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import io.quorate.internal.Slips;
 import io.quorate.access.AccessDrift.Kind;
 import io.quorate.cluster.Gap;
 import io.quorate.internal.AclHosts;
@@ -57,7 +63,26 @@ final class AclEdits {
             denial(acl, staying).ifPresent(drifts::add);
         }
         going.stream().filter(seen::contains).map(AclEdits::unwanted).forEach(drifts::add);
+        drifts.addAll(notFound(going, seen));
         return new AccessReport(state, drifts);
+    }
+
+    /** A misspelt name must not look like a revoked right. It is enough if a principal has some of those on a resource. */
+    private static List<AccessDrift> notFound(Set<AclBinding> going, Set<AclBinding> seen) {
+        Map<List<Object>, List<AclBinding>> bySubject = going.stream()
+                .collect(Collectors.groupingBy(
+                        acl -> List.of(acl.entry().principal(), acl.pattern()),
+                        LinkedHashMap::new,
+                        Collectors.toList()));
+        return bySubject.values().stream()
+                .filter(acls -> acls.stream().noneMatch(seen::contains))
+                .map(acls -> new AccessDrift(
+                        Kind.UNDECLARED_RIGHT,
+                        acls.get(0).entry().principal(),
+                        "there is no ACL " + AclText.of(acls.get(0)),
+                        "check its names, host and pattern type with listAcls",
+                        List.of()))
+                .toList();
     }
 
     private static AccessDrift missing(AclBinding acl, boolean isFirst) {
@@ -67,7 +92,9 @@ final class AclEdits {
                 acl.entry().principal(),
                 "to be added: " + AclText.of(acl)
                         + (isFirst
-                                ? ", which as the resource's first ACL may lock out everybody else (allow.everyone.if.no.acl.found)"
+                                ? ", which as the resource's first ACL may lock out everybody else:"
+                                        + " allow.everyone.if.no.acl.found is set, or could not be read"
+                                        + " (DESCRIBE_CONFIGS on the cluster)"
                                 : ""),
                 "add it",
                 List.of(new AccessStep.CreateAcl(acl)));
@@ -108,13 +135,15 @@ final class AclEdits {
             ResourcePattern pattern = acl.pattern();
             if (!PRINCIPAL.matcher(principal).matches()) {
                 problems.add("expected a principal such as User:shop, found '" + principal + "'");
+            } else {
+                Slips.principal(principal).ifPresent(slip -> problems.add("principal '" + principal + "' " + slip));
             }
             AclHosts.slip(host).ifPresent(slip -> problems.add("host '" + host + "' " + slip));
-            if (pattern.resourceType() == ResourceType.TOPIC
-                    && !pattern.name()
-                            .matches(pattern.patternType() == PatternType.LITERAL ? "\\*|[\\w.-]+" : "[\\w.-]+")) {
-                problems.add(AclText.describe(pattern)
-                        + " matches no topic; for a prefix use PatternType.PREFIXED, without *");
+            slip(pattern).ifPresent(slip -> problems.add(AclText.describe(pattern) + " " + slip));
+            List<String> checked = Slips.checkedOperations(pattern.resourceType());
+            AclOperation operation = acl.entry().operation();
+            if (!AclRules.allows(acl) && operation != AclOperation.ALL && !checked.contains(operation.name())) {
+                problems.add(AclText.of(acl) + " denies nothing, because brokers check only " + checked + " there");
             }
             if (acl.isUnknown() || going.contains(acl)) {
                 problems.add(
@@ -124,5 +153,23 @@ final class AclEdits {
         if (!problems.isEmpty()) {
             throw new IllegalArgumentException("Did not plan ACLs: " + String.join("; ", problems));
         }
+    }
+
+    private static Optional<String> slip(ResourcePattern pattern) {
+        String name = pattern.name();
+        if (pattern.resourceType() == ResourceType.CLUSTER) {
+            return name.equals(Resource.CLUSTER_NAME)
+                    ? Optional.empty()
+                    : Optional.of("does not exist: the cluster's name in an ACL is always " + Resource.CLUSTER_NAME);
+        }
+        if (pattern.patternType() == PatternType.LITERAL && name.equals(ResourcePattern.WILDCARD_RESOURCE)) {
+            return Optional.empty();
+        }
+        String prefix = "; for a prefix use PatternType.PREFIXED, without *";
+        if (pattern.resourceType() == ResourceType.TOPIC && !name.matches("[\\w.-]+")) {
+            return Optional.of("matches no topic"
+                    + (name.contains("*") ? prefix : ": topic names have only letters, digits, '.', '_' and '-'"));
+        }
+        return name.endsWith("*") ? Optional.of("has a * that is no wildcard" + prefix) : Slips.anyName(name);
     }
 }

@@ -1,6 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.access;
 
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourcePattern;
+import org.apache.kafka.common.resource.ResourceType;
+import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.acl.AccessControlEntry;
+import org.apache.kafka.common.acl.AclOperation;
 import static io.quorate.access.Seen.allow;
 import static io.quorate.access.Seen.deny;
 import static org.apache.kafka.common.acl.AclOperation.ALTER;
@@ -86,5 +92,45 @@ class AclEditsTest {
         assertThat(plan(Seen.acls(List.of()), List.of(Seen.from("10.0.0.0/8", READS)), List.of())
                         .steps())
                 .isEmpty();
+    }
+
+    @Test
+    void aDenialThatWouldDenyNothingIsRefused() {
+        List<AclBinding> wrong = List.of(
+                deny("User:shop-*", READ, "a"),
+                deny("User:CN=a, O=b", READ, "a"),
+                denyOn(ResourceType.GROUP, "shop-*", READ),
+                denyOn(ResourceType.GROUP, "shop", AclOperation.WRITE),
+                denyOn(ResourceType.CLUSTER, "production", ALTER));
+
+        assertThatThrownBy(() -> plan(Seen.acls(List.of()), wrong, List.of()))
+                .hasMessageContainingAll(
+                        "whole user names",
+                        "without spaces",
+                        "group shop-* has a * that is no wildcard",
+                        "denies nothing",
+                        "always kafka-cluster");
+        assertThat(plan(Seen.acls(List.of()), List.of(denyOn(ResourceType.GROUP, "*", AclOperation.ALL)), List.of())
+                        .describe())
+                .contains("no consent");
+    }
+
+    @Test
+    void aMisspeltRemovalIsNotMistakenForARevokedRight() {
+        AccessState state = Seen.acls(List.of(READS));
+        AccessConsent consent = new AccessConsent("User:shop", Risk.UNKNOWN_OWNER);
+
+        AccessChanges misspelt = plan(state, List.of(), List.of(READS, allow("User:shop", READ, "odrers")), consent);
+        AccessChanges partly = plan(state, List.of(), List.of(READS, allow("User:shop", ALTER, "shop.*")), consent);
+
+        assertThat(misspelt.steps()).hasSize(1);
+        assertThat(misspelt.describe()).contains("there is no ACL", "odrers");
+        assertThat(partly.leftOut()).isEmpty();
+    }
+
+    private static AclBinding denyOn(ResourceType type, String name, AclOperation operation) {
+        return new AclBinding(
+                new ResourcePattern(type, name, PatternType.LITERAL),
+                new AccessControlEntry("User:shop", "*", operation, AclPermissionType.DENY));
     }
 }

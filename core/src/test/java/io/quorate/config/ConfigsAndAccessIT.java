@@ -246,6 +246,7 @@ class ConfigsAndAccessIT {
         ScramMechanism used = ScramMechanism.fromMechanismName(
                 String.valueOf(cluster.clientConfig().get("sasl.mechanism")));
 
+        assertThatThrownBy(() -> unnamed.setPassword("alice", used, "first\n")).hasMessageContaining("line break");
         unnamed.setPassword("alice", used, "first").throwIfFailed();
         await(() -> logsIn(cluster, "alice", "first"));
         configCommand.run("--user bob --alter --add-config " + used.mechanismName() + "=[password=other]");
@@ -294,6 +295,9 @@ class ConfigsAndAccessIT {
         assertThat(access.apply(access.planRemove(of("User:script"))).describe())
                 .contains("no consent to UNKNOWN_OWNER");
         assertThat(access.apply(access.planRemove(of("User:scirpt"))).isSuccess())
+                .isFalse();
+        assertThat(access.apply(access.planRemove(AccessRole.READ_TOPICS.acls("User:jaav", "*", "shop.orders")))
+                        .isSuccess())
                 .isFalse();
         access.apply(access.planRemove(of("User:script"), new AccessConsent("User:script", Risk.UNKNOWN_OWNER)))
                 .throwIfFailed();

@@ -130,8 +130,8 @@ public final class AccessOperations {
     }
 
     /**
-     * Plans to remove exactly these ACLs, as far as they exist. Changes nothing. Each needs consent to {@link Risk#UNKNOWN_OWNER} for
-     * its principal.
+     * Plans to remove exactly these ACLs. Changes nothing. Each needs consent to {@link Risk#UNKNOWN_OWNER} for its principal. If
+     * a principal has none of those that are named for a resource, the plan does not succeed: a name may be misspelt.
      *
      * @param acls the ACLs; none removes none
      * @param consents the risks that you accept

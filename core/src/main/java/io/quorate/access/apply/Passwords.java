@@ -73,6 +73,9 @@ final class Passwords {
                 !user.startsWith("User:") && user.equals(user.strip()),
                 "a user name without 'User:' and outer spaces, found '" + user + "'");
         require(!password.isEmpty(), "a password, found an empty one");
+        require(
+                !password.endsWith("\n") && !password.endsWith("\r"),
+                "a password without a line break at its end; strip it if it was read from a file");
         wanted.ifPresent(number -> require(
                 number >= MIN_ITERATIONS && number <= MAX_ITERATIONS,
                 "from " + MIN_ITERATIONS + " to " + MAX_ITERATIONS + " iterations, found " + number));

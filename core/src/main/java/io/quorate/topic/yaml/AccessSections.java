@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.topic.yaml;
 
+import io.quorate.internal.Slips;
 import io.quorate.access.AccessGrant;
 import io.quorate.access.AccessPolicy;
 import io.quorate.access.AccessRole;
@@ -48,7 +49,7 @@ final class AccessSections {
             .collect(Collectors.toCollection(TreeSet::new));
 
     /** The default of all users, client ids or addresses. */
-    static final String DEFAULT = "<default>";
+    static final String DEFAULT = Slips.DEFAULT_NAME;
 
     private static final Set<AccessRole> OF_TOPICS =
             Set.of(AccessRole.READ_TOPICS, AccessRole.WRITE_TOPICS, AccessRole.MANAGE_TOPICS);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.topic.yaml;
 
+import io.quorate.internal.Slips;
 import io.quorate.access.AclText;
 import io.quorate.internal.AclHosts;
 import java.util.ArrayList;
@@ -26,33 +27,6 @@ final class AclWords {
     static final Set<String> KEYS = keys();
 
     private static final Set<String> NO = Set.of("false", "no", "n", "off", "0", "none", "null", "~", "");
-
-    /** Kafka's {@code AclEntry.supportedOperations}, and DELETE on the cluster, which the controller checks to delete topics. */
-    private static final Map<String, List<String>> CHECKED = Map.of(
-            "topic",
-                    List.of(
-                            "READ",
-                            "WRITE",
-                            "CREATE",
-                            "DELETE",
-                            "ALTER",
-                            "DESCRIBE",
-                            "DESCRIBE_CONFIGS",
-                            "ALTER_CONFIGS"),
-            "group", List.of("READ", "DELETE", "DESCRIBE", "DESCRIBE_CONFIGS", "ALTER_CONFIGS"),
-            "transactionalId", List.of("WRITE", "DESCRIBE", "TWO_PHASE_COMMIT"),
-            "cluster",
-                    List.of(
-                            "CREATE",
-                            "DELETE",
-                            "ALTER",
-                            "DESCRIBE",
-                            "CLUSTER_ACTION",
-                            "DESCRIBE_CONFIGS",
-                            "ALTER_CONFIGS",
-                            "IDEMPOTENT_WRITE"),
-            "delegationToken", List.of("DESCRIBE"),
-            "userName", List.of("CREATE_TOKENS", "DESCRIBE_TOKENS"));
 
     private final DeclarationReader values;
 
@@ -125,7 +99,7 @@ final class AclWords {
     }
 
     private void doubtDenial(Declared at, AclOperation operation, String type) {
-        List<String> checked = CHECKED.getOrDefault(type, List.of());
+        List<String> checked = Slips.checkedOperations(RESOURCES.getOrDefault(type, ResourceType.UNKNOWN));
         if (operation != AclOperation.ALL && !checked.contains(operation.name())) {
             values.verbatim()
                     .doubt(

@@ -6,7 +6,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/** The values of a file that look like {@link Slips}, and those of them that its section {@code verbatim} insists on. */
+/** The values of a file that look like slips, and those of them that its section {@code verbatim} insists on. */
 final class Verbatim {
     static final String KEY = "verbatim";
 

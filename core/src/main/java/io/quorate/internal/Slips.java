@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.quorate.topic.yaml;
+package io.quorate.internal;
 
+import java.util.Map;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
@@ -9,9 +11,12 @@ import org.apache.kafka.common.resource.ResourceType;
 
 /**
  * Finds values that Kafka accepts but that are almost certainly mistakes, because they match nothing. Each method returns what is wrong
- * and what was probably meant. A cluster can really hold such a value, so a file can insist on it: see {@link Verbatim}.
+ * and what was probably meant. A cluster can really hold such a value, so a file can insist on it under {@code verbatim}.
  */
-final class Slips {
+public final class Slips {
+    /** How a declaration names the default entity of a quota. */
+    public static final String DEFAULT_NAME = "<default>";
+
     private static final Set<String> YAML_WORDS = Set.of("true", "false", "null", "~");
     private static final Pattern TOPIC = Pattern.compile("[a-zA-Z0-9._-]+");
     private static final Pattern PRINCIPAL = Pattern.compile("(?is)(user|group):.*");
@@ -24,10 +29,42 @@ final class Slips {
 
     private static final Pattern INVISIBLE = Pattern.compile("[\\p{Cc}\\p{Cf}\\p{Z}&&[^ ]]");
 
+    /** Kafka's {@code AclEntry.supportedOperations}, and DELETE on the cluster, which the controller checks to delete topics. */
+    private static final Map<ResourceType, List<String>> CHECKED = Map.of(
+            ResourceType.TOPIC,
+                    List.of(
+                            "READ",
+                            "WRITE",
+                            "CREATE",
+                            "DELETE",
+                            "ALTER",
+                            "DESCRIBE",
+                            "DESCRIBE_CONFIGS",
+                            "ALTER_CONFIGS"),
+            ResourceType.GROUP, List.of("READ", "DELETE", "DESCRIBE", "DESCRIBE_CONFIGS", "ALTER_CONFIGS"),
+            ResourceType.TRANSACTIONAL_ID, List.of("WRITE", "DESCRIBE", "TWO_PHASE_COMMIT"),
+            ResourceType.CLUSTER,
+                    List.of(
+                            "CREATE",
+                            "DELETE",
+                            "ALTER",
+                            "DESCRIBE",
+                            "CLUSTER_ACTION",
+                            "DESCRIBE_CONFIGS",
+                            "ALTER_CONFIGS",
+                            "IDEMPOTENT_WRITE"),
+            ResourceType.DELEGATION_TOKEN, List.of("DESCRIBE"),
+            ResourceType.USER, List.of("CREATE_TOKENS", "DESCRIBE_TOKENS"));
+
     private Slips() {}
 
+    /** The names of the operations that brokers check on a type of resource. */
+    public static List<String> checkedOperations(ResourceType type) {
+        return CHECKED.getOrDefault(type, List.of());
+    }
+
     /** What no kind of name is meant to have. */
-    static Optional<String> anyName(String name) {
+    public static Optional<String> anyName(String name) {
         if (TEMPLATE.matcher(name).find()) {
             return Optional.of("is taken literally, because variables are not expanded; render the template first");
         }
@@ -43,7 +80,7 @@ final class Slips {
     }
 
     /** A resource name in which a final {@code *} stands for a prefix. */
-    static Optional<String> name(ResourceType type, String name) {
+    public static Optional<String> name(ResourceType type, String name) {
         if (name.equals("*")) {
             return Optional.empty();
         }
@@ -57,7 +94,7 @@ final class Slips {
     }
 
     /** A name beside {@code pattern: prefixed}. */
-    static Optional<String> prefix(ResourceType type, String name) {
+    public static Optional<String> prefix(ResourceType type, String name) {
         return name.endsWith("*")
                 ? Optional.of("with 'pattern: prefixed' makes the * part of the prefix; remove 'pattern'")
                 : exact(type, name, name);
@@ -82,7 +119,7 @@ final class Slips {
     }
 
     /** A principal with its type. */
-    static Optional<String> principal(String principal) {
+    public static Optional<String> principal(String principal) {
         int colon = principal.indexOf(':');
         String type = principal.substring(0, Math.max(0, colon));
         String name = principal.substring(colon + 1);
@@ -93,17 +130,17 @@ final class Slips {
     }
 
     /** The user of an ACL, where {@code *} is everybody. */
-    static Optional<String> aclUser(String name) {
+    public static Optional<String> aclUser(String name) {
         return name.equals("*") ? Optional.empty() : user(name);
     }
 
     /** The user of a quota. */
-    static Optional<String> quotaUser(String name) {
+    public static Optional<String> quotaUser(String name) {
         return name.equals("*") || DEFAULT.matcher(name).matches() ? clientId(name) : user(name);
     }
 
-    static Optional<String> user(String name) {
-        if (name.equals(AccessSections.DEFAULT)) {
+    public static Optional<String> user(String name) {
+        if (name.equals(DEFAULT_NAME)) {
             return Optional.of("is taken for a name, because only quotas have a default; name the user, or write '*'"
                     + " for everybody in access");
         }
@@ -129,20 +166,20 @@ final class Slips {
                 : blanks(name);
     }
 
-    static Optional<String> clientId(String id) {
-        if (DEFAULT.matcher(id).matches() && !id.equals(AccessSections.DEFAULT)) {
-            return Optional.of("is taken for a name; write " + AccessSections.DEFAULT
+    public static Optional<String> clientId(String id) {
+        if (DEFAULT.matcher(id).matches() && !id.equals(DEFAULT_NAME)) {
+            return Optional.of("is taken for a name; write " + DEFAULT_NAME
                     + " for all that have no quota of their own");
         }
         if (id.contains("*") || id.contains(",")) {
             return Optional.of("is taken literally, because a quota has no wildcards or lists; write an entry for"
-                    + " each name, or " + AccessSections.DEFAULT + " for all that have no quota of their own");
+                    + " each name, or " + DEFAULT_NAME + " for all that have no quota of their own");
         }
         return blanks(id);
     }
 
     /** A regular expression for whole topic names. */
-    static Optional<String> regex(String regex) {
+    public static Optional<String> regex(String regex) {
         if (GLOB.matcher(regex).matches()) {
             return Optional.of("is a regular expression, in which * repeats the last character; for a prefix, write '"
                     + regex.substring(0, regex.length() - 1).replace(".", "\\.") + ".*'");
