@@ -145,9 +145,8 @@ final class Cancellation {
         String topic = move.partition().topic();
         List<Integer> isr =
                 Partitions.find(state, move.partition()).orElseThrow().isr();
-        if (originals(move).stream().anyMatch(isr::contains)
-                && InFlightCancellation.mayGoBack(
-                        state, state.topic(topic).orElseThrow().id(), move)) {
+        if (InFlightCancellation.mayGoBack(
+                state, state.topic(topic).orElseThrow().id(), move)) {
             return Optional.empty();
         }
         return Optional.of("too few of its original replicas " + originals(move) + " are in the ISR " + isr

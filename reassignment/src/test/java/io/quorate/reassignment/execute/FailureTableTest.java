@@ -154,6 +154,25 @@ class FailureTableTest {
     }
 
     @Test
+    void doesNotCancelAwayTheOnlyReplicaInSync() {
+        cluster.copying(10);
+        PartitionModel orders = cluster.partition("orders", 0);
+        rig.atFirstFlight(() -> {
+            cluster.meddle("orders", 0, List.of(1, 2, 3));
+            orders.isr.clear();
+            orders.isr.add(4);
+            orders.leader = 4;
+            List.of(1, 2, 3).forEach(node -> orders.copied.put(node, -1_000_000 * ControllerModel.MB));
+        });
+
+        ReassignmentResult result = rig.run(cluster, plan(Map.of(ORDERS_0, List.of(1, 2, 4))));
+
+        assertThat(result.isSuccess()).as(result.describe()).isFalse();
+        assertThat(result.describe()).contains("none of its original replicas is in sync");
+        assertThat(orders.isr).containsExactly(4);
+    }
+
+    @Test
     void skipsTopicsThatAreGoneOrAreOthersNowAndMindsNoNewPartitions() {
         ReassignmentPlan plan =
                 plan(Map.of(ORDERS_0, List.of(1, 2, 4), new TopicPartition("other", 0), List.of(1, 2, 5)));

@@ -26,4 +26,14 @@ class InFlightCancellationTest {
         assertThat(Ongoing.mayBeCancelled(weak, growth, 1)).isTrue();
         assertThat(Ongoing.mayBeCancelled(weak, removal, 2)).isTrue();
     }
+
+    @Test
+    void aShrinkWithAnEmptyIsrIsNotCancelled() {
+        Partition offline =
+                Partition.builder(0).replicas(List.of(1, 2, 3)).isr(List.of()).build();
+        OngoingReassignment shrink =
+                new OngoingReassignment(new TopicPartition("orders", 0), List.of(1, 2, 3), List.of(), List.of(3));
+
+        assertThat(Ongoing.mayBeCancelled(offline, shrink, 1)).isFalse();
+    }
 }

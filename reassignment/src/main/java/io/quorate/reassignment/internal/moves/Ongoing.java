@@ -35,8 +35,9 @@ public final class Ongoing {
     public static boolean mayBeCancelled(Partition partition, OngoingReassignment ongoing, int minInSyncReplicas) {
         List<Integer> originals = Route.without(ongoing.replicas(), ongoing.adding());
         long inSync = originals.stream().filter(partition.isr()::contains).count();
-        // Where nothing is added, nothing leaves the ISR.
-        return ongoing.adding().isEmpty() || inSync >= Math.max(1, Math.min(minInSyncReplicas, originals.size()));
+        // Where nothing is added, nothing leaves the ISR. But a cancellation with an empty ISR may elect uncleanly.
+        int required = ongoing.adding().isEmpty() ? 1 : Math.min(minInSyncReplicas, originals.size());
+        return inSync >= Math.max(1, required);
     }
 
     /** Finds a partition in a look. */

@@ -61,6 +61,8 @@ public final class MoveLoop {
     private final ReassignmentRequests requests;
     private final StartRate rate;
     private final Set<TopicPartition> wedged = new HashSet<>();
+    /** Why own reassignments that can never end were not cancelled in the last look. The stall timeout runs for them. */
+    private final List<String> uncancelled = new ArrayList<>();
     private final StallWatch stalls;
     /** The brokers that send or receive copies. */
     private final RateClaims.Claim claim;
@@ -150,6 +152,7 @@ public final class MoveLoop {
         List<ObservedMove> inFlight = new ArrayList<>(seen.inFlight());
         inFlight.removeAll(cancelWhatCannotEnd(seen));
         List<String> holding = new ArrayList<>(gate.reasons());
+        uncancelled.stream().limit(3).forEach(holding::add);
         List<Candidate> chosen = admit(seen.standing(), cluster, holding);
         Optional<String> conflict = inFlight.isEmpty() ? throttleConflict(chosen, cluster) : Optional.empty();
         conflict.ifPresent(holding::add);
@@ -241,13 +244,17 @@ public final class MoveLoop {
     /** What can never end, or leads back to where the run comes from, is cancelled if it is its own; never overwritten. */
     private List<ObservedMove> cancelWhatCannotEnd(Observation seen) {
         List<ObservedMove> cancel = new ArrayList<>();
+        uncancelled.clear();
         for (ObservedMove move : seen.wedged()) {
             boolean own = move.route().own().containsAll(move.reassignment().replicas());
             if (wedged.add(move.name())) {
                 reporter.tell(new ReassignmentEvent.WedgeFound(move.name(), own));
             }
-            if (own) {
+            // Without an original replica in sync, Kafka refuses the cancellation or elects uncleanly.
+            if (own && Ongoing.mayBeCancelled(move.partition(), move.reassignment(), 1)) {
                 cancel.add(move);
+            } else if (own) {
+                uncancelled.add(move.name() + " cannot be cancelled: none of its original replicas is in sync");
             }
         }
         if (isGoingBack()) {
@@ -369,7 +376,7 @@ public final class MoveLoop {
         boolean waits = !isGoingBack()
                 && (context.control().isPaused()
                         || gate.opening() == HealthGate.Opening.CLOSED
-                        || table.count(MoveState.WAITING_FOR_OTHERS) > 0);
+                        || table.count(MoveState.WAITING_FOR_OTHERS) > uncancelled.size());
         return waits || context.control().closedWindow().isPresent() || stalls.awaitsRestart(brokers, context.nanos())
                 ? RunControl.WAITING
                 : List.of(table.counts(), meter.growth());
