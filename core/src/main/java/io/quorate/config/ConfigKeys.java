@@ -114,7 +114,8 @@ final class ConfigKeys {
         String base =
                 withoutListener(key).stream().reduce((first, last) -> last).orElse(key);
         Optional<String> meant = Stream.concat(
-                        Stream.concat(InheritedConfigs.brokerKey(key).stream(), InheritedConfigs.topicKey(key).stream()),
+                        Stream.concat(
+                                InheritedConfigs.brokerKey(key).stream(), InheritedConfigs.topicKey(key).stream()),
                         Stream.of("consumer." + key, key.replaceFirst("^group\\.", "")))
                 .filter(known::contains)
                 .findFirst()

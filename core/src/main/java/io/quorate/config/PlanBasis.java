@@ -146,7 +146,8 @@ final class PlanBasis {
             Optional<ConfigValue> own = now.own(key);
             Optional<String> written = now.expected(key, writes.getOrDefault(key, Optional.empty()));
             if (!Values.mayBe(own, written) && !Values.is(own, earlier)) {
-                objections.add("somebody has changed " + key + " since, to " + (own.isEmpty() ? "its default" : Values.text(own)));
+                objections.add("somebody has changed " + key + " since, to "
+                        + (own.isEmpty() ? "its default" : Values.text(own)));
             }
         });
         return objections;

@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads and compares single values. */
 final class Values {
-    private static final Pattern NUMBER = Pattern.compile("[+-]?(\\d{1,30}(\\.\\d{0,30})?|\\.\\d{1,30})([eE][+-]?\\d{1,3})?");
+    private static final Pattern NUMBER =
+            Pattern.compile("[+-]?(\\d{1,30}(\\.\\d{0,30})?|\\.\\d{1,30})([eE][+-]?\\d{1,3})?");
     private static final Pattern STORE = Pattern.compile("listener\\.name\\.[^.]+\\.ssl\\.(key|trust)store\\.location");
 
     private Values() {}

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.internal;
 
-import java.util.Map;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -168,8 +168,8 @@ public final class Slips {
 
     public static Optional<String> clientId(String id) {
         if (DEFAULT.matcher(id).matches() && !id.equals(DEFAULT_NAME)) {
-            return Optional.of("is taken for a name; write " + DEFAULT_NAME
-                    + " for all that have no quota of their own");
+            return Optional.of(
+                    "is taken for a name; write " + DEFAULT_NAME + " for all that have no quota of their own");
         }
         if (id.contains("*") || id.contains(",")) {
             return Optional.of("is taken literally, because a quota has no wildcards or lists; write an entry for"

@@ -233,7 +233,8 @@ class ConfigPlannerTest {
     void theFileOfAReloadIsValidatedUnderAnotherSpellingOfItsPath() {
         String path = "listener.name.outside.ssl.keystore.location";
 
-        assertThat(scene.plan(BROKER.set(path, "/key")).basis().toValidate()).containsEntry(path, Optional.of("/./key"));
+        assertThat(scene.plan(BROKER.set(path, "/key")).basis().toValidate())
+                .containsEntry(path, Optional.of("/./key"));
         assertThat(scene.plan(BROKER.set(path, "/key")).basis().writes()).containsEntry(path, Optional.of("/key"));
         assertThat(scene.plan(BROKER.set(path, "/new")).basis().toValidate()).containsEntry(path, Optional.of("/new"));
     }

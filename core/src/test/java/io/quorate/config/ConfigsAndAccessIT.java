@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.config;
 
-import java.nio.file.Files;
 import static io.quorate.config.RawClients.await;
 import static io.quorate.config.RawClients.commandConfig;
 import static io.quorate.config.RawClients.createTopic;
@@ -24,6 +23,7 @@ import io.quorate.testkit.distribution.KafkaDistribution;
 import io.quorate.testkit.security.Security;
 import io.quorate.topic.Risk;
 import java.io.File;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

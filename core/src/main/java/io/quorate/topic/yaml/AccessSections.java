@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.topic.yaml;
 
-import io.quorate.internal.Slips;
 import io.quorate.access.AccessGrant;
 import io.quorate.access.AccessPolicy;
 import io.quorate.access.AccessRole;
 import io.quorate.backup.QuotaBackup;
 import io.quorate.internal.AclHosts;
+import io.quorate.internal.Slips;
 import io.quorate.topic.Ownership;
 import java.util.Arrays;
 import java.util.HashSet;

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.topic.yaml;
 
-import io.quorate.internal.Slips;
 import io.quorate.access.AclText;
 import io.quorate.internal.AclHosts;
+import io.quorate.internal.Slips;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
