@@ -23,6 +23,7 @@ import io.quorate.testkit.distribution.KafkaDistribution;
 import io.quorate.testkit.security.Security;
 import io.quorate.topic.Risk;
 import java.io.File;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -211,7 +212,7 @@ class ConfigsAndAccessIT {
     }
 
     @Test
-    void writesTheSameKeystorePathAgainAndShowsNoSecret() {
+    void writesTheSameKeystorePathAgainAndShowsNoSecret() throws Exception {
         Map<String, String> file = cluster.properties(broker);
         String prefix = "listener.name.sasl_ssl.ssl.keystore.";
         ConfigUpdate one = ConfigUpdate.of(Configs.broker(broker));
@@ -219,6 +220,16 @@ class ConfigsAndAccessIT {
         apply(reload);
         assertThat(configs.apply(configs.plan(reload)).throwIfFailed().describe())
                 .startsWith("Changed");
+        ConfigPlan beforeTheDamage = configs.plan(reload);
+        Path store = Path.of(Objects.requireNonNull(file.get("ssl.keystore.location")));
+        byte[] intact = Files.readAllBytes(store);
+        try {
+            Files.writeString(store, "not a keystore");
+            assertThat(refusal(reload)).contains("Failed to load SSL keystore");
+            assertThat(configs.apply(beforeTheDamage).describe()).contains("Did not", "Failed to load SSL keystore");
+        } finally {
+            Files.write(store, intact);
+        }
         assertThat(refusal(one.set("ssl.keystore.location", "/none"))).contains("listener prefix");
 
         String secret = Objects.requireNonNull(file.get("ssl.keystore.password"));
@@ -235,6 +246,7 @@ class ConfigsAndAccessIT {
         ScramMechanism used = ScramMechanism.fromMechanismName(
                 String.valueOf(cluster.clientConfig().get("sasl.mechanism")));
 
+        assertThatThrownBy(() -> unnamed.setPassword("alice", used, "first\n")).hasMessageContaining("line break");
         unnamed.setPassword("alice", used, "first").throwIfFailed();
         await(() -> logsIn(cluster, "alice", "first"));
         configCommand.run("--user bob --alter --add-config " + used.mechanismName() + "=[password=other]");
@@ -283,6 +295,9 @@ class ConfigsAndAccessIT {
         assertThat(access.apply(access.planRemove(of("User:script"))).describe())
                 .contains("no consent to UNKNOWN_OWNER");
         assertThat(access.apply(access.planRemove(of("User:scirpt"))).isSuccess())
+                .isFalse();
+        assertThat(access.apply(access.planRemove(AccessRole.READ_TOPICS.acls("User:jaav", "*", "shop.orders")))
+                        .isSuccess())
                 .isFalse();
         access.apply(access.planRemove(of("User:script"), new AccessConsent("User:script", Risk.UNKNOWN_OWNER)))
                 .throwIfFailed();

@@ -6,6 +6,7 @@ import io.quorate.access.AccessPolicy;
 import io.quorate.access.AccessRole;
 import io.quorate.backup.QuotaBackup;
 import io.quorate.internal.AclHosts;
+import io.quorate.internal.Slips;
 import io.quorate.topic.Ownership;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -48,7 +49,7 @@ final class AccessSections {
             .collect(Collectors.toCollection(TreeSet::new));
 
     /** The default of all users, client ids or addresses. */
-    static final String DEFAULT = "<default>";
+    static final String DEFAULT = Slips.DEFAULT_NAME;
 
     private static final Set<AccessRole> OF_TOPICS =
             Set.of(AccessRole.READ_TOPICS, AccessRole.WRITE_TOPICS, AccessRole.MANAGE_TOPICS);
