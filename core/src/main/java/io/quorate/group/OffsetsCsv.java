@@ -63,7 +63,7 @@ public final class OffsetsCsv {
      *
      * @param plan the plan
      * @return lines of {@code topic,partition,offset}
-     * @throws IllegalArgumentException if the plan is refused; members in the group are no obstacle
+     * @throws IllegalArgumentException if the plan is refused or may miss hidden commits; members in the group are no obstacle
      */
     public static String of(ResetPlan plan) {
         return lines(plan, "");
@@ -74,7 +74,7 @@ public final class OffsetsCsv {
      *
      * @param plans the plans
      * @return lines of {@code group,topic,partition,offset}
-     * @throws IllegalArgumentException if a plan is refused; members in the group are no obstacle
+     * @throws IllegalArgumentException if a plan is refused or may miss hidden commits; members in the group are no obstacle
      */
     public static String of(List<ResetPlan> plans) {
         return plans.stream()
@@ -85,6 +85,10 @@ public final class OffsetsCsv {
     private static String lines(ResetPlan plan, String prefix) {
         if (plan.problems().stream().anyMatch(problem -> problem.kind() != ResetProblem.Kind.GROUP_NOT_EMPTY)) {
             throw new IllegalArgumentException("Did not export the offsets of a refused plan: " + plan.describe());
+        }
+        if (ResetNotes.mayMissCommits(plan) && !(plan.request().target() instanceof ResetTarget.Offsets)) {
+            throw new IllegalArgumentException("Did not export offsets that may be incomplete. Name the topics in the"
+                    + " request, or grant DESCRIBE on all topics: " + plan.describe());
         }
         return plan.changes().stream()
                 .map(change -> prefix + change.partition().topic() + ","
@@ -99,7 +103,7 @@ public final class OffsetsCsv {
     private static Map<String, ResetTarget.Offsets> parse(Path file, Optional<String> onlyGroup) throws IOException {
         Map<String, Map<TopicPartition, Long>> groups = new TreeMap<>();
         List<String> problems = new ArrayList<>();
-        List<String> lines = TextFile.read(file).lines().toList();
+        List<String> lines = rows(TextFile.read(file));
         int columns = 0;
         for (int index = 0; index < lines.size() && problems.size() < SHOWN; index++) {
             if (lines.get(index).isBlank()) {
@@ -127,14 +131,38 @@ public final class OffsetsCsv {
         return Collections.unmodifiableMap(targets);
     }
 
+    /** A line break in quotes is part of a group id. The lines that such a row continues on are blank, which keeps the numbers. */
+    private static List<String> rows(String text) {
+        List<String> rows = new ArrayList<>();
+        boolean inQuotes = false;
+        int start = 0;
+        int continued = 0;
+        for (int index = 0; index < text.length(); index++) {
+            char next = text.charAt(index);
+            inQuotes ^= next == '"';
+            boolean lineEnd = next == '\n' || (next == '\r' && !text.startsWith("\n", index + 1));
+            if (lineEnd && inQuotes) {
+                continued++;
+            } else if (lineEnd) {
+                rows.add(text.substring(start, index).stripTrailing());
+                rows.addAll(Collections.nCopies(continued, ""));
+                start = index + 1;
+                continued = 0;
+            }
+        }
+        rows.add(text.substring(start));
+        return rows;
+    }
+
     /** Returns what is wrong with the line. */
     private static Optional<String> add(List<String> line, Map<TopicPartition, Long> offsets) {
         List<String> cells = line.subList(line.size() - 3, line.size());
         try {
             TopicPartition partition = new TopicPartition(cells.get(0), Integer.parseInt(cells.get(1)));
             long offset = Long.parseLong(cells.get(2));
-            if (line.contains("") || partition.partition() < 0 || offset < 0) {
-                return Optional.of("expected names that are not empty, and numbers of 0 or more");
+            // Old clients can commit with an empty group id.
+            if (partition.topic().isEmpty() || partition.partition() < 0 || offset < 0) {
+                return Optional.of("expected the name of a topic, and numbers of 0 or more");
             }
             return offsets.put(partition, offset) == null
                     ? Optional.empty()

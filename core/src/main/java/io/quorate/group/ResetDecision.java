@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.group;
 
+import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.internal.ByPartition;
 import java.time.Instant;
@@ -45,7 +46,7 @@ final class ResetDecision {
             decision.problem(
                     ResetProblem.Kind.NOTHING_MEANT,
                     "group " + request.groupId(),
-                    decision.whyNothing() + "; say which topics or partitions are meant");
+                    decision.whyNothing() + "; name the topics or partitions in the request");
         } else {
             seen.logs().keySet().stream().sorted(ByPartition.ORDER).forEach(decision::partition);
         }
@@ -53,7 +54,7 @@ final class ResetDecision {
                 request.withDone(decision.done),
                 decision.changes,
                 decision.problems,
-                ResetNotes.of(request, seen, decision.done));
+                ResetNotes.of(request, seen, decision.done, decision.changes));
     }
 
     private String whyNothing() {
@@ -96,6 +97,7 @@ final class ResetDecision {
                         "the group has acknowledged more records since; plan again");
             }
             log.filter(range -> change.to() < range.start() || change.to() > range.end())
+                    .filter(range -> !decision.keeps(planned, change.to()))
                     .ifPresent(range -> decision.outOfRange(change.partition(), change.to(), range));
         }
         return decision.problems;
@@ -126,7 +128,7 @@ final class ResetDecision {
                 problem(
                         ResetProblem.Kind.GROUP_MISSING,
                         subject,
-                        "there is no such group; correct the name, or allow that it is created");
+                        "there is no such group; correct the name, or use createGroup() in the request");
             }
             return;
         }
@@ -145,12 +147,16 @@ final class ResetDecision {
             problem(
                     ResetProblem.Kind.UNREADABLE,
                     partition.toString(),
-                    log == null
-                            ? "its log was not requested"
-                            : log.gaps().get(0).describe());
+                    log == null ? "its log was not requested" : why(log.gaps().get(0)));
             return Optional.empty();
         }
         return log.value();
+    }
+
+    /** Kafka says "This server does not host this topic-partition" for a misspelt topic. */
+    private static String why(Gap gap) {
+        return gap.describe()
+                + (gap.kind() == Gap.Kind.VANISHED ? "; check that the topic and the partition exist" : "");
     }
 
     private void partition(TopicPartition partition) {
@@ -163,8 +169,9 @@ final class ResetDecision {
     }
 
     private void change(TopicPartition partition, OptionalLong from, long wanted, SeenForReset.Range range) {
-        long to = Math.max(range.start(), Math.min(wanted, range.end()));
-        if (to != wanted && request.outOfRange() == ResetRequest.OutOfRange.REFUSE) {
+        boolean refuses = request.outOfRange() == ResetRequest.OutOfRange.REFUSE;
+        long to = refuses && keeps(from, wanted) ? wanted : Math.max(range.start(), Math.min(wanted, range.end()));
+        if (to != wanted && refuses) {
             outOfRange(partition, wanted, range);
         } else {
             if (range.done() > 0) {
@@ -173,6 +180,12 @@ final class ResetDecision {
             OptionalLong reached = from.isPresent() ? OptionalLong.of(from.getAsLong() + range.done()) : from;
             changes.add(new OffsetChange(partition, reached, to, range.start(), range.end()));
         }
+    }
+
+    /** A commit that retention has overtaken must not stop an export, or the import of that file. */
+    private boolean keeps(OptionalLong commit, long to) {
+        return commit.equals(OptionalLong.of(to))
+                && (request.target() instanceof ResetTarget.Current || request.target() instanceof ResetTarget.Offsets);
     }
 
     private void outOfRange(TopicPartition partition, long wanted, SeenForReset.Range range) {

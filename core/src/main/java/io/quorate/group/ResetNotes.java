@@ -14,15 +14,19 @@ import org.apache.kafka.common.TopicPartition;
 
 /** What a reset does not do although one might think so. Pure. */
 final class ResetNotes {
+    private static final String HIDDEN = "the group may have more commits, which are not reset, in ";
+
     private ResetNotes() {}
 
-    static List<String> of(ResetRequest request, SeenForReset seen, Map<TopicPartition, Long> done) {
+    static boolean mayMissCommits(ResetPlan plan) {
+        return plan.notes().stream().anyMatch(note -> note.startsWith(HIDDEN));
+    }
+
+    static List<String> of(
+            ResetRequest request, SeenForReset seen, Map<TopicPartition, Long> done, List<OffsetChange> changes) {
         List<String> notes = new ArrayList<>();
         if (seen.commits().value().isPresent()) {
-            seen.commits()
-                    .gaps()
-                    .forEach(gap ->
-                            notes.add("the group may have more commits, which are not reset, in " + gap.describe()));
+            seen.commits().gaps().forEach(gap -> notes.add(HIDDEN + gap.describe()));
         }
         Map<TopicPartition, Long> commits = seen.commits().orElse(Map.of());
         names(seen.leftOut(), partition -> !commits.containsKey(partition))
@@ -31,6 +35,15 @@ final class ResetNotes {
                         + " the topics in the request to take them in"));
         names(seen.leftOut(), commits::containsKey)
                 .ifPresent(names -> notes.add("not among the given offsets, so their commits stay: " + names));
+        Set<TopicPartition> outside = changes.stream()
+                .filter(change -> change.to() < change.logStart() || change.to() > change.logEnd())
+                .map(OffsetChange::partition)
+                .collect(Collectors.toSet());
+        names(outside, partition -> true)
+                .ifPresent(
+                        names -> notes.add(
+                                "the commit stays outside the log in " + names
+                                        + ", so auto.offset.reset decides where the group continues; OutOfRange.CLAMP moves it into the log"));
         names(done.keySet(), partition -> true)
                 .ifPresent(names -> notes.add("the group has acknowledged records after its stored start offset in "
                         + names + ". Kafka reports how many, not which, so they are counted as if they came first"));

@@ -45,10 +45,7 @@ final class ResetRun {
         List<ResetPlan> plans = new ArrayList<>();
         for (String groupId : listed.orElse(Map.of()).keySet()) {
             ResetPlan plan = plan(ResetRequest.builder(groupId, target).build());
-            boolean hasNoCommits = plan.notes().isEmpty()
-                    && plan.problems().stream().anyMatch(problem -> problem.kind() == ResetProblem.Kind.NOTHING_MEANT)
-                    && plan.problems().size() == 1;
-            if (!hasNoCommits) {
+            if (!hasNoCommits(plan)) {
                 plans.add(plan);
             }
         }
@@ -57,6 +54,15 @@ final class ResetRun {
                     ResetRequest.builder("*", target).build(), List.of(), ResetOrigin.unreadable(listed)));
         }
         return List.copyOf(plans);
+    }
+
+    /** Also true for a group that has members, or that was deleted after it was listed. */
+    static boolean hasNoCommits(ResetPlan plan) {
+        List<ResetProblem.Kind> kinds =
+                plan.problems().stream().map(ResetProblem::kind).toList();
+        return kinds.contains(ResetProblem.Kind.NOTHING_MEANT)
+                && !kinds.contains(ResetProblem.Kind.UNREADABLE)
+                && !ResetNotes.mayMissCommits(plan);
     }
 
     ResetResult apply(ResetPlan plan) {

@@ -19,6 +19,7 @@ public sealed interface ResetTarget {
      * Where it is: writes its commits again. That keeps the commits of groups of the newer protocol ({@code
      * group.protocol=consumer}) and of groups that only commit. It does not keep those of a classic group that had members: they expire
      * {@code offsets.retention.minutes} after the last member has left, whenever they were written, and the plan says so.
+     * A commit outside the log stays as it is, with a note, unless the request clamps.
      */
     record Current() implements ResetTarget {}
 

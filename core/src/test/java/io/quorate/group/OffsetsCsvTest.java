@@ -21,7 +21,7 @@ class OffsetsCsvTest {
     private static final ResetTarget.Offsets SEVEN = new ResetTarget.Offsets(Map.of(ORDERS, 7L));
 
     @ParameterizedTest
-    @ValueSource(strings = {"billing", "a,b", "say \"x\"", " padded ", "zählung"})
+    @ValueSource(strings = {"billing", "a,b", "say \"x\"", " padded ", "zählung", "two\r\nlines", ""})
     void whatIsWrittenIsReadBack(String group, @TempDir Path directory) throws IOException {
         Path one = Files.writeString(directory.resolve("one.csv"), OffsetsCsv.of(plan(group, List.of())));
         Path many = Files.writeString(
@@ -71,6 +71,13 @@ class OffsetsCsvTest {
         assertThatThrownBy(() -> OffsetsCsv.of(
                         plan("g", List.of(new ResetProblem(ResetProblem.Kind.UNREADABLE, "orders-1", "")))))
                 .hasMessageContaining("orders-1");
+    }
+
+    @Test
+    void aLineBreakInAGroupIdDoesNotShiftLineNumbers(@TempDir Path directory) throws IOException {
+        Path file = Files.writeString(directory.resolve("a.csv"), "\"a\nb\",orders,0,7\rb,orders,0\n");
+
+        assertThatThrownBy(() -> OffsetsCsv.read(file)).hasMessageContaining("a.csv: line 3: expected");
     }
 
     private static ResetPlan plan(String group, List<ResetProblem> problems) {

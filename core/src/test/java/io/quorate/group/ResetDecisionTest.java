@@ -2,6 +2,7 @@
 package io.quorate.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import io.quorate.cluster.Clusters;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ResetDecisionTest {
     private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
@@ -271,6 +273,61 @@ class ResetDecisionTest {
         assertThat(ResetDecision.since(plan, acknowledged(51)))
                 .extracting(ResetProblem::kind)
                 .containsExactly(ResetProblem.Kind.MOVED_SINCE);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {3, 500})
+    void aCommitOutsideTheLogIsExportedAndImportedAsItIs(long commit) {
+        SeenForReset seen = seen(EMPTY, commit, -1L);
+        ResetTarget imported = new ResetTarget.Offsets(Map.of(ORDERS, commit));
+
+        for (ResetTarget target : List.of(new ResetTarget.Current(), imported)) {
+            ResetPlan plan = decide(request(target), seen);
+            assertThat(OffsetsCsv.of(plan)).isEqualTo("orders,0," + commit + "\n");
+            assertThat(plan.describe()).contains("stays outside the log in orders-0", "skips 0, reads 0 again");
+            assertThat(ResetDecision.since(plan, seen)).isEmpty();
+        }
+        assertThat(kinds(decide(request(imported), seen(EMPTY, 40L, -1L))))
+                .containsExactly(ResetProblem.Kind.OUT_OF_RANGE);
+        assertThat(kinds(decide(request(new ResetTarget.Offset(commit)), seen)))
+                .containsExactly(ResetProblem.Kind.OUT_OF_RANGE);
+    }
+
+    @Test
+    void aGroupWithoutCommitsIsNoObstacleToAPlanForAllGroupsUnlessCommitsMayBeHidden() {
+        ResetRequest current = request(new ResetTarget.Current());
+        var running = new SeenForReset.Standing(GroupType.CLASSIC, GroupPhase.STABLE, 1, "consumer");
+        var left = new SeenForReset.Standing(GroupType.CLASSIC, GroupPhase.EMPTY, 0, "consumer");
+        Observed<Map<TopicPartition, Long>> none = Observed.present(Map.of());
+        Observed<Map<TopicPartition, Long>> hidden = Observed.of(Map.of(), List.of(Clusters.gap("topics")));
+
+        for (Optional<SeenForReset.Standing> group :
+                List.of(Optional.of(running), Optional.of(left), Optional.<SeenForReset.Standing>empty())) {
+            assertThat(ResetRun.hasNoCommits(
+                            decide(current, new SeenForReset(Observed.present(group), none, Map.of(), Map.of()))))
+                    .isTrue();
+            assertThat(ResetRun.hasNoCommits(
+                            decide(current, new SeenForReset(Observed.present(group), hidden, Map.of(), Map.of()))))
+                    .isFalse();
+        }
+        SeenForReset unread = new SeenForReset(Observed.unavailable(Clusters.gap("group")), none, Map.of(), Map.of());
+        assertThat(ResetRun.hasNoCommits(decide(current, unread))).isFalse();
+        assertThat(ResetRun.hasNoCommits(decide(current, seen(running, 40L, -1L))))
+                .isFalse();
+    }
+
+    @Test
+    void anExportThatMayMissHiddenCommitsIsRefused() {
+        SeenForReset seen = new SeenForReset(
+                Observed.present(Optional.of(EMPTY)),
+                Observed.of(Map.of(ORDERS, 40L), List.of(Clusters.gap("topics"))),
+                Map.of(ORDERS, Observed.present(TEN_TO_HUNDRED)),
+                Map.of());
+
+        assertThatThrownBy(() -> OffsetsCsv.of(decide(request(new ResetTarget.Current()), seen)))
+                .hasMessageContainingAll("may be incomplete", "Name the topics");
+        assertThat(OffsetsCsv.of(decide(request(new ResetTarget.Offsets(Map.of(ORDERS, 20L))), seen)))
+                .isEqualTo("orders,0,20\n");
     }
 
     private static SeenForReset acknowledged(long done) {
