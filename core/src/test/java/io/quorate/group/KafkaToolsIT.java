@@ -75,7 +75,9 @@ class KafkaToolsIT {
                         "1 1 1 1 - -");
         assertThat(topics.createIfMissing(new NewTopic("ours", 5, (short) 1))).isFalse();
         assertThatThrownBy(() -> topics.create("ours")).hasMessageContaining("it exists");
-        assertThatThrownBy(() -> topics.create("no spaces")).isInstanceOf(TopicOperationException.class);
+        assertThatThrownBy(() -> topics.create("no spaces"))
+                .isInstanceOf(TopicOperationException.class)
+                .hasMessageStartingWith("Did not create topic no spaces");
         assertThatThrownBy(() -> topics.create(new NewTopic("wide", 1, (short) 9)))
                 .hasMessageContaining("InvalidReplicationFactor");
     }

@@ -43,7 +43,7 @@ final class TopicEdits {
         String name = topic.name();
         refuseInternal("create", name, "the brokers create it with the settings that they need");
         // Without this, a topic that was there all along would look like the result of a write that timed out.
-        if (lookup.find(name).isPresent()) {
+        if (lookup.read(name, "create topic " + name).topic(name).isPresent()) {
             return Optional.empty();
         }
         try {
@@ -96,7 +96,7 @@ final class TopicEdits {
 
     void addPartitions(String topic, int from, int to) {
         refuseInternal("add partitions to", topic, "Kafka finds its state by the partition count, and would lose it");
-        Topic seen = lookup.find(topic).orElseThrow(() -> TopicLookup.absent("add partitions to", topic));
+        Topic seen = existing("add partitions to", topic);
         if (seen.partitionCount() != from) {
             throw new TopicOperationException(
                     "Did not add partitions to topic " + topic + ": it has " + seen.partitionCount() + ", not " + from
@@ -118,7 +118,7 @@ final class TopicEdits {
 
     void delete(String topic, Uuid id) {
         refuseInternal("delete", topic, "the state of every client would be lost with it");
-        Topic seen = lookup.find(topic).orElseThrow(() -> TopicLookup.absent("delete", topic));
+        Topic seen = existing("delete", topic);
         if (seen.id().equals(Uuid.ZERO_UUID)) {
             throw new TopicOperationException(
                     "Did not delete topic " + topic
@@ -172,6 +172,12 @@ final class TopicEdits {
                                             && ElrImpact.objection(now, resource, keys)
                                                     .isEmpty());
                 });
+    }
+
+    private Topic existing(String action, String topic) {
+        return lookup.read(topic, action + " topic " + topic)
+                .topic(topic)
+                .orElseThrow(() -> TopicLookup.absent(action, topic));
     }
 
     private static void write(String what, Runnable write, Supplier<Recheck> recheck) {

@@ -36,8 +36,13 @@ final class TopicLookup {
     }
 
     ClusterState read(String topic) {
+        return read(topic, "describe topic " + topic);
+    }
+
+    /** The action is what the error says was not done. */
+    ClusterState read(String topic, String action) {
         ClusterState state = observer(Set.of(topic), false).observe();
-        complete(state.topics().gaps(), "describe topic " + topic);
+        complete(state.topics().gaps(), action);
         return state;
     }
 
