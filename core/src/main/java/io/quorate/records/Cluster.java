@@ -19,6 +19,8 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.errors.InvalidTopicException;
+import org.apache.kafka.common.errors.TimeoutException;
 
 /** The cluster as readers and writers need it. Thread-safe. */
 record Cluster(AdminCalls calls, ClientSettings settings, BooleanSupplier closed) {
@@ -53,10 +55,23 @@ record Cluster(AdminCalls calls, ClientSettings settings, BooleanSupplier closed
     }
 
     static Gap gap(String topic, KafkaException error) {
-        return isMissing(error)
+        String subject = Gap.topicSubject(topic);
+        if (isMissing(error)) {
+            return new Gap(subject, Gap.Kind.VANISHED, "it does not exist; check the name and the cluster");
+        }
+        if (error instanceof InvalidTopicException) {
+            return new Gap(
+                    subject,
+                    Gap.Kind.FAILED,
+                    "\"" + topic + "\" is not a legal name: use up to 249 ASCII letters, digits, '.', '_' and '-'");
+        }
+        Gap gap = AdminErrors.gap(subject, error);
+        return error instanceof TimeoutException
                 ? new Gap(
-                        Gap.topicSubject(topic), Gap.Kind.VANISHED, "it does not exist; check the name and the cluster")
-                : AdminErrors.gap(Gap.topicSubject(topic), error);
+                        subject,
+                        gap.kind(),
+                        gap.cause() + "; check bootstrap.servers, the security settings and that a broker runs")
+                : gap;
     }
 
     private static Topic leaders(TopicDescription description) {

@@ -35,6 +35,7 @@ public final class CopyResult implements OperationResult {
 
     /**
      * Returns where to go on with {@link RecordQuery#fromOffsets}. After a failed write, that may repeat records that were in flight.
+     * A partition that did not answer at the start is missing, unless the query has a start offset for it.
      *
      * @return by partition of the source, the first offset that was neither copied nor left out by the query or as a gap
      */
@@ -66,9 +67,7 @@ public final class CopyResult implements OperationResult {
                 + ReadResult.lines(failures.stream()
                         .map(gap -> "Not copied: " + gap.describe())
                         .toList())
-                + (isSuccess() || nextOffsets().isEmpty()
-                        ? ""
-                        : "\nTo go on, copy from the offsets " + nextOffsets() + ".");
+                + (isSuccess() ? "" : "\n" + read.continuation());
     }
 
     @Override

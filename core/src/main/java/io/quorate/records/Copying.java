@@ -9,6 +9,7 @@ import io.quorate.records.SendResult.Delivery;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -30,6 +31,7 @@ final class Copying<K, V> {
     private final AtomicLong unknown = new AtomicLong();
     private final List<Gap> failures = new CopyOnWriteArrayList<>();
     private final Map<Integer, Long> firstFailed = new ConcurrentHashMap<>();
+    private final Set<List<Object>> reported = ConcurrentHashMap.newKeySet();
 
     Copying(Reading<K, V> reading, Function<ConsumerRecord<byte[], byte[]>, ProducerRecord<byte[], byte[]>> mapping) {
         this.reading = reading;
@@ -59,16 +61,22 @@ final class Copying<K, V> {
                             new Gap("the rest of topic " + reading.selection.topic, Gap.Kind.FAILED, e.toString()));
                 }
                 writing.flush();
+            } catch (OperationInterruptedException e) {
+                // The producer is closed, so each record that is not acknowledged has been noted.
+                OperationInterruptedException told = new OperationInterruptedException("the copy of topic "
+                        + reading.selection.topic + " after " + ReadResult.records(copied.get()) + " ("
+                        + read().continuation() + ")");
+                told.addSuppressed(e);
+                throw told;
             }
         }
+        return new CopyResult(reading.selection.topic, read(), copied.get(), unknown.get(), failures);
+    }
+
+    private ReadResult<K, V> read() {
         SortedMap<Integer, Long> next = reading.nextOffsets();
         next.putAll(firstFailed);
-        return new CopyResult(
-                reading.selection.topic,
-                new ReadResult<>(reading, List.of(), next),
-                copied.get(),
-                unknown.get(),
-                failures);
+        return new ReadResult<>(reading, List.of(), next);
     }
 
     private boolean send(Writing writing, ConsumerRecord<byte[], byte[]> raw) {
@@ -97,8 +105,9 @@ final class Copying<K, V> {
             unknown.incrementAndGet();
         }
         firstFailed.merge(partition, offset, Math::min);
-        if (failures.size() < MAX_FAILURES) {
-            Gap gap = failure.get();
+        Gap gap = failure.get();
+        // The records in flight usually fail for the same reason as the first.
+        if (failures.size() < MAX_FAILURES && reported.add(List.of(partition, gap))) {
             failures.add(new Gap(
                     "offset " + offset + " of " + reading.selection.topic + "-" + partition + " to " + gap.subject(),
                     gap.kind(),

@@ -16,7 +16,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
 
@@ -54,7 +53,7 @@ final class FirstAndLast<K, V> {
     }
 
     ReadResult<K, V> last() {
-        SortedMap<Integer, Long> next = new TreeMap<>();
+        SortedMap<Integer, Long> next = reading.nextOffsets();
         reading.spans.forEach(span -> next.put(span.partition.partition(), Math.max(span.next, span.end)));
         List<Found<K, V>> found = best(SCAN_LIMIT_OF_LAST, this::lastOfEach, byTime().reversed());
         Collections.reverse(found);

@@ -26,6 +26,7 @@ public final class ReadResult<K, V> implements OperationResult {
     private final SortedMap<Integer, Long> nextOffsets;
     private final SortedMap<Integer, Long> heldBack;
     private final List<Gap> gaps;
+    private final List<Integer> unlocated;
 
     ReadResult(Reading<K, V> reading, List<ConsumerRecord<K, V>> records, SortedMap<Integer, Long> nextOffsets) {
         this.topic = reading.selection.topic;
@@ -35,6 +36,7 @@ public final class ReadResult<K, V> implements OperationResult {
         this.nextOffsets = Collections.unmodifiableSortedMap(new TreeMap<>(nextOffsets));
         this.heldBack = Collections.unmodifiableSortedMap(new TreeMap<>(reading.heldBack));
         this.gaps = List.copyOf(reading.gaps);
+        this.unlocated = reading.unlocated();
     }
 
     /** {@return the records of {@link Records#first} and {@link Records#last}, oldest first; other reads keep none} */
@@ -52,7 +54,8 @@ public final class ReadResult<K, V> implements OperationResult {
         return unreadable;
     }
 
-    /** {@return by partition, where to go on with {@link RecordQuery#fromOffsets}; without partitions whose offsets are unknown} */
+    /** {@return by partition, where to go on with {@link RecordQuery#fromOffsets}; without partitions that did not
+     * answer, unless the query has a start offset for them} */
     public SortedMap<Integer, Long> nextOffsets() {
         return nextOffsets;
     }
@@ -86,6 +89,17 @@ public final class ReadResult<K, V> implements OperationResult {
                         .map(held -> "An open transaction holds back " + held.getValue() + " offsets of " + topic + "-"
                                 + held.getKey() + ".")
                         .toList());
+    }
+
+    /** How to continue an incomplete copy; some of its partitions may not have answered. */
+    String continuation() {
+        if (nextOffsets.isEmpty()) {
+            return "To continue, repeat the copy.";
+        }
+        return unlocated.isEmpty()
+                ? "To continue, copy with fromOffsets " + nextOffsets + "."
+                : "To continue, copy partitions " + nextOffsets.keySet() + " with fromOffsets " + nextOffsets
+                        + ", and partitions " + unlocated + " with the original start.";
     }
 
     static String lines(List<String> lines) {

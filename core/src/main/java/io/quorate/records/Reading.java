@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.KafkaException;
@@ -217,10 +218,21 @@ final class Reading<K, V> {
         return topic == null ? 0 : topic.partitionCount();
     }
 
+    /** A partition that did not answer keeps the start that the query states, so that a stored position is not lost. */
     SortedMap<Integer, Long> nextOffsets() {
-        SortedMap<Integer, Long> offsets = new TreeMap<>();
+        SortedMap<Integer, Long> offsets = selection.statedStarts(partitionCount());
         spans.forEach(span -> offsets.put(span.partition.partition(), span.next));
         return offsets;
+    }
+
+    /** The selected partitions that have no next offset. */
+    List<Integer> unlocated() {
+        SortedMap<Integer, Long> known = nextOffsets();
+        return IntStream.range(0, partitionCount())
+                .boxed()
+                .filter(number -> selection.partitions == null || selection.partitions.contains(number))
+                .filter(number -> !known.containsKey(number))
+                .toList();
     }
 
     static String subject(TopicPartition partition) {

@@ -90,6 +90,7 @@ public final class RecordQuery<K, V> {
         return with(next -> {
             next.fromBeginning = true;
             next.fromOffset = null;
+            next.startPartitions = Set.of();
             next.fromTime = null;
         });
     }
@@ -102,18 +103,24 @@ public final class RecordQuery<K, V> {
      */
     public RecordQuery<K, V> fromOffset(long offset) {
         atLeast(0, "offset", offset);
-        return with(next -> next.fromOffset = partition -> Optional.of(offset));
+        return with(next -> {
+            next.fromOffset = partition -> Optional.of(offset);
+            next.startPartitions = Set.of();
+        });
     }
 
     /**
      * Starts at an offset for each partition, for example at {@link ReadResult#nextOffsets()}. A selected partition without one is an
-     * error.
+     * error, and so is an offset for a partition that does not exist, unless you choose the {@link #partitions}.
      *
      * @param offsets the first offset, by partition
      * @return the new query
      */
     public RecordQuery<K, V> fromOffsets(Map<Integer, Long> offsets) {
-        return with(next -> next.fromOffset = lookUp(offsets));
+        return with(next -> {
+            next.fromOffset = lookUp(offsets);
+            next.startPartitions = Set.copyOf(offsets.keySet());
+        });
     }
 
     /**
@@ -149,7 +156,7 @@ public final class RecordQuery<K, V> {
 
     /**
      * Selects records with an earlier timestamp. Timestamps need not rise with offsets, so the log is still read to its end: add
-     * {@link #untilOffsets} to read less.
+     * {@link #untilOffsets} to read less. {@link Records#follow} refuses an end time without end offsets.
      *
      * @param time the first timestamp that is not selected
      * @return the new query

@@ -126,11 +126,13 @@ public final class Records {
      * @param stop asked before each poll, so several times a second while the cluster answers
      * @return the result, without the records
      * @throws OperationFailedException if records were missed, or a partition stays offline
+     * @throws IllegalArgumentException if the query has an end time but no end offsets
      */
     public <K, V> ReadResult<K, V> follow(
             RecordQuery<K, V> query, Consumer<? super ConsumerRecord<K, V>> action, BooleanSupplier stop) {
         requireNonNull(action, "action");
         requireNonNull(stop, "stop");
+        query.selection().requireEndOfFollow();
         Reading<K, V> reading = located(query, Scan.Mode.FOLLOW);
         new Following(reading).until(stop, streaming(reading, action));
         return checked(query, new ReadResult<>(reading, List.of(), reading.nextOffsets()));

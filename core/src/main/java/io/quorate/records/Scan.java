@@ -134,6 +134,10 @@ final class Scan implements AutoCloseable {
                 span.next = span.end;
                 return true;
             }
+            // The consumer notices an interrupt only when it has nothing left that it has fetched.
+            if (Thread.currentThread().isInterrupted()) {
+                throw interrupted();
+            }
             if (bytes >= scanLimit) {
                 reading.gap(new Gap(
                         "the rest of topic " + record.topic(),

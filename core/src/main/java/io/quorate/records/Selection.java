@@ -6,9 +6,14 @@ import static java.util.Objects.requireNonNull;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +29,9 @@ final class Selection {
 
     @Nullable
     IntFunction<Optional<Long>> fromOffset;
+
+    /** The partitions that {@link #fromOffset} was given for by number. */
+    Set<Integer> startPartitions = Set.of();
 
     @Nullable
     IntFunction<Optional<Long>> untilOffset;
@@ -54,6 +62,7 @@ final class Selection {
         copy.partitions = partitions;
         copy.fromBeginning = fromBeginning;
         copy.fromOffset = fromOffset;
+        copy.startPartitions = startPartitions;
         copy.untilOffset = untilOffset;
         copy.fromTime = fromTime;
         copy.untilTime = untilTime;
@@ -62,6 +71,14 @@ final class Selection {
         copy.isolation = isolation;
         copy.allowPartial = allowPartial;
         return copy;
+    }
+
+    /** A follower would go on for ever after the end time, and drop every record. */
+    void requireEndOfFollow() {
+        if (untilTime != null && untilOffset == null) {
+            throw new IllegalArgumentException("Did not follow topic " + topic + ": until(time) cannot end it, because"
+                    + " a late record may always arrive. Use forEach, or end it with the stop condition.");
+        }
     }
 
     boolean hasStart() {
@@ -93,11 +110,29 @@ final class Selection {
                         "partition " + number + " starts at offset " + from.get() + ", after its end " + until.get());
             }
         }
+        if (partitions == null) {
+            // Such offsets are those of another topic.
+            new TreeSet<>(startPartitions)
+                    .tailSet(count)
+                    .forEach(number -> problems.add("partition " + number
+                            + " has a start offset but does not exist (the partition count is " + count + ")"));
+        }
         if (!problems.isEmpty()) {
             throw new IllegalArgumentException(
                     "Did not read topic " + topic + ": " + String.join("; ", problems) + ".");
         }
         return numbers.stream().map(number -> new TopicPartition(topic, number)).toList();
+    }
+
+    /** The start offsets that the query states, for a topic with so many partitions; 0 if the count is unknown. */
+    SortedMap<Integer, Long> statedStarts(int count) {
+        SortedMap<Integer, Long> starts = new TreeMap<>();
+        Stream<Integer> numbers = partitions == null
+                ? Stream.concat(
+                        startPartitions.stream(), IntStream.range(0, count).boxed())
+                : partitions.stream();
+        numbers.forEach(number -> firstOffset(number).ifPresent(offset -> starts.put(number, offset)));
+        return starts;
     }
 
     Optional<Long> firstOffset(int partition) {

@@ -3,6 +3,7 @@ package io.quorate.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.Quorate;
 import io.quorate.backup.ClusterBackup;
 import io.quorate.backup.ConfigBackup;
 import io.quorate.backup.ConfigScope;
@@ -13,7 +14,9 @@ import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.observe.Live;
+import io.quorate.records.RecordQuery;
 import io.quorate.testkit.cluster.TestCluster;
+import io.quorate.testkit.junit.KafkaTopic;
 import io.quorate.testkit.junit.TestClusterExtension;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -23,6 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.GroupType;
@@ -187,6 +191,21 @@ class ConsumerGroupsIT {
     private void records(String topic, int count) {
         live.topic(topic, List.of(List.of(1)), Live.minIsr(1));
         live.produce(topic, count, Live.LONG_ENOUGH);
+    }
+
+    @Test
+    void recordsAreSentAndReadWithoutAGroup(@KafkaTopic(partitions = 1) String topic) {
+        Map<String, Object> settings = new HashMap<>(cluster.clientConfig());
+        settings.put("group.id", "of-the-application");
+        try (Quorate quorate = Quorate.connect(settings)) {
+            quorate.records().send(topic, "k", "first").throwIfFailed();
+            quorate.records().send(topic, "k", "second").throwIfFailed();
+
+            assertThat(quorate.records().last(RecordQuery.text(topic), 1).records())
+                    .extracting(ConsumerRecord::value)
+                    .containsExactly("second");
+        }
+        assertThat(Live.get(cluster.admin().listGroups().all()).toString()).doesNotContain("of-the-application");
     }
 
     private static Observed<Map<String, ConsumerGroup>> observe(String groupId) {

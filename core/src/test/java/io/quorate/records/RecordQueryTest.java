@@ -9,6 +9,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.apache.kafka.common.errors.InvalidTopicException;
 import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.junit.jupiter.api.Test;
@@ -60,5 +61,41 @@ class RecordQueryTest {
         assertThat(Writing.failed("orders", new RecordTooLargeException("large"))
                         .isOutcomeUnknown())
                 .isFalse();
+    }
+
+    @Test
+    void startOffsetsOfALargerTopicAreRefusedUnlessPartitionsAreChosen() {
+        RecordQuery<String, String> query = ORDERS.fromOffsets(Map.of(0, 1L, 1, 1L));
+
+        assertThatThrownBy(() -> query.selection().partitionsOf(1))
+                .hasMessageContaining("partition 1 has a start offset but does not exist");
+        assertThat(query.partitions(Set.of(0)).selection().partitionsOf(1)).hasSize(1);
+        assertThat(query.fromBeginning().selection().partitionsOf(1)).hasSize(1);
+        assertThat(query.fromOffset(1).selection().partitionsOf(1)).hasSize(1);
+    }
+
+    @Test
+    void statedStartsAreKnownWithoutTheCluster() {
+        RecordQuery<String, String> query = ORDERS.fromOffsets(Map.of(0, 4L, 1, 7L));
+
+        assertThat(query.selection().statedStarts(0)).isEqualTo(Map.of(0, 4L, 1, 7L));
+        assertThat(query.partitions(Set.of(1)).selection().statedStarts(2)).isEqualTo(Map.of(1, 7L));
+        assertThat(ORDERS.fromOffset(3).selection().statedStarts(2)).isEqualTo(Map.of(0, 3L, 1, 3L));
+        assertThat(ORDERS.selection().statedStarts(2)).isEmpty();
+    }
+
+    @Test
+    void aTimeCannotEndAFollower() {
+        assertThatThrownBy(() -> ORDERS.until(Instant.EPOCH).selection().requireEndOfFollow())
+                .hasMessageContaining("Use forEach");
+        ORDERS.until(Instant.EPOCH).untilOffset(5).selection().requireEndOfFollow();
+    }
+
+    @Test
+    void anIllegalNameAndASilentClusterComeWithARemedy() {
+        assertThat(Cluster.gap("orders ", new InvalidTopicException("invalid")).describe())
+                .contains("\"orders \" is not a legal name");
+        assertThat(Cluster.gap("orders", new TimeoutException("listNodes")).describe())
+                .contains("UNREACHABLE", "security settings");
     }
 }

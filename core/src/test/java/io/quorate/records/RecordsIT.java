@@ -43,7 +43,6 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -109,7 +108,6 @@ class RecordsIT {
     }
 
     @Test
-    @Tag("smoke")
     void readsByCountOffsetAndTimeWithoutAGroup() {
         kafka.create("times", Map.of("retention.ms", "-1"), 1, 2);
         // Partition 0 has the even numbers. Its last record is the oldest.
@@ -285,7 +283,11 @@ class RecordsIT {
         AtomicBoolean started = new AtomicBoolean();
         Instant giveUp = Time.system().now().plus(Live.LONG_ENOUGH);
 
-        records.follow(RecordQuery.text("live").limit(2), record -> seen.add(record.value()), () -> {
+        // New partitions are looked for every half call timeout.
+        Records alert = Records.using(
+                KAFKA.cluster().admin(), KAFKA.cluster().clientConfig(), Duration.ofSeconds(5), () -> false);
+
+        alert.follow(RecordQuery.text("live").limit(2), record -> seen.add(record.value()), () -> {
             if (!started.getAndSet(true)) {
                 Live.get(KAFKA.cluster()
                         .admin()
@@ -319,6 +321,25 @@ class RecordsIT {
                 }))
                 .isInstanceOf(OperationInterruptedException.class);
         assertThat(Thread.interrupted()).isTrue();
+    }
+
+    @Test
+    void anInterruptedCopyStopsAtOnceAndSaysWhereToContinue() {
+        kafka.create("long", Map.of(), 1);
+        kafka.fill("long", 0, 0, 50);
+        List<Long> seen = new ArrayList<>();
+
+        assertThatThrownBy(() -> records.copy(
+                        RecordQuery.bytes("long").filter(raw -> {
+                            seen.add(raw.offset());
+                            Thread.currentThread().interrupt();
+                            return false;
+                        }),
+                        "long"))
+                .isInstanceOf(OperationInterruptedException.class)
+                .hasMessageContaining("fromOffsets {0=1}");
+        assertThat(Thread.interrupted()).isTrue();
+        assertThat(seen).containsExactly(0L);
     }
 
     @Test
@@ -368,6 +389,10 @@ class RecordsIT {
         ReadResult<String, String> partial = records.last(half.allowPartial(), 10);
         assertThat(values(partial)).containsExactly("0");
         assertThat(partial.isSuccess()).isFalse();
-        assertThat(records.copy(half, "half").copied()).isZero();
+        CopyResult copy = records.copy(half, "half");
+        assertThat(copy.copied()).isZero();
+        assertThat(copy.describe()).contains("partitions [0] with fromOffsets {0=0}", "[1] with the original start");
+        assertThat(records.copy(half.fromOffsets(Map.of(0, 1L, 1, 4L)), "half").nextOffsets())
+                .isEqualTo(Map.of(0, 1L, 1, 4L));
     }
 }
