@@ -20,7 +20,6 @@ import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.InvalidTopicException;
-import org.apache.kafka.common.errors.TimeoutException;
 
 /** The cluster as readers and writers need it. Thread-safe. */
 record Cluster(AdminCalls calls, ClientSettings settings, BooleanSupplier closed) {
@@ -66,7 +65,7 @@ record Cluster(AdminCalls calls, ClientSettings settings, BooleanSupplier closed
                     "\"" + topic + "\" is not a legal name: use up to 249 ASCII letters, digits, '.', '_' and '-'");
         }
         Gap gap = AdminErrors.gap(subject, error);
-        return error instanceof TimeoutException
+        return gap.kind() == Gap.Kind.UNREACHABLE
                 ? new Gap(
                         subject,
                         gap.kind(),

@@ -9,7 +9,6 @@ import io.quorate.records.SendResult.Delivery;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -31,7 +30,7 @@ final class Copying<K, V> {
     private final AtomicLong unknown = new AtomicLong();
     private final List<Gap> failures = new CopyOnWriteArrayList<>();
     private final Map<Integer, Long> firstFailed = new ConcurrentHashMap<>();
-    private final Set<List<Object>> reported = ConcurrentHashMap.newKeySet();
+    private final Map<Refusal, Long> refusals = new ConcurrentHashMap<>();
 
     Copying(Reading<K, V> reading, Function<ConsumerRecord<byte[], byte[]>, ProducerRecord<byte[], byte[]>> mapping) {
         this.reading = reading;
@@ -70,6 +69,9 @@ final class Copying<K, V> {
                 throw told;
             }
         }
+        refusals.entrySet().stream()
+                .sorted(Map.Entry.comparingByValue())
+                .forEach(one -> failures.add(one.getKey().at(reading.selection.topic, one.getValue())));
         return new CopyResult(reading.selection.topic, read(), copied.get(), unknown.get(), failures);
     }
 
@@ -80,7 +82,7 @@ final class Copying<K, V> {
     }
 
     private boolean send(Writing writing, ConsumerRecord<byte[], byte[]> raw) {
-        if (!failures.isEmpty()) {
+        if (!failures.isEmpty() || !refusals.isEmpty()) {
             return false;
         }
         ProducerRecord<byte[], byte[]> record = requireNonNull(mapping.apply(raw), "the mapping returned null");
@@ -106,12 +108,19 @@ final class Copying<K, V> {
         }
         firstFailed.merge(partition, offset, Math::min);
         Gap gap = failure.get();
-        // The records in flight usually fail for the same reason as the first.
-        if (failures.size() < MAX_FAILURES && reported.add(List.of(partition, gap))) {
-            failures.add(new Gap(
-                    "offset " + offset + " of " + reading.selection.topic + "-" + partition + " to " + gap.subject(),
+        Refusal refusal = new Refusal(partition, gap);
+        if (refusals.size() < MAX_FAILURES || refusals.containsKey(refusal)) {
+            refusals.merge(refusal, offset, Math::min);
+        }
+    }
+
+    /** The records in flight usually fail for the same reason, so only the first of them is named. */
+    private record Refusal(int partition, Gap gap) {
+        Gap at(String topic, long offset) {
+            return new Gap(
+                    "offset " + offset + " of " + topic + "-" + partition + " to " + gap.subject(),
                     gap.kind(),
-                    gap.cause()));
+                    gap.cause());
         }
     }
 }

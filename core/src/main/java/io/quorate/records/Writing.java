@@ -143,8 +143,12 @@ final class Writing implements AutoCloseable {
     }
 
     private static Gap gap(String topic, KafkaException error) {
-        return AdminErrors.gap(
+        Gap gap = AdminErrors.gap(
                 Gap.topicSubject(topic), AdminErrors.withMissingTopicAcl(error, AclOperation.WRITE, topic));
+        // A principal that may write to no topic is refused a producer id, as if it lacked an ACL on the cluster.
+        String cause = gap.cause()
+                .replace("IDEMPOTENT_WRITE", "WRITE on topic " + topic + ", and before Kafka 2.8 IDEMPOTENT_WRITE");
+        return new Gap(gap.subject(), gap.kind(), cause);
     }
 
     private static OperationInterruptedException interrupted() {

@@ -16,7 +16,6 @@ import io.quorate.internal.admin.AdminCalls;
 import io.quorate.observe.Live;
 import io.quorate.records.RecordQuery;
 import io.quorate.testkit.cluster.TestCluster;
-import io.quorate.testkit.junit.KafkaTopic;
 import io.quorate.testkit.junit.TestClusterExtension;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -194,7 +193,9 @@ class ConsumerGroupsIT {
     }
 
     @Test
-    void recordsAreSentAndReadWithoutAGroup(@KafkaTopic(partitions = 1) String topic) {
+    void recordsAreSentAndReadWithoutAGroup() {
+        String topic = "sent";
+        records(topic, 1);
         Map<String, Object> settings = new HashMap<>(cluster.clientConfig());
         settings.put("group.id", "of-the-application");
         try (Quorate quorate = Quorate.connect(settings)) {

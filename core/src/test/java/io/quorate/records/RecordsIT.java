@@ -72,13 +72,14 @@ class RecordsIT {
             "interceptor.classes", "com.example.Missing");
 
     private static Quorate quorate;
+    private static Records records;
 
     private final RawKafka kafka = new RawKafka(KAFKA.cluster());
-    private final Records records = quorate.records();
 
     @BeforeAll
     static void connect() {
         quorate = connect(OF_AN_APPLICATION);
+        records = quorate.records();
     }
 
     private static Quorate connect(Map<String, Object> more) {
@@ -283,11 +284,7 @@ class RecordsIT {
         AtomicBoolean started = new AtomicBoolean();
         Instant giveUp = Time.system().now().plus(Live.LONG_ENOUGH);
 
-        // New partitions are looked for every half call timeout.
-        Records alert = Records.using(
-                KAFKA.cluster().admin(), KAFKA.cluster().clientConfig(), Duration.ofSeconds(5), () -> false);
-
-        alert.follow(RecordQuery.text("live").limit(2), record -> seen.add(record.value()), () -> {
+        records.follow(RecordQuery.text("live").limit(2), record -> seen.add(record.value()), () -> {
             if (!started.getAndSet(true)) {
                 Live.get(KAFKA.cluster()
                         .admin()
@@ -359,7 +356,7 @@ class RecordsIT {
                     text -> text.contains("Missing ACL: READ on topic secret"));
             Live.until(
                     () -> ops.records().send("secret", "k", "v").describe(),
-                    text -> text.contains("not written") && text.contains("Missing ACL"));
+                    text -> text.contains("not written") && text.contains("Missing ACL: WRITE on topic secret"));
         }
     }
 
