@@ -30,6 +30,7 @@ final class Copying<K, V> {
     private final AtomicLong unknown = new AtomicLong();
     private final List<Gap> failures = new CopyOnWriteArrayList<>();
     private final Map<Integer, Long> firstFailed = new ConcurrentHashMap<>();
+    private final Map<Refusal, Long> refusals = new ConcurrentHashMap<>();
 
     Copying(Reading<K, V> reading, Function<ConsumerRecord<byte[], byte[]>, ProducerRecord<byte[], byte[]>> mapping) {
         this.reading = reading;
@@ -59,20 +60,29 @@ final class Copying<K, V> {
                             new Gap("the rest of topic " + reading.selection.topic, Gap.Kind.FAILED, e.toString()));
                 }
                 writing.flush();
+            } catch (OperationInterruptedException e) {
+                // The producer is closed, so each record that is not acknowledged has been noted.
+                OperationInterruptedException told = new OperationInterruptedException("the copy of topic "
+                        + reading.selection.topic + " after " + ReadResult.records(copied.get()) + " ("
+                        + read().continuation() + ")");
+                told.addSuppressed(e);
+                throw told;
             }
         }
+        refusals.entrySet().stream()
+                .sorted(Map.Entry.comparingByValue())
+                .forEach(one -> failures.add(one.getKey().at(reading.selection.topic, one.getValue())));
+        return new CopyResult(reading.selection.topic, read(), copied.get(), unknown.get(), failures);
+    }
+
+    private ReadResult<K, V> read() {
         SortedMap<Integer, Long> next = reading.nextOffsets();
         next.putAll(firstFailed);
-        return new CopyResult(
-                reading.selection.topic,
-                new ReadResult<>(reading, List.of(), next),
-                copied.get(),
-                unknown.get(),
-                failures);
+        return new ReadResult<>(reading, List.of(), next);
     }
 
     private boolean send(Writing writing, ConsumerRecord<byte[], byte[]> raw) {
-        if (!failures.isEmpty()) {
+        if (!failures.isEmpty() || !refusals.isEmpty()) {
             return false;
         }
         ProducerRecord<byte[], byte[]> record = requireNonNull(mapping.apply(raw), "the mapping returned null");
@@ -97,12 +107,20 @@ final class Copying<K, V> {
             unknown.incrementAndGet();
         }
         firstFailed.merge(partition, offset, Math::min);
-        if (failures.size() < MAX_FAILURES) {
-            Gap gap = failure.get();
-            failures.add(new Gap(
-                    "offset " + offset + " of " + reading.selection.topic + "-" + partition + " to " + gap.subject(),
+        Gap gap = failure.get();
+        Refusal refusal = new Refusal(partition, gap);
+        if (refusals.size() < MAX_FAILURES || refusals.containsKey(refusal)) {
+            refusals.merge(refusal, offset, Math::min);
+        }
+    }
+
+    /** The records in flight usually fail for the same reason, so only the first of them is named. */
+    private record Refusal(int partition, Gap gap) {
+        Gap at(String topic, long offset) {
+            return new Gap(
+                    "offset " + offset + " of " + topic + "-" + partition + " to " + gap.subject(),
                     gap.kind(),
-                    gap.cause()));
+                    gap.cause());
         }
     }
 }

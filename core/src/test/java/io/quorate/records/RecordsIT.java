@@ -43,7 +43,6 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -73,13 +72,14 @@ class RecordsIT {
             "interceptor.classes", "com.example.Missing");
 
     private static Quorate quorate;
+    private static Records records;
 
     private final RawKafka kafka = new RawKafka(KAFKA.cluster());
-    private final Records records = quorate.records();
 
     @BeforeAll
     static void connect() {
         quorate = connect(OF_AN_APPLICATION);
+        records = quorate.records();
     }
 
     private static Quorate connect(Map<String, Object> more) {
@@ -109,7 +109,6 @@ class RecordsIT {
     }
 
     @Test
-    @Tag("smoke")
     void readsByCountOffsetAndTimeWithoutAGroup() {
         kafka.create("times", Map.of("retention.ms", "-1"), 1, 2);
         // Partition 0 has the even numbers. Its last record is the oldest.
@@ -322,6 +321,25 @@ class RecordsIT {
     }
 
     @Test
+    void anInterruptedCopyStopsAtOnceAndSaysWhereToContinue() {
+        kafka.create("long", Map.of(), 1);
+        kafka.fill("long", 0, 0, 50);
+        List<Long> seen = new ArrayList<>();
+
+        assertThatThrownBy(() -> records.copy(
+                        RecordQuery.bytes("long").filter(raw -> {
+                            seen.add(raw.offset());
+                            Thread.currentThread().interrupt();
+                            return false;
+                        }),
+                        "long"))
+                .isInstanceOf(OperationInterruptedException.class)
+                .hasMessageContaining("fromOffsets {0=1}");
+        assertThat(Thread.interrupted()).isTrue();
+        assertThat(seen).containsExactly(0L);
+    }
+
+    @Test
     void namesTheMissingAcl() {
         kafka.create("secret", Map.of(), 1, 2);
         kafka.fill("secret", 0, 0, 1);
@@ -338,7 +356,7 @@ class RecordsIT {
                     text -> text.contains("Missing ACL: READ on topic secret"));
             Live.until(
                     () -> ops.records().send("secret", "k", "v").describe(),
-                    text -> text.contains("not written") && text.contains("Missing ACL"));
+                    text -> text.contains("not written") && text.contains("Missing ACL: WRITE on topic secret"));
         }
     }
 
@@ -368,6 +386,10 @@ class RecordsIT {
         ReadResult<String, String> partial = records.last(half.allowPartial(), 10);
         assertThat(values(partial)).containsExactly("0");
         assertThat(partial.isSuccess()).isFalse();
-        assertThat(records.copy(half, "half").copied()).isZero();
+        CopyResult copy = records.copy(half, "half");
+        assertThat(copy.copied()).isZero();
+        assertThat(copy.describe()).contains("partitions [0] with fromOffsets {0=0}", "[1] with the original start");
+        assertThat(records.copy(half.fromOffsets(Map.of(0, 1L, 1, 4L)), "half").nextOffsets())
+                .isEqualTo(Map.of(0, 1L, 1, 4L));
     }
 }
