@@ -18,6 +18,7 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.acl.AclOperation;
 import org.jspecify.annotations.Nullable;
 
 /** One read: the offsets that it covers, which are fixed before it starts, and what it has found so far. Not thread-safe. */
@@ -56,7 +57,7 @@ final class Reading<K, V> {
         try {
             seen = cluster.topic(selection.topic).get();
         } catch (KafkaException e) {
-            gap(Cluster.gap(selection.topic, e));
+            gap(Cluster.gap(selection.topic, AdminErrors.withMissingTopicAcl(e, AclOperation.READ, selection.topic)));
             stop();
             return;
         }

@@ -3,12 +3,14 @@ package io.quorate.records;
 
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Topic;
+import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.Reply;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.config.ConfigResource;
 
 /** Checks where records are to go before a producer sees them, which would create a missing topic. For one operation. */
@@ -31,7 +33,7 @@ final class Targets {
         }
         Reply<Topic> topic = topic(name);
         return topic.error()
-                .map(error -> Cluster.gap(name, error))
+                .map(error -> Cluster.gap(name, AdminErrors.withMissingTopicAcl(error, AclOperation.WRITE, name)))
                 .or(() -> topic.get().isInternal() ? internal(name) : Optional.empty());
     }
 

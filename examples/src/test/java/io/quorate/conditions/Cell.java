@@ -56,6 +56,7 @@ record Cell(Operation operation, Condition.Expected expected, Fixture fixture) {
             result.claim().run(fixture);
             if (mustNotChange) {
                 assertThat(fixture.snapshot()).as("the cluster after a refusal").isEqualTo(before);
+                operation.untouched.run(fixture);
             } else if (expected.halfway()) {
                 assertThatThrownBy(() -> operation.goal.run(fixture), "the goal of a failed run")
                         .isInstanceOf(AssertionError.class);
@@ -77,10 +78,12 @@ record Cell(Operation operation, Condition.Expected expected, Fixture fixture) {
     private void assertNothingLeftBehind(Result result) throws Exception {
         assertThat(fixture.newConfigs())
                 .as("left behind after: %s", result.text())
+                .filteredOn(entry -> !fixture.foreignConfigs.contains(entry))
                 .noneMatch(entry -> entry.key().contains("throttled"))
                 .noneMatch(entry ->
                         entry.key().contains("cordon") && !result.text().contains("cordon"));
         assertThat(fixture.oracle.reassignments())
+                .filteredOn(partition -> !fixture.foreignMoves.contains(partition))
                 .noneMatch(partition -> partition.topic().startsWith(Names.PREFIX));
     }
 }

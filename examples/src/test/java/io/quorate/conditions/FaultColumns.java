@@ -51,7 +51,7 @@ final class FaultColumns {
                 new Condition(
                                 "moving",
                                 "Another tool's throttled reassignment of another topic is in flight, and must stay so.")
-                        .lasting(FaultColumns::startMove, e -> {
+                        .lasting(e -> startMove(e, MOVING, 1, 2), e -> {
                             e.oracle.delete(Set.of(MOVING.topic()));
                             e.oracle.set(Oracle.broker(1), "leader.replication.throttled.rate", null);
                         })
@@ -60,6 +60,8 @@ final class FaultColumns {
                             assertThat(cell.fixture().oracle.reassignments()).contains(MOVING);
                             assertThat(cell.fixture().oracle.dynamicConfigs())
                                     .filteredOn(entry -> entry.key().contains("throttled"))
+                                    .filteredOn(entry ->
+                                            !cell.fixture().foreignConfigs.contains(entry))
                                     .hasSize(2);
                         })
                         .refuses("(?i)reassign", "plan-restart", "plan-upgrade", "rolling-restart")
@@ -92,12 +94,19 @@ final class FaultColumns {
         cell.run(f.user());
     }
 
-    /** The throttle lets one of 200 batches through in each quota window of 11 seconds. */
-    private static void startMove(Environment e) throws Exception {
-        e.oracle.create(MOVING.topic(), Map.of(0, List.of(1, 2)));
-        new Clients(e.brokers).produce(List.of(MOVING), 200, 16_000);
-        e.oracle.set(Oracle.broker(1), "leader.replication.throttled.rate", "1");
-        e.oracle.set(Oracle.topic(MOVING.topic()), "leader.replication.throttled.replicas", "0:1");
-        e.oracle.startMove(MOVING, List.of(1, 3));
+    /** Replaces the follower by broker 3, and returns the throttle, which lets one of 200 batches through in each quota window of 11 seconds. */
+    static List<Oracle.DynamicConfig> startMove(Environment e, TopicPartition partition, int leader, int follower)
+            throws Exception {
+        e.oracle.create(partition.topic(), Map.of(0, List.of(leader, follower)));
+        new Clients(e.brokers).produce(List.of(partition), 200, 16_000);
+        List<Oracle.DynamicConfig> throttle = List.of(
+                new Oracle.DynamicConfig(Oracle.broker(leader), "leader.replication.throttled.rate", "1"),
+                new Oracle.DynamicConfig(
+                        Oracle.topic(partition.topic()), "leader.replication.throttled.replicas", "0:" + leader));
+        for (Oracle.DynamicConfig entry : throttle) {
+            e.oracle.set(entry.resource(), entry.key(), entry.value());
+        }
+        e.oracle.startMove(partition, List.of(leader, 3));
+        return throttle;
     }
 }

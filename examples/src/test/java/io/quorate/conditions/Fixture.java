@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -14,6 +15,7 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclBindingFilter;
 
 /**
@@ -30,6 +32,12 @@ final class Fixture {
     final Path directory;
     /** The settings of the user's clients: the super-user's, unless a condition changes them. */
     final Map<String, Object> config;
+
+    /** What another tool has set for this run. The operation does not have to remove it. */
+    final Set<Oracle.DynamicConfig> foreignConfigs = new HashSet<>();
+
+    /** Likewise, the reassignments that may outlast the operation. */
+    final Set<TopicPartition> foreignMoves = new HashSet<>();
 
     private final Set<String> topicsBefore;
     private final Set<Oracle.DynamicConfig> configsBefore;

@@ -18,10 +18,13 @@ final class Matrix implements AutoCloseable {
                     BackupRows.all(),
                     TopicRows.all(),
                     StartUpRows.all(),
+                    RecordRows.all(),
+                    SettingRows.all(),
                     GroupRows.all(),
                     TrafficRows.all(),
                     ReassignmentRows.all(),
                     GoalRows.all(),
+                    LeaderRows.all(),
                     RestartRows.all())
             .flatMap(List::stream)
             .toList();

@@ -37,7 +37,9 @@ final class Operation {
         /** Is for those who run the brokers. */
         SELF_HOSTED,
         /** Takes seconds, or needs a broker to be started. */
-        SLOW
+        SLOW,
+        /** Reads so often that the column "timeout" cannot afford a run for each read. */
+        MANY_READS
     }
 
     final String id;
@@ -47,6 +49,7 @@ final class Operation {
     Planner planner;
     Action<Fixture> setUp = fixture -> {};
     Action<Fixture> goal = fixture -> {};
+    Action<Fixture> untouched = fixture -> {};
     Optional<Action<Fixture>> conflict = Optional.empty();
     Predicate<String> columns = column -> true;
 
@@ -99,6 +102,12 @@ final class Operation {
     Operation achieves(Action<Fixture> check) {
         goal = check;
         return with(Trait.WRITES);
+    }
+
+    /** Checks what a refusal must not change, where {@link Fixture#snapshot} does not cover it. */
+    Operation whenRefused(Action<Fixture> check) {
+        untouched = check;
+        return this;
     }
 
     /** Another client's change that makes the plan stale. */

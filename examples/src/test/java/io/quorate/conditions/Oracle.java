@@ -22,6 +22,7 @@ import org.apache.kafka.clients.admin.ListTopicsOptions;
 import org.apache.kafka.clients.admin.MemberDescription;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.ElectionType;
@@ -106,11 +107,22 @@ final class Oracle implements AutoCloseable {
         return admin.listPartitionReassignments().reassignments().get().keySet();
     }
 
+    long offset(TopicPartition partition, OffsetSpec spec) throws Exception {
+        return admin.listOffsets(Map.of(partition, spec))
+                .partitionResult(partition)
+                .get()
+                .offset();
+    }
+
     String config(String topic, String key) throws Exception {
-        return admin.describeConfigs(List.of(topic(topic)))
+        return config(topic(topic), key);
+    }
+
+    String config(ConfigResource resource, String key) throws Exception {
+        return admin.describeConfigs(List.of(resource))
                 .all()
                 .get()
-                .get(topic(topic))
+                .get(resource)
                 .get(key)
                 .value();
     }

@@ -19,7 +19,7 @@ final class PlanColumns {
                                 "recreated",
                                 "The topic is deleted and created again between plan and apply. Remedy: plan again.")
                         .only(row -> row.is(Operation.Trait.PLANNED))
-                        .notApplicable("apply-access")
+                        .notApplicable("apply-access", "broker-config", "add-acls", "remove-acls")
                         .each(cell -> applyAfter(cell, f -> {
                             f.oracle.delete(Set.of(f.names.topic()));
                             f.createTopic();
@@ -33,7 +33,7 @@ final class PlanColumns {
                                 "throttled-move",
                                 "durability")
                         .fails("shop-orders", "apply-topics")
-                        .refuses("recreated", "abort-transaction"),
+                        .refuses("recreated", "abort-transaction", "delete-records"),
                 new Condition(
                                 "stale",
                                 "Another client makes a conflicting change between plan and apply. Remedy: plan again.")
@@ -41,6 +41,9 @@ final class PlanColumns {
                         .each(cell -> applyAfter(cell, cell.operation().conflict.orElseThrow()))
                         .refuses("shop-", "restore", "add-partitions", "reset-offsets", "sweep-throttles")
                         .fails("shop-orders", "apply-topics")
+                        .refuses("shop-billing.*plan again", "delete-records")
+                        .refuses("stale.*999999999", "broker-config", "cluster-config")
+                        .refuses("list them again", "cancel-move")
                         .fails("application-", "apply-access")
                         .fails("FAILED.*shop-returns.*plan again", "durability"),
                 new Condition(
@@ -49,6 +52,7 @@ final class PlanColumns {
                         .only(row -> row.is(Operation.Trait.PLANNED))
                         .notApplicable("add-partitions")
                         .refuses("cluster", "reset-offsets", "abort-transaction")
+                        .refuses("cluster", "delete-records", "broker-config", "add-acls", "remove-acls")
                         .each(PlanColumns::applyElsewhere)
                         .refuses(
                                 "cluster",

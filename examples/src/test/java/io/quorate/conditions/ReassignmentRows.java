@@ -33,7 +33,7 @@ import org.apache.kafka.common.TopicPartitionInfo;
 
 /** Operations that move replicas, or clean up after that. */
 final class ReassignmentRows {
-    private static final int SPARE = 4;
+    static final int SPARE = 4;
     private static final Duration POLL = Duration.ofMillis(200);
 
     private ReassignmentRows() {}
@@ -74,7 +74,7 @@ final class ReassignmentRows {
                         .needs(Acl.Scope.ALL_TOPICS, DESCRIBE)
                         .needs(Acl.Scope.CLUSTER, DESCRIBE, ALTER)
                         .with(Operation.Trait.SLOW, Operation.Trait.SELF_HOSTED)
-                        .given(ReassignmentRows::registerStoppedBroker)
+                        .given(f -> registerStoppedBroker(f, running -> {}))
                         .calls(user -> Result.done(() -> executor(user).build().unregister(SPARE)))
                         .achieves(f -> assertThat(f.oracle.registeredBrokers()).containsExactlyInAnyOrder(1, 2, 3)),
                 new Operation("durability", "DurabilityExecutor")
@@ -158,13 +158,14 @@ final class ReassignmentRows {
         };
     }
 
-    private static void registerStoppedBroker(Fixture f) throws Exception {
+    static void registerStoppedBroker(Fixture f, Action<Fixture> whileRunning) throws Exception {
         TestCluster cluster = f.environment.cluster;
         if (cluster.nodes().size() < SPARE) {
             cluster.placeNode(NodeSpec.broker(SPARE));
         }
         cluster.launch(SPARE);
         Await.until(() -> assertThat(f.oracle.onlineBrokers()).contains(SPARE));
+        whileRunning.run(f);
         f.environment.fail(SPARE, cluster::stop);
         f.finallyDo(() -> {
             if (f.oracle.registeredBrokers().contains(SPARE)) {

@@ -34,6 +34,7 @@ final class ServiceColumns {
                 .refuses("message.timestamp.after.max.ms", "cutover")
                 .refuses("topic ids", "delete-topic")
                 .refuses("UNSUPPORTED", "abort-transaction")
+                .refuses("(?i)support", "set-password")
                 .refuses("(?i)quorum", "restart-safety");
     }
 
@@ -62,7 +63,7 @@ final class ServiceColumns {
                                 HealthSection.BROKER_CONFIGS,
                                 HealthSection.CLUSTER_DEFAULTS)
                         .partial("log dirs", "sample-traffic")
-                        .refuses("(?i)unsupported", "throttled-move")
+                        .refuses("(?i)unsupported", "throttled-move", "broker-config")
                         .fails("no consent to AVAILABILITY", "apply-access"),
                 service(
                                 "event-hubs",
@@ -86,6 +87,7 @@ final class ServiceColumns {
                                 without("describeMetadataQuorum|electLeaders", ServiceColumns::redpanda),
                                 HealthSection.QUORUM,
                                 HealthSection.TOPIC_CONFIGS)
+                        .refuses("(?i)unsupported", "elect-preferred")
                         .refuses("min.insync.replicas", "cutover"),
                 new Condition(
                                 "unverifiable",

@@ -19,7 +19,7 @@ final class TimeoutColumn {
     static Condition column() {
         return new Condition(
                         "timeout",
-                        "Each `Admin` call of a run times out in turn: a write once with its request lost, and once with its response lost. In moves and `unregister`, all reads time out in one run.")
+                        "Each `Admin` call of a run times out in turn: a write once with its request lost, and once with its response lost. In moves and other writing operations with many reads, all reads time out in one run.")
                 .eachRun(TimeoutColumn::enumerate)
                 .notCovered("monitor", "probe", "rolling-restart")
                 .notCovered(StartUpRows.SPRING);
@@ -42,16 +42,17 @@ final class TimeoutColumn {
             call.complete();
             environment.brokers.awaitMetadata();
         };
+        boolean readsInOneRun = row.is(Operation.Trait.SLOW) || row.is(Operation.Trait.MANY_READS);
         List<Action<Cell>> runs = new ArrayList<>();
         for (int index = 0; index < calls.size() && row.is(Operation.Trait.WRITES); index++) {
             if (calls.get(index).write()) {
                 runs.add(timeOut(calls.subList(0, index + 1), loseResponse));
             }
-            if (calls.get(index).write() || !row.is(Operation.Trait.SLOW)) {
+            if (calls.get(index).write() || !readsInOneRun) {
                 runs.add(timeOut(calls.subList(0, index + 1), call -> {}));
             }
         }
-        if (row.is(Operation.Trait.SLOW)) {
+        if (readsInOneRun) {
             runs.add(TimeoutColumn::timeOutEveryRead);
         }
         for (Action<Cell> run : runs) {

@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.clients.admin.NewPartitions;
+import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.TopicPartition;
 
 /** Declared topics and access, and single topic operations. */
@@ -68,6 +69,23 @@ final class TopicRows {
                                 return Result.of(start.result().orElseThrow());
                             }
                         })
+                        .achieves(TopicRows::assertCreated),
+                new Operation("create-topic", "topicOperations().create(topic)")
+                        .needs(Acl.Scope.TOPICS, DESCRIBE, CREATE)
+                        .with(Operation.Trait.MUTATES_PARTITIONS, Operation.Trait.MANY_READS)
+                        .onlyIn(
+                                "least-privilege",
+                                "denied",
+                                "quota",
+                                "dead",
+                                "timeout",
+                                "concurrent",
+                                "event-hubs",
+                                "zookeeper")
+                        .calls(user -> Result.done(() -> user.quorate()
+                                .topicOperations()
+                                .create(new NewTopic(user.names.newTopic(), 2, (short) 2)
+                                        .configs(Map.of(RETENTION, MONTH)))))
                         .achieves(TopicRows::assertCreated),
                 new Operation("topic-offsets", "topicOperations().latestOffsets(topic)")
                         .needs(Acl.Scope.TOPICS, DESCRIBE)

@@ -4,6 +4,7 @@ package io.quorate.conditions;
 import io.quorate.Quorate;
 import io.quorate.backup.plan.OffsetRestore;
 import io.quorate.health.HealthPolicy;
+import io.quorate.records.Records;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -34,6 +35,11 @@ final class User implements AutoCloseable {
     Quorate quorate() {
         Quorate.Builder builder = Quorate.builder(admin).callTimeout(TIMEOUT);
         return (acknowledgesVisibility ? builder.assumeAllTopicsVisible() : builder).build();
+    }
+
+    /** What {@code Quorate.records()} returns, with the client that a condition may have replaced. */
+    Records records() {
+        return Records.using(admin, config, TIMEOUT, () -> false);
     }
 
     @Override

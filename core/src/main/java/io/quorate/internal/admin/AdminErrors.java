@@ -185,9 +185,14 @@ public final class AdminErrors {
 
     /** Adds the missing ACL to an error of a consumer or producer. */
     public static KafkaException withMissingTopicAcl(KafkaException thrown, AclOperation operation, String topic) {
-        return withMissingAcl(
-                thrown,
-                List.of(RequiredAcl.topic(operation, topic), RequiredAcl.cluster(AclOperation.IDEMPOTENT_WRITE)));
+        RequiredAcl required = RequiredAcl.topic(operation, topic);
+        // A producer that may write to no topic is already denied its id, with an error about the cluster.
+        return operation == AclOperation.WRITE && unwrap(thrown) instanceof ClusterAuthorizationException error
+                ? new ClusterAuthorizationException(
+                        denial(error, List.of(required), ResourceType.TOPIC)
+                                + ", or before Kafka 2.8 IDEMPOTENT_WRITE on the cluster",
+                        error)
+                : withMissingAcl(thrown, List.of(required));
     }
 
     /** Kafka's authorization errors do not name the operation. Adds it, and keeps the error's type. */
@@ -211,7 +216,8 @@ public final class AdminErrors {
 
     private static String denial(Throwable error, List<RequiredAcl> required, ResourceType type) {
         // Some messages contain the whole request, config values included.
-        String message = String.valueOf(error.getMessage());
+        // A caller's ACL replaces one that was added before: READ and WRITE imply DESCRIBE.
+        String message = String.valueOf(error.getMessage()).replaceFirst(" No ALLOW ACL matches.*", "");
         return (message.startsWith("Request ") ? "Authorization failed." : message)
                 + required.stream()
                         .filter(acl -> acl.type() == type)

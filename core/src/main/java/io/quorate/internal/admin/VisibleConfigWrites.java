@@ -33,9 +33,8 @@ public final class VisibleConfigWrites {
             ConfigCalls configs, Map<ConfigResource, Collection<AlterConfigOp>> changes) {
         Map<ConfigResource, KafkaException> failed = configs.alter(changes, WriteMode.APPLY);
         Set<ConfigResource> behind = new LinkedHashSet<>(changes.keySet());
-        behind.removeIf(resource -> resource.type() != ConfigResource.Type.BROKER
-                || resource.isDefault()
-                || failed.containsKey(resource));
+        behind.removeIf(resource ->
+                resource.type() != ConfigResource.Type.BROKER || resource.isDefault() || failed.containsKey(resource));
         if (!behind.isEmpty()) {
             Poller.every(INTERVAL, Time.system())
                     .timeout(LIMIT)

@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.cluster.Gap;
 import java.util.stream.Stream;
+import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.ClusterAuthorizationException;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.errors.SaslAuthenticationException;
 import org.apache.kafka.common.errors.SecurityDisabledException;
 import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.errors.UnknownTopicIdException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
@@ -38,6 +40,23 @@ class AdminErrorsTest {
                 Arguments.of(new TimeoutException("late"), Gap.Kind.UNREACHABLE),
                 Arguments.of(new InvalidRequestException("bad"), Gap.Kind.FAILED),
                 Arguments.of(new IllegalStateException("bug"), Gap.Kind.FAILED));
+    }
+
+    @Test
+    void aProducerThatIsDeniedItsIdLacksWriteOnTheTopic() {
+        var denied = new ClusterAuthorizationException("Cluster authorization failed.");
+
+        assertThat(AdminErrors.withMissingTopicAcl(denied, AclOperation.WRITE, "orders"))
+                .hasMessageContaining("Missing ACL: WRITE on topic orders, or before Kafka 2.8 IDEMPOTENT_WRITE");
+    }
+
+    @Test
+    void theAclOfAnOperationReplacesThatOfItsLookup() {
+        var lookup = AdminErrors.withMissingTopicAcl(
+                new TopicAuthorizationException("Denied."), AclOperation.DESCRIBE, "orders");
+
+        assertThat(AdminErrors.withMissingTopicAcl(lookup, AclOperation.READ, "orders"))
+                .hasMessage("Denied. No ALLOW ACL matches, or a DENY ACL does. Missing ACL: READ on topic orders");
     }
 
     @Test
