@@ -51,7 +51,7 @@ final class FaultColumns {
                 new Condition(
                                 "moving",
                                 "Another tool's throttled reassignment of another topic is in flight, and must stay so.")
-                        .lasting(e -> startMove(e, MOVING, 1, 2), e -> {
+                        .lasting(e -> startMove(e, MOVING, List.of(1, 2), 200), e -> {
                             e.oracle.delete(Set.of(MOVING.topic()));
                             e.oracle.set(Oracle.broker(1), "leader.replication.throttled.rate", null);
                         })
@@ -72,6 +72,7 @@ final class FaultColumns {
         return new Condition(id, description)
                 .partial("broker 3", "backup", "sweep-throttles")
                 .refuses("shop-orders", "restart-safety")
+.refuses("DATA_LOSS.*broker 3 is down", "cluster-config")
                 .refuses("\\b3\\b", "durability", "plan-restart", "plan-upgrade", "rolling-restart");
     }
 
@@ -94,11 +95,12 @@ final class FaultColumns {
         cell.run(f.user());
     }
 
-    /** Replaces the follower by broker 3, and returns the throttle, which lets one of 200 batches through in each quota window of 11 seconds. */
-    static List<Oracle.DynamicConfig> startMove(Environment e, TopicPartition partition, int leader, int follower)
+    /** Replaces the follower by broker 3, and returns the throttle, which lets one batch through in each quota window of 11 seconds. */
+    static List<Oracle.DynamicConfig> startMove(Environment e, TopicPartition partition, List<Integer> replicas, int batches)
             throws Exception {
-        e.oracle.create(partition.topic(), Map.of(0, List.of(leader, follower)));
-        new Clients(e.brokers).produce(List.of(partition), 200, 16_000);
+int leader = replicas.get(0);
+        e.oracle.create(partition.topic(), Map.of(0, replicas));
+        new Clients(e.brokers).produce(List.of(partition), batches, 16_000);
         List<Oracle.DynamicConfig> throttle = List.of(
                 new Oracle.DynamicConfig(Oracle.broker(leader), "leader.replication.throttled.rate", "1"),
                 new Oracle.DynamicConfig(

@@ -60,7 +60,7 @@ final class LeaderRows {
                         .with(Operation.Trait.MANY_READS)
                         .onlyIn("least-privilege", "denied", "dead", "moving", "timeout", "stale", "concurrent")
                         .given(f -> f.foreignConfigs.addAll(
-                                FaultColumns.startMove(f.environment, partition(f.names), 2, 1)))
+                                FaultColumns.startMove(f.environment, partition(f.names), List.of(2, 1), 30)))
                         .plans(LeaderRows::cancel)
                         .staleAfter(f -> f.oracle.startMove(partition(f.names), List.of(3, 2)))
                         .whenRefused(f -> assertThat(f.oracle.reassignments()).contains(partition(f.names)))

@@ -123,7 +123,7 @@ final class PlanColumns {
                 if (result.status() != Result.Status.OK) {
                     assertThat(result.text())
                             .containsPattern(
-                                    "already (has|exists)|UnknownTopicId|GroupIdNotFound|UnknownMemberId|journal");
+                                    "already (has|exists)|it exists|UnknownTopicId|GroupIdNotFound|UnknownMemberId|journal");
                 }
             }
             return first.status() == Result.Status.OK ? first : second.get(0);

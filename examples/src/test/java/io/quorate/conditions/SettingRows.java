@@ -46,7 +46,7 @@ final class SettingRows {
                         .onlyIn(
                                 "least-privilege",
                                 "denied",
-                                "dead",
+                                "dead", "frozen",
                                 "timeout",
                                 "stale",
                                 "other-cluster",
@@ -65,7 +65,7 @@ final class SettingRows {
                                 "denied",
                                 "hidden",
                                 "dead",
-                                "frozen",
+                                
                                 "moving",
                                 "timeout",
                                 "stale",
