@@ -126,8 +126,10 @@ final class ConfigRun {
                 ? Optional.empty()
                 : Optional.of(
                         "there is no consent to " + lacking + "\n  " + String.join("\n  ", ConfigPlan.lines(risky))
- // A risk may come only from what could not be seen.
- + fresh.notes().stream().map(note -> "\n  Note: " + note).collect(Collectors.joining()));
+                                // A risk may come only from what could not be seen.
+                                + fresh.notes().stream()
+                                        .map(note -> "\n  Note: " + note)
+                                        .collect(Collectors.joining()));
     }
 
     private static Stream<String> hazards(ConfigPlan.Effect effect) {

@@ -72,7 +72,7 @@ final class FaultColumns {
         return new Condition(id, description)
                 .partial("broker 3", "backup", "sweep-throttles")
                 .refuses("shop-orders", "restart-safety")
-.refuses("DATA_LOSS.*broker 3 is down", "cluster-config")
+                .refuses("DATA_LOSS.*broker 3 is down", "cluster-config")
                 .refuses("\\b3\\b", "durability", "plan-restart", "plan-upgrade", "rolling-restart");
     }
 
@@ -96,9 +96,9 @@ final class FaultColumns {
     }
 
     /** Replaces the follower by broker 3, and returns the throttle, which lets one batch through in each quota window of 11 seconds. */
-    static List<Oracle.DynamicConfig> startMove(Environment e, TopicPartition partition, List<Integer> replicas, int batches)
-            throws Exception {
-int leader = replicas.get(0);
+    static List<Oracle.DynamicConfig> startMove(
+            Environment e, TopicPartition partition, List<Integer> replicas, int batches) throws Exception {
+        int leader = replicas.get(0);
         e.oracle.create(partition.topic(), Map.of(0, replicas));
         new Clients(e.brokers).produce(List.of(partition), batches, 16_000);
         List<Oracle.DynamicConfig> throttle = List.of(

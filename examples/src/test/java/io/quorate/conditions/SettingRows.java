@@ -46,7 +46,8 @@ final class SettingRows {
                         .onlyIn(
                                 "least-privilege",
                                 "denied",
-                                "dead", "frozen",
+                                "dead",
+                                "frozen",
                                 "timeout",
                                 "stale",
                                 "other-cluster",
@@ -65,7 +66,6 @@ final class SettingRows {
                                 "denied",
                                 "hidden",
                                 "dead",
-                                
                                 "moving",
                                 "timeout",
                                 "stale",
