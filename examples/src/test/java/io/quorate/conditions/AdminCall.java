@@ -66,7 +66,10 @@ record AdminCall(Admin real, Admin unanswered, Method method, List<Object> argum
                         .map(argument -> argument instanceof TopicCollection.TopicNameCollection topics
                                 ? topics.topicNames()
                                 : argument)
-                        .toList();
+                        .toList()
+                        .toString()
+                        // An OffsetSpec prints its identity, which would make a retry look like another read.
+                        .replaceAll("Spec@\\p{XDigit}+", "Spec");
     }
 
     private AbstractOptions<?> options() {
