@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -92,20 +93,28 @@ final class Writing implements AutoCloseable {
     @SuppressWarnings("FutureReturnValueIgnored") // the callback has the outcome
     void send(ProducerRecord<byte[], byte[]> record, Consumer<Delivery> listener) {
         String topic = record.topic();
-        try {
-            producer.send(record, (metadata, error) -> {
+        // A producer that has failed for good reports a record twice: from send, and when it aborts the record's batch.
+        AtomicBoolean reported = new AtomicBoolean();
+        Consumer<Delivery> once = delivery -> {
+            if (reported.compareAndSet(false, true)) {
                 try {
-                    listener.accept(error == null ? Delivery.written(metadata) : failed(topic, error));
+                    listener.accept(delivery);
                 } finally {
                     pending.decrementAndGet();
                 }
-            });
-            pending.incrementAndGet();
+            }
+        };
+        try {
+            producer.send(
+                    record,
+                    (metadata, error) ->
+                            once.accept(error == null ? Delivery.written(metadata) : failed(topic, error)));
         } catch (InterruptException e) {
             throw interrupted();
         } catch (KafkaException e) {
-            listener.accept(Delivery.notWritten(gap(topic, e)));
+            once.accept(Delivery.notWritten(gap(topic, e)));
         }
+        pending.incrementAndGet();
         unflushedBytes += RECORD_OVERHEAD + size(record.key()) + size(record.value());
         for (Header header : record.headers()) {
             unflushedBytes += header.key().length() + size(header.value());
@@ -143,12 +152,8 @@ final class Writing implements AutoCloseable {
     }
 
     private static Gap gap(String topic, KafkaException error) {
-        Gap gap = AdminErrors.gap(
+        return AdminErrors.gap(
                 Gap.topicSubject(topic), AdminErrors.withMissingTopicAcl(error, AclOperation.WRITE, topic));
-        // A principal that may write to no topic is refused a producer id, as if it lacked an ACL on the cluster.
-        String cause = gap.cause()
-                .replace("IDEMPOTENT_WRITE", "WRITE on topic " + topic + ", and before Kafka 2.8 IDEMPOTENT_WRITE");
-        return new Gap(gap.subject(), gap.kind(), cause);
     }
 
     private static OperationInterruptedException interrupted() {

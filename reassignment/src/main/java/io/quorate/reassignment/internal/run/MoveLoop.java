@@ -63,6 +63,7 @@ public final class MoveLoop {
     private final Set<TopicPartition> wedged = new HashSet<>();
     /** Why own reassignments that can never end were not cancelled in the last look. The stall timeout runs for them. */
     private final List<String> uncancelled = new ArrayList<>();
+
     private final StallWatch stalls;
     /** The brokers that send or receive copies. */
     private final RateClaims.Claim claim;
