@@ -138,8 +138,7 @@ class RawAdminProperties implements AutoCloseable {
             possible.ifPresent(raw -> assertThat(plan.changes())
                     .hasSize(raw.commits().size())
                     .allSatisfy(change -> {
-                        assertThat(raw.commits())
-                                .containsEntry(change.partition(), change.from().orElseThrow());
+                        assertThat(change.from()).hasValue(raw.reached(admin, change.partition()));
                         assertThat(change.to())
                                 .isEqualTo(RawGroup.offset(admin, change.partition(), OffsetSpec.latest(), all));
                     }));

@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.clients.admin.Admin;
@@ -143,6 +144,14 @@ record RawGroup(
         } catch (TopicAuthorizationException e) {
             return Optional.empty();
         }
+    }
+
+    /** The commit. A share group has also finished the offsets after it that the brokers do not count as lag. */
+    long reached(Admin admin, TopicPartition partition) {
+        long commit = Objects.requireNonNull(commits.get(partition));
+        Long lag = counted.get(partition);
+        IsolationLevel all = IsolationLevel.READ_UNCOMMITTED;
+        return lag == null ? commit : Math.max(commit, offset(admin, partition, OffsetSpec.latest(), all) - lag);
     }
 
     static long offset(Admin admin, TopicPartition partition, OffsetSpec spec, IsolationLevel isolation) {
