@@ -70,6 +70,7 @@ class ConfigsAndAccessIT {
         cluster = TestCluster.builder()
                 .nodes(1)
                 .security(Security.saslScram().overTls().withAuthorizer())
+                .property("broker.session.timeout.ms", "9000")
                 .property("log.retention.hours", "48")
                 .property("log.segment.bytes", "50000000")
                 // Brokers know loggers only with log4j's own context.

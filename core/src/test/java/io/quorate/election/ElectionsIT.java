@@ -63,6 +63,7 @@ class ElectionsIT {
             .node(NodeSpec.broker(2))
             .node(NodeSpec.broker(3))
             .node(NodeSpec.broker(4))
+            .property("broker.session.timeout.ms", "9000")
             .property("offsets.topic.num.partitions", "1")
             .property("min.insync.replicas", "1")
             .property("auto.leader.rebalance.enable", "false"));

@@ -45,8 +45,10 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(180)
 class RunbooksIT {
     @RegisterExtension
-    static final TestClusterExtension KAFKA = TestClusterExtension.of(
-            TestCluster.builder().nodes(1).security(Security.saslScram().withAuthorizer()));
+    static final TestClusterExtension KAFKA = TestClusterExtension.of(TestCluster.builder()
+            .nodes(1)
+            .security(Security.saslScram().withAuthorizer())
+            .property("broker.session.timeout.ms", "9000"));
 
     private final Admin admin = KAFKA.cluster().admin();
     private final Map<String, Object> root = KAFKA.cluster().clientConfig();
