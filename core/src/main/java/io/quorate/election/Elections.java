@@ -137,7 +137,7 @@ public final class Elections {
      * also after a failure or an interrupt. If it could not be, the result is not a success and states the original order.
      *
      * @param plan the plan
-     * @param consents {@link Risk#DATA_LOSS} for each topic of {@link ElectionPlan#choices()}
+     * @param consents {@link io.quorate.topic.Risk#DATA_LOSS} for each topic of {@link ElectionPlan#choices()}
      * @return what was elected, why the rest was not, and which groups have committed beyond the new ends
      */
     public ElectionResult apply(ElectionPlan plan, Set<TopicConsent> consents) {
