@@ -35,8 +35,8 @@ final class Proof implements AutoCloseable {
     private static final String TOPIC = "proof";
     private static final String CANARY = "quorate-canary";
 
-    /** Requests cost the brokers far more than records, and take the processors from the node that starts. */
-    private static final int LINGER = 400;
+    /** A request for each record would take the processors from the node that starts. */
+    private static final int LINGER = 100;
 
     private final TestCluster cluster;
     private final BrokerLifecycle lifecycle;
