@@ -2,6 +2,7 @@
 package io.quorate.config;
 
 import io.quorate.cluster.ConfigValue;
+import io.quorate.internal.admin.ConfigCalls;
 import java.math.BigDecimal;
 import java.util.Locale;
 import java.util.Optional;
@@ -28,20 +29,9 @@ final class Values {
     /** One of an entry's values. Brokers also call a sensitive config that nobody has set sensitive. */
     static Optional<ConfigValue> of(ConfigEntry entry, @Nullable String value, ConfigEntry.ConfigSource source) {
         if (entry.isSensitive() && source != ConfigEntry.ConfigSource.DEFAULT_CONFIG) {
-            return Optional.of(ConfigValue.hidden(source(source)));
+            return Optional.of(ConfigValue.hidden(ConfigCalls.source(source)));
         }
-        return Optional.ofNullable(value).map(text -> new ConfigValue(text, source(source)));
-    }
-
-    private static ConfigValue.Source source(ConfigEntry.ConfigSource source) {
-        return switch (source) {
-            case DYNAMIC_TOPIC_CONFIG -> ConfigValue.Source.DYNAMIC_TOPIC;
-            case DYNAMIC_BROKER_CONFIG -> ConfigValue.Source.DYNAMIC_BROKER;
-            case DYNAMIC_DEFAULT_BROKER_CONFIG -> ConfigValue.Source.DYNAMIC_CLUSTER_DEFAULT;
-            case STATIC_BROKER_CONFIG -> ConfigValue.Source.STATIC_BROKER;
-            case DEFAULT_CONFIG -> ConfigValue.Source.DEFAULT;
-            default -> ConfigValue.Source.OTHER;
-        };
+        return Optional.ofNullable(value).map(text -> new ConfigValue(text, ConfigCalls.source(source)));
     }
 
     /** The value that is set on the resource itself. */

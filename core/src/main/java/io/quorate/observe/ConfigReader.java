@@ -123,22 +123,11 @@ final class ConfigReader {
             boolean told = BROKER_SECRETS.contains(entry.name())
                     || (entry.isSensitive() && OAUTH.matcher(entry.name()).matches());
             if (ofBroker && told) {
-                values.put(entry.name(), ConfigValue.hidden(source(entry.source())));
+                values.put(entry.name(), ConfigValue.hidden(ConfigCalls.source(entry.source())));
             } else if (entry.value() != null && !entry.isSensitive() && (set || keys.contains(entry.name()))) {
-                values.put(entry.name(), new ConfigValue(entry.value(), source(entry.source())));
+                values.put(entry.name(), new ConfigValue(entry.value(), ConfigCalls.source(entry.source())));
             }
         }
         return new ConfigSet(values);
-    }
-
-    private static ConfigValue.Source source(ConfigEntry.ConfigSource source) {
-        return switch (source) {
-            case DYNAMIC_TOPIC_CONFIG -> ConfigValue.Source.DYNAMIC_TOPIC;
-            case DYNAMIC_BROKER_CONFIG -> ConfigValue.Source.DYNAMIC_BROKER;
-            case DYNAMIC_DEFAULT_BROKER_CONFIG -> ConfigValue.Source.DYNAMIC_CLUSTER_DEFAULT;
-            case STATIC_BROKER_CONFIG -> ConfigValue.Source.STATIC_BROKER;
-            case DEFAULT_CONFIG -> ConfigValue.Source.DEFAULT;
-            default -> ConfigValue.Source.OTHER;
-        };
     }
 }

@@ -3,6 +3,7 @@ package io.quorate.internal.admin;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.cluster.ConfigValue;
 import io.quorate.internal.ClientFeature;
 import java.util.Collection;
 import java.util.List;
@@ -16,6 +17,7 @@ import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.AlterConfigsOptions;
 import org.apache.kafka.clients.admin.ClientMetricsResourceListing;
 import org.apache.kafka.clients.admin.Config;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.DescribeConfigsOptions;
 import org.apache.kafka.clients.admin.ListClientMetricsResourcesOptions;
 import org.apache.kafka.clients.admin.ListConfigResourcesOptions;
@@ -39,6 +41,17 @@ public final class ConfigCalls {
 
     public static ConfigResource broker(int nodeId) {
         return new ConfigResource(ConfigResource.Type.BROKER, String.valueOf(nodeId));
+    }
+
+    public static ConfigValue.Source source(ConfigEntry.ConfigSource source) {
+        return switch (source) {
+            case DYNAMIC_TOPIC_CONFIG -> ConfigValue.Source.DYNAMIC_TOPIC;
+            case DYNAMIC_BROKER_CONFIG -> ConfigValue.Source.DYNAMIC_BROKER;
+            case DYNAMIC_DEFAULT_BROKER_CONFIG -> ConfigValue.Source.DYNAMIC_CLUSTER_DEFAULT;
+            case STATIC_BROKER_CONFIG -> ConfigValue.Source.STATIC_BROKER;
+            case DEFAULT_CONFIG -> ConfigValue.Source.DEFAULT;
+            default -> ConfigValue.Source.OTHER;
+        };
     }
 
     /** The client sends each broker's resource to that broker, so a dead one delays no other. */

@@ -11,6 +11,7 @@ import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.OffsetQuery;
 import io.quorate.internal.admin.Recheck;
+import io.quorate.internal.admin.WriteOutcome;
 import io.quorate.result.OperationResult;
 import io.quorate.topic.apply.RecordDeletionPlan.AffectedGroup;
 import io.quorate.topic.apply.RecordDeletionPlan.Cut;
@@ -32,8 +33,6 @@ final class DeletionRun {
     private final List<String> lines = new ArrayList<>();
     private boolean failed;
 
-    private record Outcome(boolean isSuccess, String describe) implements OperationResult {}
-
     DeletionRun(AdminCalls calls, RecordDeletionPlan plan) {
         this.calls = calls;
         this.groups = GroupChanges.builder(calls.admin())
@@ -43,7 +42,7 @@ final class DeletionRun {
     }
 
     static OperationResult refused(List<String> problems) {
-        return new Outcome(false, "Did not delete records:\n  " + String.join("\n  ", problems));
+        return new WriteOutcome(false, "Did not delete records:\n  " + String.join("\n  ", problems));
     }
 
     OperationResult run() {
@@ -63,7 +62,7 @@ final class DeletionRun {
                             : "\n  The records are deleted; plan the same offsets again to move the group."));
         }
         plan.groups().gaps().forEach(gap -> lines.add("More groups may be affected; not seen: " + gap.describe()));
-        return new Outcome(!failed, lines.isEmpty() ? "No records to delete." : String.join("\n", lines));
+        return new WriteOutcome(!failed, lines.isEmpty() ? "No records to delete." : String.join("\n", lines));
     }
 
     /** Returns the new start of each partition whose records are gone. */
