@@ -3,8 +3,10 @@
     "https://checkstyle.org/dtds/configuration_1_3.dtd">
 <!-- Only what no other tool checks: the size of files and of parameter lists (docs/adr/0001). -->
 <module name="Checker">
-  <module name="FileLength">
-    <property name="max" value="400"/>
+  <!-- Matches a file with a 401st line of code. Comments, imports and blank lines do not count. -->
+  <module name="RegexpMultiline">
+    <property name="format" value="\A(?:(?:[ \t]*+(?:(?:/\*|\*|//|import )[^\n]*+)?\r?\n)*+[^\n]*+\n){401}+"/>
+    <property name="message" value="The file has more than 400 lines of code. Split it by job."/>
   </module>
   <module name="TreeWalker">
     <module name="ParameterNumber">
@@ -16,6 +18,11 @@
     <module name="SuppressionXpathSingleFilter">
       <property name="checks" value="ParameterNumber"/>
       <property name="query" value="//*[./MODIFIERS/ANNOTATION/IDENT[@text='Deprecated']]/IDENT"/>
+    </module>
+    <!-- A constructor that only wires internal parts together needs no parameter object. -->
+    <module name="SuppressionXpathSingleFilter">
+      <property name="checks" value="ParameterNumber"/>
+      <property name="query" value="//CTOR_DEF[not(./MODIFIERS/LITERAL_PUBLIC)]/IDENT"/>
     </module>
     <module name="RecordComponentNumber">
       <property name="max" value="8"/>

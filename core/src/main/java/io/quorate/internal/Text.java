@@ -1,0 +1,114 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.internal;
+
+import java.math.BigDecimal;
+import java.math.RoundingMode;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Collectors;
+
+/** Formats plurals, lists, sizes and durations for messages. The output does not depend on the locale. */
+public final class Text {
+    private static final int SHOWN = 5;
+    private static final List<String> UNITS = List.of("B", "KiB", "MiB", "GiB", "TiB", "PiB", "EiB");
+
+    private Text() {}
+
+    /** A number with a regular noun: {@code 1 replica}, {@code 2 replicas}. */
+    public static String count(long count, String singular) {
+        return count(count, singular, singular + "s");
+    }
+
+    /** A number with the form that fits it: {@code 1 policy}, {@code 2 partitions are}. */
+    public static String count(long count, String singular, String plural) {
+        return count + " " + plural(count, singular, plural);
+    }
+
+    /** The form that fits a number, without the number. */
+    public static String plural(long count, String singular, String plural) {
+        return count == 1 ? singular : plural;
+    }
+
+    /** A regular noun and what it names: {@code broker 1}, {@code brokers 1, 2 and 3}. */
+    public static String named(String singular, Collection<?> names) {
+        return names.isEmpty()
+                ? "no " + singular + "s"
+                : plural(names.size(), singular, singular + "s") + " "
+                        + (names.size() > SHOWN ? list(names) : and(names));
+    }
+
+    /** All elements: {@code a, b and c}. */
+    public static String and(Collection<?> all) {
+        List<String> words = all.stream().map(String::valueOf).toList();
+        int last = words.size() - 1;
+        return last < 1
+                ? String.join("", words)
+                : String.join(", ", words.subList(0, last)) + " and " + words.get(last);
+    }
+
+    /** The first five elements, and the number of the others. */
+    public static String list(Collection<?> all) {
+        return list(all, SHOWN);
+    }
+
+    /** The first elements, and the number of the others: {@code a, b and 7 more}. */
+    public static String list(Collection<?> all, int shown) {
+        return first(all, shown, ", ") + more(all.size() - shown, " ");
+    }
+
+    /** Like {@link #list(Collection, int)}, for elements that contain commas: {@code a; b; and 7 more}. */
+    public static String clauses(Collection<?> all, int shown) {
+        return first(all, shown, "; ") + more(all.size() - shown, "; ");
+    }
+
+    /** A line for each of the first elements, and one with the number of the others. Each line starts with the prefix. */
+    public static List<String> lines(Collection<?> all, int shown, String prefix) {
+        List<String> lines = new ArrayList<>();
+        all.stream().limit(shown).forEach(one -> lines.add(prefix + one));
+        if (all.size() > shown) {
+            lines.add(more(all.size() - shown, prefix));
+        }
+        return List.copyOf(lines);
+    }
+
+    /** The end of a shortened list, after the separator: {@code and 7 more}. Empty if nothing was omitted. */
+    public static String more(long omitted, String separator) {
+        return omitted > 0 ? separator + "and " + omitted + " more" : "";
+    }
+
+    private static String first(Collection<?> all, int shown, String separator) {
+        return all.stream().limit(shown).map(String::valueOf).collect(Collectors.joining(separator));
+    }
+
+    /** A size in binary units, with three significant digits: {@code 512 B}, {@code 1.50 GiB}. */
+    public static String bytes(long bytes) {
+        double value = bytes;
+        int unit = 0;
+        while (Math.abs(value) >= 1024) {
+            value /= 1024;
+            unit++;
+        }
+        if (unit == 0) {
+            return bytes + " B";
+        }
+        int decimals = Math.abs(value) < 10 ? 2 : Math.abs(value) < 100 ? 1 : 0;
+        return BigDecimal.valueOf(value).setScale(decimals, RoundingMode.HALF_UP) + " " + UNITS.get(unit);
+    }
+
+    /** A duration in its largest useful unit: {@code 250 ms}, {@code 1.5 s}, {@code 90 s}, {@code 5 min}, {@code 3 h}. */
+    public static String duration(Duration duration) {
+        long seconds = duration.abs().toSeconds();
+        if (seconds >= 120) {
+            return seconds < 7200 ? duration.toMinutes() + " min" : duration.toHours() + " h";
+        }
+        if (seconds == 0) {
+            return duration.toMillis() + " ms";
+        }
+        return seconds >= 10 || duration.toMillis() % 1000 == 0
+                ? duration.toSeconds() + " s"
+                : String.format(Locale.ROOT, "%.1f s", duration.toMillis() / 1000.0);
+    }
+}

@@ -1,0 +1,27 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.result;
+
+/**
+ * Something that a check or a plan found. The findings of all features implement it, so one piece of code can log, count or display
+ * them. Each type has further details, and its own severity, from which {@link #level()} is derived.
+ */
+public interface Finding {
+    /** How serious a finding is. */
+    enum Level {
+        /** Needs no action. */
+        INFO,
+        /** Deserves attention, but does not fail the check or block the operation. */
+        WARNING,
+        /** Fails the check, or blocks the operation. */
+        ERROR
+    }
+
+    /** {@return how serious the finding is} */
+    Level level();
+
+    /** {@return what was found, with its subject and without the remedy; human-readable, so the wording may change} */
+    String message();
+
+    /** {@return what to do about it; empty if there is nothing to do, or if the message already says it} */
+    String remedy();
+}
