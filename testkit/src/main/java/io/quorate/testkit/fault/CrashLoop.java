@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.testkit.fault;
 
+import io.quorate.testkit.internal.Texts;
 import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.testkit.cluster.TestClusterException;
 import java.time.Duration;
@@ -71,7 +72,7 @@ public final class CrashLoop implements Fault {
 
     @Override
     public String describe() {
-        return "crash loop of node " + nodeId + ", killed " + crashes + " times so far";
+        return "crash loop of node " + nodeId + ", killed " + Texts.count(crashes.get(), "time") + " so far";
     }
 
     /** {@inheritDoc} The node runs then. */
@@ -86,13 +87,13 @@ public final class CrashLoop implements Fault {
             thread.join();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new FaultException("Interrupted while a crash loop of node " + nodeId + " was to end", e);
+            throw new FaultException("Interrupted while ending the crash loop of node " + nodeId, e);
         }
         cluster.start(nodeId);
         RuntimeException seen = failure;
         if (seen != null) {
             throw new FaultException(
-                    "The crash loop of node " + nodeId + " broke off after " + crashes + " crashes. The node runs now.",
+                    "The crash loop of node " + nodeId + " failed after " + Texts.count(crashes.get(), "kill") + ". The node is running.",
                     seen);
         }
     }

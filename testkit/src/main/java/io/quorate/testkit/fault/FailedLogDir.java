@@ -29,7 +29,7 @@ final class FailedLogDir {
             Files.createFile(failed.logDir);
             return failed;
         } catch (IOException e) {
-            throw new FaultException("Log dir " + failed.logDir + " of node " + nodeId + " was not taken away", e);
+            throw new FaultException("Log dir " + failed.logDir + " of node " + nodeId + " could not be moved aside", e);
         }
     }
 
@@ -39,7 +39,7 @@ final class FailedLogDir {
             Files.delete(logDir);
             Files.move(aside, logDir);
         } catch (IOException e) {
-            throw new FaultException("Log dir " + logDir + " of node " + nodeId + " was not put back from " + aside, e);
+            throw new FaultException("Log dir " + logDir + " of node " + nodeId + " could not be restored from " + aside, e);
         }
         cluster.start(nodeId);
     }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.testkit.fault;
 
+import io.quorate.testkit.internal.Texts;
 import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.testkit.cluster.TestNode;
 import java.time.Duration;
@@ -144,8 +145,8 @@ public final class FaultSchedule {
 
     /** {@return the seed, the limits and all steps} */
     public String describe() {
-        return "Fault schedule with seed " + seed + ", at most " + disturbedAtMost + " nodes disturbed at once, "
-                + steps.size() + " steps\n"
+        return "Fault schedule with seed " + seed + ", at most " + Texts.count(disturbedAtMost, "node") + " disturbed at once, "
+                + Texts.count(steps.size(), "step") + "\n"
                 + steps.stream().map(step -> "  " + step.describe()).collect(Collectors.joining("\n"));
     }
 

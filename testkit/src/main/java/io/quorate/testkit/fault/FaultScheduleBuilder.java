@@ -44,7 +44,7 @@ public final class FaultScheduleBuilder {
      */
     public FaultScheduleBuilder disturbedAtMost(int nodes) {
         if (nodes < 1) {
-            throw new IllegalArgumentException("A schedule disturbs at least 1 node, but this is " + nodes);
+            throw new IllegalArgumentException("A schedule must disturb at least 1 node, found " + nodes);
         }
         disturbedAtMost = nodes;
         return this;
@@ -71,9 +71,9 @@ public final class FaultScheduleBuilder {
     public FaultScheduleBuilder lasting(Duration newShortest, Duration newLongest) {
         if (newLongest.compareTo(newShortest) < 0) {
             throw new IllegalArgumentException(
-                    "A fault lasts at least " + newShortest + " and at most " + newLongest + ", which is less");
+                    "The longest duration of a fault, " + newLongest + ", is less than the shortest, " + newShortest);
         }
-        shortest = positive("The time of a fault", newShortest);
+        shortest = positive("The duration of a fault", newShortest);
         longest = newLongest;
         return this;
     }
@@ -91,7 +91,7 @@ public final class FaultScheduleBuilder {
 
     private static Duration positive(String what, Duration duration) {
         if (duration.toMillis() < 1) {
-            throw new IllegalArgumentException(what + " is at least a millisecond, but this is " + duration);
+            throw new IllegalArgumentException(what + " must be at least 1 ms, found " + duration);
         }
         return duration;
     }

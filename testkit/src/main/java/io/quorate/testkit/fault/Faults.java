@@ -85,7 +85,7 @@ public final class Faults implements AutoCloseable {
                 .toArray();
         if (nodeIds.length == 0) {
             throw new FaultException(
-                    "No fault was begun: of " + what + " no node runs. Start one first, or name another rack.", null);
+                    "Did not kill " + what + ": no node is running. Start one first, or name another rack.", null);
         }
         cluster.kill(nodeIds);
         return opened(nodeIds[0], "killed " + what + ": " + Arrays.toString(nodeIds), () -> cluster.start(nodeIds));
@@ -296,7 +296,7 @@ public final class Faults implements AutoCloseable {
         TestNode node = cluster.node(target.nodeId(cluster));
         if (node.state() != NodeState.RUNNING) {
             throw new FaultException(
-                    "No fault was begun: node " + node.nodeId() + " does not run. Start it first.", null);
+                    "No fault was injected: node " + node.nodeId() + " is not running. Start it first.", null);
         }
         return node.nodeId();
     }

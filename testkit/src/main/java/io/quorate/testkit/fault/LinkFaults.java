@@ -41,7 +41,7 @@ public final class LinkFaults {
      */
     public LinkFaults with(Peers first, Peers... more) {
         if (peers != null) {
-            throw new IllegalStateException("The peers are " + peers + " already, so not also " + first
+            throw new IllegalStateException("The peers are already set to " + peers + ", so cannot add " + first
                     + Arrays.toString(more) + ": name all in one call");
         }
         peers = EnumSet.of(first, more);

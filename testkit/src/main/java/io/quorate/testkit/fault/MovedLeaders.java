@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.testkit.fault;
 
+import io.quorate.testkit.internal.Texts;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -86,7 +87,7 @@ final class MovedLeaders extends AdminFault {
             return;
         }
         Roles.get(
-                "change of the replicas' order",
+                "replica reordering",
                 ANSWER,
                 admin.alterPartitionReassignments(orders.entrySet().stream()
                                 .collect(Collectors.toMap(
@@ -95,7 +96,7 @@ final class MovedLeaders extends AdminFault {
                         .all());
         Set<TopicPartition> partitions = new HashSet<>(orders.keySet());
         Roles.get(
-                        "election of leaders",
+                        "leader election",
                         ANSWER,
                         admin.electLeaders(ElectionType.PREFERRED, partitions).partitions())
                 .forEach((partition, failure) -> failure.filter(e -> !(e instanceof ElectionNotNeededException))
@@ -123,6 +124,6 @@ final class MovedLeaders extends AdminFault {
 
     @Override
     public String describe() {
-        return "moved the leaders of " + ours.size() + " partitions away from node " + nodeId;
+        return "moved the leaders of " + Texts.count(ours.size(), "partition") + " away from node " + nodeId;
     }
 }

@@ -77,7 +77,7 @@ public final class Recovery {
                 time.sleep(PAUSE);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
-                throw new FaultException("Interrupted while a cluster was to recover", e);
+                throw new FaultException("Interrupted while waiting for the cluster to recover", e);
             }
         }
     }
@@ -101,7 +101,7 @@ public final class Recovery {
         try {
             for (TestNode node : cluster.nodes()) {
                 if (node.state() != NodeState.RUNNING && !disturbed.contains(node.nodeId())) {
-                    missing.add("node " + node.nodeId() + " does not run");
+                    missing.add("node " + node.nodeId() + " is not running");
                 }
             }
             if (missing.isEmpty()) {

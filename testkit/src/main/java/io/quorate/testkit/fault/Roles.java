@@ -103,7 +103,7 @@ final class Roles {
     private static int id(String what, @Nullable Node node) {
         if (node == null || node.isEmpty()) {
             throw new FaultException(
-                    "No fault was begun: there is no " + what + " now. Wait until there is one.", null);
+                    "No fault was injected: there is no " + what + " now. Wait until there is one.", null);
         }
         return node.id();
     }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.testkit.fault;
 
+import io.quorate.testkit.internal.Texts;
 import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.testkit.time.Time;
 import java.time.Duration;
@@ -74,7 +75,7 @@ final class ScheduleRunner {
     }
 
     FaultRun run() {
-        LOGGER.info("A fault schedule begins (seed: {}, steps: {})", schedule.seed(), schedule.describe());
+        LOGGER.info("Starting a fault schedule (seed: {}, steps: {})", schedule.seed(), schedule.describe());
         try {
             while (!pending.isEmpty() || !open.isEmpty()) {
                 if (!endWhatIsDue() && !beginWhatIsDue()) {
@@ -109,7 +110,7 @@ final class ScheduleRunner {
         putOff(ending.step().end());
         done.add(new FaultRun.Done(ending.step(), ending.begun(), elapsed()));
         LOGGER.info(
-                "A fault of a schedule is undone (seed: {}, nodeId: {}, fault: {})",
+                "Undid a scheduled fault (seed: {}, nodeId: {}, fault: {})",
                 schedule.seed(),
                 ending.step().nodeId(),
                 ending.step().kind());
@@ -135,7 +136,7 @@ final class ScheduleRunner {
         open.add(new Open(step, elapsed(), fault));
         putOff(step.begin());
         LOGGER.info(
-                "A fault of a schedule begins (seed: {}, nodeId: {}, fault: {})",
+                "Injected a scheduled fault (seed: {}, nodeId: {}, fault: {})",
                 schedule.seed(),
                 step.nodeId(),
                 step.kind());
@@ -170,8 +171,8 @@ final class ScheduleRunner {
 
     private FaultException failed(String why, Throwable cause) {
         return new FaultException(
-                "The fault schedule with seed " + schedule.seed() + " broke off after " + done.size() + " of "
-                        + schedule.steps().size() + " steps, with " + open.size() + " faults open: " + why
+                "The fault schedule with seed " + schedule.seed() + " failed after " + done.size() + " of "
+                        + schedule.steps().size() + " steps, with " + Texts.count(open.size(), "fault") + " open: " + why
                         + "\nRepeat it with the same limits and FaultSchedule.seeded(" + schedule.seed() + "L).",
                 cause);
     }

@@ -97,7 +97,7 @@ final class ShiftedClock {
                 jar.putNextEntry(entry);
                 try (InputStream in = ShiftedClock.class.getClassLoader().getResourceAsStream(name)) {
                     if (in == null) {
-                        throw new FaultException("The testkit's own jar is not whole: " + name + " is missing", null);
+                        throw new FaultException("The testkit's jar is incomplete: " + name + " is missing", null);
                     }
                     in.transferTo(jar);
                 }

@@ -36,7 +36,7 @@ final class ThrottledClients extends AdminFault {
     static ThrottledClients to(long bytesPerSecond, Admin admin, Consumer<Fault> whenClosed) {
         if (bytesPerSecond < 1) {
             throw new IllegalArgumentException(
-                    "Clients need at least 1 byte a second, but " + bytesPerSecond + " were asked for");
+                    "The quota must be at least 1 byte per second, found " + bytesPerSecond);
         }
         ClientQuotaFilter everybody = ClientQuotaFilter.containsOnly(
                 List.of(ClientQuotaFilterComponent.ofDefaultEntity(ClientQuotaEntity.CLIENT_ID)));
@@ -55,7 +55,7 @@ final class ThrottledClients extends AdminFault {
         Map<String, @Nullable String> everybody = new HashMap<>();
         everybody.put(ClientQuotaEntity.CLIENT_ID, null);
         Roles.get(
-                "change of quotas",
+                "quota change",
                 ANSWER,
                 admin.alterClientQuotas(
                                 List.of(new ClientQuotaAlteration(new ClientQuotaEntity(everybody), operations)))

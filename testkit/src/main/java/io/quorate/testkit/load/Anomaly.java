@@ -38,10 +38,10 @@ public record Anomaly(Kind kind, TopicPartition partition, String producer, int 
      */
     public String describe() {
         if (kind == Kind.COMMIT_REGRESSED) {
-            return "commit regressed: the group's committed offset of %s was seen %s"
-                    .formatted(partition, offset < 0 ? "gone" : "back at " + offset);
+            return "commit regressed: the group's committed offset of %s %s"
+                    .formatted(partition, offset < 0 ? "disappeared" : "went back to " + offset);
         }
-        String record = sequence < 0 ? "a record that cannot be told" : "record %d of %s".formatted(sequence, producer);
+        String record = sequence < 0 ? "an unidentifiable record" : "record %d of %s".formatted(sequence, producer);
         String place = offset < 0 ? partition.toString() : "%s at offset %d".formatted(partition, offset);
         return "%s: %s in %s"
                 .formatted(kind.name().toLowerCase(java.util.Locale.ROOT).replace('_', ' '), record, place);

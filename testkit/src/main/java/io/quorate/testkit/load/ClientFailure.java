@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.testkit.load;
 
+import io.quorate.testkit.internal.Texts;
+import io.quorate.testkit.load.internal.history.Wire;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
@@ -49,10 +51,10 @@ public record ClientFailure(
     public String describe() {
         return String.format(
                 Locale.ROOT,
-                "%s: %s failed %d times, first after %.1f s: %s: %s",
+                "%s: %s failed %s, first after %.1f s: %s: %s",
                 client,
                 operation,
-                count,
+                Texts.count(count, "time"),
                 firstAfter.toMillis() / 1e3,
                 error,
                 message);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.testkit.load;
 
+import io.quorate.testkit.internal.Texts;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;

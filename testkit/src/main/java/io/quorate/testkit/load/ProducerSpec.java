@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.testkit.load;
 
+import io.quorate.testkit.load.internal.client.TransactionShape;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -88,7 +89,7 @@ public final class ProducerSpec {
      * @throws IllegalArgumentException if a value is out of its range
      */
     public ProducerSpec transactionEvery(int records, Duration atMost) {
-        return new ProducerSpec(name, settings, new TransactionShape(records, atMost, shape.abortEvery));
+        return new ProducerSpec(name, settings, new TransactionShape(records, atMost, shape.abortEvery()));
     }
 
     /**
@@ -99,7 +100,7 @@ public final class ProducerSpec {
      * @throws IllegalArgumentException if the value is negative
      */
     public ProducerSpec abortEvery(int transactions) {
-        return new ProducerSpec(name, settings, new TransactionShape(shape.records, shape.atMost, transactions));
+        return new ProducerSpec(name, settings, new TransactionShape(shape.records(), shape.atMost(), transactions));
     }
 
     /**
@@ -142,7 +143,7 @@ public final class ProducerSpec {
     private void refuse() {
         if (name.isBlank()) {
             throw new IllegalArgumentException(
-                    "A producer of a workload needs a name, and was given \"%s\".".formatted(name));
+                    "A producer of a workload needs a name, found \"%s\".".formatted(name));
         }
         for (String key : settings.keySet()) {
             if (OURS.contains(key)) {
@@ -154,20 +155,7 @@ public final class ProducerSpec {
         if ("0".equals(String.valueOf(settings.get(ProducerConfig.ACKS_CONFIG)))) {
             throw new IllegalArgumentException(
                     "Producer %s sets acks=0, under which no record is ever acknowledged and".formatted(name)
-                            + " nothing could be judged. Use acks=1 or acks=all.");
-        }
-    }
-
-    /** How long transactions are and which are aborted. */
-    record TransactionShape(int records, Duration atMost, int abortEvery) {
-        private static final TransactionShape DEFAULT = new TransactionShape(100, Duration.ofSeconds(1), 10);
-
-        TransactionShape {
-            if (records < 1 || atMost.isZero() || atMost.isNegative() || abortEvery < 0) {
-                throw new IllegalArgumentException(
-                        "A transaction needs at least 1 record, more than no time, and abortEvery of 0 or more; given were"
-                                + " %d records, %s and abortEvery %d.".formatted(records, atMost, abortEvery));
-            }
+                            + " nothing could be verified. Use acks=1 or acks=all.");
         }
     }
 }

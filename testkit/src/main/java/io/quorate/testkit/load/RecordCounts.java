@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.testkit.load;
 
+
 /**
  * The records of a workload, counted by outcome.
  *

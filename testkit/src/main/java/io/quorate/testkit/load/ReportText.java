@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.testkit.load;
 
+import io.quorate.testkit.internal.Texts;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -17,13 +18,7 @@ final class ReportText {
         List<String> lines = new ArrayList<>();
         lines.add(report.summary());
         counts(report, lines);
-        lines.add(String.format(
-                Locale.ROOT,
-                "%.1f s, %.0f acknowledged per second, longest time without an acknowledgement %s, without a delivery %s",
-                report.duration().toMillis() / 1e3,
-                report.acknowledgedPerSecond(),
-                Texts.millis(report.longestTimeWithoutAck()),
-                Texts.millis(report.longestTimeWithoutDelivery())));
+        lines.add(rates(report));
         lines.add("acknowledgement " + report.ackLatency().describe());
         lines.add("end to end " + report.endToEndLatency().describe());
         add(lines, "not complete", report.incompleteBecause().stream());
@@ -31,7 +26,7 @@ final class ReportText {
         add(lines, "partition", report.partitions().stream().map(ReportText::partition));
         add(
                 lines,
-                "added after the start, neither written nor judged:",
+                "added after the start, neither written nor verified:",
                 report.partitionsAddedLater().stream().map(TopicPartition::toString));
         add(
                 lines,
@@ -41,6 +36,16 @@ final class ReportText {
                         .map(Anomaly::describe));
         add(lines, "failure", report.failures().stream().map(ClientFailure::describe));
         return String.join("\n", lines);
+    }
+
+    static String rates(WorkloadReport report) {
+        return String.format(
+                Locale.ROOT,
+                "%.1f s, %.0f acknowledged per second, longest time without an acknowledgement %s, without a delivery %s",
+                report.duration().toMillis() / 1e3,
+                report.acknowledgedPerSecond(),
+                Texts.millis(report.longestTimeWithoutAck()),
+                Texts.millis(report.longestTimeWithoutDelivery()));
     }
 
     private static void counts(WorkloadReport report, List<String> lines) {

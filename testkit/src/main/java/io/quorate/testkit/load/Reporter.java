@@ -1,7 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.testkit.load;
 
-import io.quorate.testkit.load.Gaps.Phase;
+import io.quorate.testkit.load.internal.history.Service;
+import io.quorate.testkit.load.internal.history.PartitionHistory;
+import io.quorate.testkit.load.internal.history.LoadHistory;
+import io.quorate.testkit.load.internal.judge.Judge;
+import io.quorate.testkit.load.internal.history.Gaps.Phase;
 import io.quorate.testkit.load.WorkloadReport.Timing;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -15,7 +19,7 @@ import org.apache.kafka.common.TopicPartition;
 final class Reporter {
     private final WorkloadHistory facts;
     private final LoadHistory records;
-    private final WorkloadHistory.Service service;
+    private final Service service;
 
     Reporter(WorkloadHistory facts) {
         this.facts = facts;
@@ -30,11 +34,11 @@ final class Reporter {
                 .forEach(producer -> incomplete.add(
                         "producer " + records.producers().get(producer) + " had no record acknowledged"));
         if (records.isFull()) {
-            incomplete.add("the load stopped before it was told to: it met its bound on the number of records."
+            incomplete.add("the workload stopped early: it reached its limit of records."
                     + " Raise maxRecords, or lower the rate");
         }
         if (records.hasUnreadRecords()) {
-            incomplete.add("more was read than twice the bound on the number of records, so not all of it was noted:"
+            incomplete.add("more than twice maxRecords was read, so not all of it was recorded:"
                     + " something else writes to the topics");
         }
         List<PartitionReport> partitions = new ArrayList<>();

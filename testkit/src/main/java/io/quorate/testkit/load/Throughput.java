@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.testkit.load;
 
+import io.quorate.testkit.internal.Texts;
 import java.time.Duration;
 import java.util.Locale;
 
@@ -53,6 +54,6 @@ public record Throughput(long records, long bytes, Duration duration, LatencyPer
     }
 
     private static String change(double before, double after) {
-        return before == 0 ? "no figure before" : String.format(Locale.ROOT, "%+.0f %%", 100 * (after / before - 1));
+        return before == 0 ? "no baseline" : String.format(Locale.ROOT, "%+.0f %%", 100 * (after / before - 1));
     }
 }

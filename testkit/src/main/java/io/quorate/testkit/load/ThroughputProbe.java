@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.testkit.load;
 
+import io.quorate.testkit.load.internal.history.Latencies;
 import io.quorate.testkit.time.Time;
 import java.time.Duration;
 import java.util.HashMap;
@@ -176,7 +177,7 @@ public final class ThroughputProbe {
 
         private static int positive(String what, int value) {
             if (value < 1) {
-                throw new IllegalArgumentException("%s must be at least 1, and is %d.".formatted(what, value));
+                throw new IllegalArgumentException("%s must be at least 1, found %d.".formatted(what, value));
             }
             return value;
         }

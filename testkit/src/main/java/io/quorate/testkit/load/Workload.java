@@ -1,6 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.testkit.load;
 
+import io.quorate.testkit.load.internal.history.Service;
+import io.quorate.testkit.load.internal.judge.Judge;
+import io.quorate.testkit.load.internal.history.OutcomeLog;
+import io.quorate.testkit.load.internal.history.PartitionHistory;
+import io.quorate.testkit.load.internal.history.LoadHistory;
+import io.quorate.testkit.load.internal.history.RecordCodec;
+import io.quorate.testkit.load.internal.client.GroupMember;
+import io.quorate.testkit.load.internal.client.LoadContext;
+import io.quorate.testkit.load.internal.client.LoadProducer;
+import io.quorate.testkit.load.internal.client.LoadThreads;
+import io.quorate.testkit.load.internal.client.LogEnds;
+import io.quorate.testkit.load.internal.client.Pace;
+import io.quorate.testkit.load.internal.client.PlainProducer;
+import io.quorate.testkit.load.internal.client.TransactionalProducer;
+import io.quorate.testkit.load.internal.client.Passage;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -139,7 +154,7 @@ public final class Workload implements AutoCloseable {
                     .toList();
             close();
             throw new WorkloadException(
-                    "Did not start the workload: after %s %s. Failed calls: %s. See that every partition has a leader and min.insync.replicas in sync, or give startTimeout more time."
+                    "Did not start the workload: after %s %s. Failed calls: %s. Check that every partition has a leader and is at or above min ISR, or raise startTimeout."
                             .formatted(spec.startTimeout(), waiting, failures.isEmpty() ? "none" : failures));
         }
     }
@@ -264,11 +279,11 @@ public final class Workload implements AutoCloseable {
             problems.addAll(drain(drain));
             context.stopReading();
             problems.addAll(readers.join(CLOSE_TIMEOUT));
-            return context.toHistory(spec.judgedAs(), problems).judge();
+            return WorkloadHistory.of(context, spec.judgedAs(), problems).judge();
         } catch (InterruptedException e) {
             context.stopReading();
             Thread.currentThread().interrupt();
-            throw new WorkloadException("Did not judge the workload: the thread was interrupted.", e);
+            throw new WorkloadException("Did not verify the workload: the thread was interrupted.", e);
         }
     }
 
@@ -288,7 +303,8 @@ public final class Workload implements AutoCloseable {
     /**
      * Judges the records of a workload that was stopped in the topic to which an application copies them, whole and each
      * once, into whichever partition: of Kafka Streams with {@link StreamsProperties}, or any other with a consumer group.
-     * The application has to run, or to have come to the end.
+     * The application must be running, or have finished. It must keep the bytes of each value; for any other application, use
+     * {@code DeliveryCheck}.
      *
      * @param applicationId its group, whose committed offsets tell how far it is
      * @param topic where it copies the records to, read from its beginning by a reader of committed records
@@ -300,7 +316,7 @@ public final class Workload implements AutoCloseable {
     public synchronized PassageReport judgePassage(String applicationId, String topic, Duration atMost) {
         if (!ended) {
             throw new IllegalStateException(
-                    "Did not judge what went through " + applicationId + ": the workload still runs. Stop it first.");
+                    "Did not verify the output of " + applicationId + ": the workload is still running. Stop it first.");
         }
         try {
             return new Passage(context.history(), context.codecs(), spec.time(), atMost)
@@ -308,7 +324,7 @@ public final class Workload implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new WorkloadException(
-                    "Did not judge what went through " + applicationId + ": the thread was interrupted.", e);
+                    "Did not verify the output of " + applicationId + ": the thread was interrupted.", e);
         }
     }
 

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.testkit.load;
 
+import io.quorate.testkit.load.internal.history.RecordCodec;
+import io.quorate.testkit.load.internal.judge.Judge;
 import io.quorate.testkit.load.WorkloadSpec.Group;
 import io.quorate.testkit.load.WorkloadSpec.Volume;
 import io.quorate.testkit.time.Time;
@@ -66,12 +68,12 @@ public final class WorkloadBuilder {
      *
      * @param producer its name and settings
      * @return this builder. If not set, {@link #start()} fails
-     * @throws IllegalArgumentException if there is a producer of that name already
+     * @throws IllegalArgumentException if a producer of that name already exists
      */
     public WorkloadBuilder producer(ProducerSpec producer) {
         if (producers.stream().anyMatch(one -> one.name().equals(producer.name()))) {
             throw new IllegalArgumentException(
-                    "Did not add %s: there is a producer of that name already.".formatted(producer));
+                    "Did not add %s: a producer of that name already exists.".formatted(producer));
         }
         if (producers.size() == RecordCodec.MAX_PRODUCERS) {
             throw new IllegalArgumentException("Did not add %s: a workload has at most %d producers."
@@ -92,7 +94,7 @@ public final class WorkloadBuilder {
     public WorkloadBuilder group(String id, int size) {
         if (id.isBlank() || size < 1) {
             throw new IllegalArgumentException(
-                    "A group needs an id and at least 1 member; given were \"%s\" and %d.".formatted(id, size));
+                    "A group needs an id and at least 1 member; found \"%s\" and %d.".formatted(id, size));
         }
         groupId = id;
         members = size;
@@ -129,7 +131,7 @@ public final class WorkloadBuilder {
     public WorkloadBuilder recordsPerSecond(int records) {
         if (records < 1 || records > 1_000_000) {
             throw new IllegalArgumentException(
-                    "recordsPerSecond must be from 1 to 1,000,000, and is %d.".formatted(records));
+                    "recordsPerSecond must be from 1 to 1,000,000, found %d.".formatted(records));
         }
         return rate(records);
     }
@@ -146,7 +148,7 @@ public final class WorkloadBuilder {
 
     private WorkloadBuilder rate(int records) {
         if (recordsPerSecond != null) {
-            throw new IllegalStateException("The rate was set to %d records per second (0: flat out), and now to %d."
+            throw new IllegalStateException("The rate was set to %d records per second (0: unlimited), and now to %d."
                     .formatted(recordsPerSecond, records));
         }
         recordsPerSecond = records;
@@ -162,7 +164,7 @@ public final class WorkloadBuilder {
      */
     public WorkloadBuilder recordBytes(int bytes) {
         if (bytes < RecordCodec.HEADER_BYTES || bytes > 16 << 20) {
-            throw new IllegalArgumentException("recordBytes must be from %d to %d, and is %d."
+            throw new IllegalArgumentException("recordBytes must be from %d to %d, found %d."
                     .formatted(RecordCodec.HEADER_BYTES, 16 << 20, bytes));
         }
         recordBytes = bytes;
@@ -180,7 +182,7 @@ public final class WorkloadBuilder {
     public WorkloadBuilder maxRecords(long records) {
         if (records < 1 || records > Integer.MAX_VALUE / 2) {
             throw new IllegalArgumentException(
-                    "maxRecords must be from 1 to %d, and is %d.".formatted(Integer.MAX_VALUE / 2, records));
+                    "maxRecords must be from 1 to %d, found %d.".formatted(Integer.MAX_VALUE / 2, records));
         }
         maxRecords = records;
         return this;
@@ -195,7 +197,7 @@ public final class WorkloadBuilder {
      */
     public WorkloadBuilder startTimeout(Duration timeout) {
         if (timeout.isZero() || timeout.isNegative()) {
-            throw new IllegalArgumentException("startTimeout must be more than zero, and is %s.".formatted(timeout));
+            throw new IllegalArgumentException("startTimeout must be positive, found %s.".formatted(timeout));
         }
         startTimeout = timeout;
         return this;

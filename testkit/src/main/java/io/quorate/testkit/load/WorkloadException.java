@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.testkit.load;
 
-/** A workload that did not start, or whose report is not what was asked for. The message says what was seen. */
+import org.jspecify.annotations.Nullable;
+
+/** A workload or a delivery check could not run, or a workload's report is not clean. */
 public class WorkloadException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -9,7 +11,13 @@ public class WorkloadException extends RuntimeException {
         super(message);
     }
 
-    WorkloadException(String message, Throwable cause) {
+    /**
+     * Creates an exception.
+     *
+     * @param message what failed, and what to do
+     * @param cause the underlying error, if there is one
+     */
+    public WorkloadException(String message, @Nullable Throwable cause) {
         super(message, cause);
     }
 }

@@ -1,6 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.testkit.load;
 
+import io.quorate.testkit.load.internal.client.LoadContext;
+import io.quorate.testkit.load.internal.history.Service;
+import io.quorate.testkit.load.internal.history.Activity;
+import io.quorate.testkit.load.internal.history.Gaps;
+import io.quorate.testkit.load.internal.history.LoadHistory;
+import io.quorate.testkit.load.internal.history.Wire;
+import io.quorate.testkit.load.internal.judge.Judge;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.DataInput;
@@ -52,6 +59,14 @@ public final class WorkloadHistory {
         this.problems = List.copyOf(problems);
     }
 
+    /** What a workload has recorded, once it has ended. */
+    static WorkloadHistory of(LoadContext context, Judge.Isolation isolation, List<String> problems) {
+        Service service = context.service();
+        List<ClientFailure> failures =
+                context.failures().toList(service.acknowledgements().startedAt());
+        return new WorkloadHistory(context.history(), service, failures, isolation, problems);
+    }
+
     /**
      * Judges these facts. The same facts always give the same report.
      *
@@ -96,12 +111,12 @@ public final class WorkloadHistory {
             }
             WorkloadHistory history = read(in);
             if (in.read() >= 0) {
-                throw new IOException("there is more in it than one history");
+                throw new IOException("it has data after the end of the history");
             }
             return history;
         } catch (IOException | IllegalArgumentException | IndexOutOfBoundsException e) {
             throw new WorkloadException(
-                    "Did not read %s as the history of a workload: %s. It must be a whole file that WorkloadHistory.save wrote."
+                    "Did not read %s as the history of a workload: %s. It must be a complete file that WorkloadHistory.save wrote."
                             .formatted(file, e),
                     e);
         }
@@ -110,11 +125,11 @@ public final class WorkloadHistory {
     private void write(DataOutput out) throws IOException {
         Wire.writeText(out, isolation.name());
         records.write(out);
-        service.acknowledgements.write(out);
-        service.deliveries.write(out);
-        service.activity.write(out);
-        service.ackLatency.write(out);
-        service.endToEndLatency.write(out);
+        service.acknowledgements().write(out);
+        service.deliveries().write(out);
+        service.activity().write(out);
+        service.ackLatency().write(out);
+        service.endToEndLatency().write(out);
         out.writeInt(failures.size());
         for (ClientFailure one : failures) {
             one.write(out);
@@ -164,12 +179,4 @@ public final class WorkloadHistory {
     List<String> problems() {
         return problems;
     }
-
-    /** How the cluster served its clients. */
-    record Service(
-            Gaps acknowledgements,
-            Gaps deliveries,
-            Activity activity,
-            LatencyPercentiles ackLatency,
-            LatencyPercentiles endToEndLatency) {}
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.testkit.load;
 
+import io.quorate.testkit.internal.Texts;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.Locale;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.testkit.load;
 
+import io.quorate.testkit.load.internal.judge.Judge;
 import io.quorate.testkit.time.Time;
 import java.time.Duration;
 import java.util.List;

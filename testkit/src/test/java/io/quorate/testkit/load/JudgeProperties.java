@@ -1,13 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.testkit.load;
 
-import static io.quorate.testkit.load.OutcomeLog.Outcome.ABORTED;
-import static io.quorate.testkit.load.OutcomeLog.Outcome.ACKNOWLEDGED;
+import io.quorate.testkit.load.internal.history.PartitionHistory;
+import io.quorate.testkit.load.internal.judge.Judge;
+import static io.quorate.testkit.load.internal.history.OutcomeLog.Outcome.ABORTED;
+import static io.quorate.testkit.load.internal.history.OutcomeLog.Outcome.ACKNOWLEDGED;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.testkit.load.OutcomeLog.Outcome;
-import io.quorate.testkit.load.RecordCodec.Decoded;
-import io.quorate.testkit.load.RecordCodec.Stamp;
+import io.quorate.testkit.load.internal.history.OutcomeLog.Outcome;
+import io.quorate.testkit.load.internal.history.RecordCodec.Decoded;
+import io.quorate.testkit.load.internal.history.RecordCodec.Stamp;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;

@@ -1,15 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.testkit.load;
 
+import io.quorate.testkit.load.internal.history.PartitionHistory;
+import io.quorate.testkit.load.internal.judge.Judge;
 import static io.quorate.testkit.load.HistoryBuilder.NAMES;
 import static io.quorate.testkit.load.HistoryBuilder.PARTITION;
 import static io.quorate.testkit.load.HistoryBuilder.record;
-import static io.quorate.testkit.load.OutcomeLog.Outcome.ABORTED;
-import static io.quorate.testkit.load.OutcomeLog.Outcome.ACKNOWLEDGED;
-import static io.quorate.testkit.load.OutcomeLog.Outcome.UNKNOWN;
+import static io.quorate.testkit.load.internal.history.OutcomeLog.Outcome.ABORTED;
+import static io.quorate.testkit.load.internal.history.OutcomeLog.Outcome.ACKNOWLEDGED;
+import static io.quorate.testkit.load.internal.history.OutcomeLog.Outcome.UNKNOWN;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.testkit.load.RecordCodec.Decoded;
+import io.quorate.testkit.load.internal.history.RecordCodec.Decoded;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 
@@ -121,7 +123,7 @@ class JudgeTest {
         }
         Judge.Verdict verdict = run.log(second).judge();
         assertThat(verdict.faults().duplicated()).isEqualTo(49);
-        assertThat(verdict.anomalies()).hasSize(Judge.TOLD);
+        assertThat(verdict.anomalies()).hasSize(PartitionHistory.LISTED);
     }
 
     @Test

@@ -1,12 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.testkit.load;
 
+import io.quorate.testkit.load.internal.history.PartitionHistory;
+import io.quorate.testkit.load.internal.history.LoadHistory;
+import io.quorate.testkit.load.internal.history.RecordCodec;
+import io.quorate.testkit.load.internal.judge.PassageJudge;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.testkit.load.OutcomeLog.Outcome;
-import io.quorate.testkit.load.RecordCodec.Stamp;
+import io.quorate.testkit.load.internal.history.OutcomeLog.Outcome;
+import io.quorate.testkit.load.internal.history.RecordCodec.Stamp;
 import java.nio.file.Path;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.TopicPartition;
@@ -51,7 +56,18 @@ class PassageJudgeTest {
         assertThat(report.isClean()).isTrue();
         report.throwIfNotClean();
         assertThat(report.describe())
-                .startsWith("acknowledged / lost / duplicated / reordered behind the application = 4 / 0 / 0 / 0");
+                .startsWith("acknowledged / lost / duplicated / reordered in the output = 4 / 0 / 0 / 0");
+    }
+
+    @Test
+    void anApplicationThatTreatsValuesAsStringsIsNotAccusedOfLoss() {
+        judge.read(OUT_0, 0, new String(record(0, 0), StandardCharsets.UTF_8).getBytes(StandardCharsets.UTF_8));
+
+        PassageReport report = judge.report(List.of());
+
+        assertThat(report.faults().lost()).isZero();
+        assertThat(report.isClean()).isFalse();
+        assertThat(report.describe()).contains("Use DeliveryCheck");
     }
 
     @Test

@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.testkit.load;
 
+import io.quorate.testkit.load.internal.history.RecordCodec;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.testkit.load.RecordCodec.Decoded;
-import io.quorate.testkit.load.RecordCodec.Stamp;
+import io.quorate.testkit.load.internal.history.RecordCodec.Decoded;
+import io.quorate.testkit.load.internal.history.RecordCodec.Stamp;
 import java.util.Arrays;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;

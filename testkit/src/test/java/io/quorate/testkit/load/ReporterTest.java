@@ -1,12 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.testkit.load;
 
+import io.quorate.testkit.load.internal.history.LoadHistory;
+import io.quorate.testkit.load.internal.history.RecordCodec;
+import io.quorate.testkit.load.internal.judge.Judge;
+import io.quorate.testkit.load.internal.client.LoadContext;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.testkit.load.OutcomeLog.Outcome;
-import io.quorate.testkit.load.RecordCodec.Decoded;
-import io.quorate.testkit.load.RecordCodec.Stamp;
+import io.quorate.testkit.load.internal.history.OutcomeLog.Outcome;
+import io.quorate.testkit.load.internal.history.RecordCodec.Decoded;
+import io.quorate.testkit.load.internal.history.RecordCodec.Stamp;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -128,7 +132,7 @@ class ReporterTest {
     }
 
     private WorkloadReport report(String... problems) {
-        return context.toHistory(Judge.Isolation.READ_COMMITTED, List.of(problems))
+        return WorkloadHistory.of(context, Judge.Isolation.READ_COMMITTED, List.of(problems))
                 .judge();
     }
 }

@@ -21,7 +21,7 @@ class ThroughputTest {
     void saysWhatChangedInPercent() {
         assertThat(after.comparedWith(before))
                 .isEqualTo("records/s 500 -> 250 (-50 %), p99 10.0 ms -> 15.0 ms (+50 %)");
-        assertThat(after.comparedWith(throughput(0, 0))).contains("no figure before");
+        assertThat(after.comparedWith(throughput(0, 0))).contains("no baseline");
     }
 
     private static Throughput throughput(long records, long millis) {

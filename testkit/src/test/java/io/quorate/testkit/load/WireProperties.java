@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.testkit.load;
 
+import io.quorate.testkit.load.internal.history.Wire;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -39,9 +40,9 @@ class WireProperties {
         assertThatThrownBy(() -> Wire.readLongs(in(count))).isInstanceOf(IOException.class);
         byte[] plausible = ByteBuffer.allocate(4).putInt(1 << 20).array();
         assertThatThrownBy(() -> Wire.readLongs(in(plausible))).isInstanceOf(EOFException.class);
-        assertThatThrownBy(() -> Wire.readText(in(count))).hasMessageContaining("a text of 2147483647 bytes");
+        assertThatThrownBy(() -> Wire.readText(in(count))).hasMessageContaining("invalid string length 2147483647");
         byte[] negative = ByteBuffer.allocate(4).putInt(-1).array();
-        assertThatThrownBy(() -> Wire.readLongs(in(negative))).hasMessageContaining("a count of -1");
+        assertThatThrownBy(() -> Wire.readLongs(in(negative))).hasMessageContaining("invalid count -1");
     }
 
     @Example

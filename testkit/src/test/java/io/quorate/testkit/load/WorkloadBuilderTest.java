@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.testkit.load;
 
+import io.quorate.testkit.load.internal.client.TransactionShape;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -40,7 +41,7 @@ class WorkloadBuilderTest {
         assertThatThrownBy(builder::flatOut)
                 .isInstanceOf(IllegalStateException.class)
                 .hasMessageContaining("50")
-                .hasMessageContaining("0: flat out");
+                .hasMessageContaining("0: unlimited");
     }
 
     @Test
@@ -83,7 +84,7 @@ class WorkloadBuilderTest {
         assertThat(plain.isTransactional()).isFalse();
         assertThat(changed.isTransactional()).isTrue();
         assertThat(changed.settings()).containsEntry("acks", "1").containsEntry("transactional.id", "tx");
-        assertThat(changed.shape()).isEqualTo(new ProducerSpec.TransactionShape(7, Duration.ofMillis(9), 3));
+        assertThat(changed.shape()).isEqualTo(new TransactionShape(7, Duration.ofMillis(9), 3));
         assertThatThrownBy(() -> plain.transactionEvery(0, Duration.ofSeconds(1)))
                 .isInstanceOf(IllegalArgumentException.class);
     }

@@ -1,11 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.testkit.load;
 
+import io.quorate.testkit.load.internal.history.PartitionHistory;
+import io.quorate.testkit.load.internal.history.LoadHistory;
+import io.quorate.testkit.load.internal.history.Wire;
+import io.quorate.testkit.load.internal.judge.Judge;
+import io.quorate.testkit.load.internal.client.LoadContext;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.quorate.testkit.load.OutcomeLog.Outcome;
+import io.quorate.testkit.load.internal.history.OutcomeLog.Outcome;
 import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -57,7 +62,7 @@ class WorkloadHistoryTest {
         none.history().save(file);
         WorkloadReport again = WorkloadHistory.load(file).judge();
         assertThat(again.partitionsAddedLater()).containsExactly(added);
-        assertThat(again.describe()).contains("added after the start, neither written nor judged: orders-1");
+        assertThat(again.describe()).contains("added after the start, neither written nor verified: orders-1");
     }
 
     @Test
@@ -101,7 +106,7 @@ class WorkloadHistoryTest {
         assertThat(lines).contains("A 2.0 s kill <2> & \"more\"");
         assertThat(lines)
                 .anySatisfy(
-                        line -> assertThat(line).startsWith("orders-0   ").contains("·····", "1 lost, 1 commits back"));
+                        line -> assertThat(line).startsWith("orders-0   ").contains("·····", "1 lost, commits regressed: 1"));
         assertThat(lines)
                 .anySatisfy(line -> assertThat(line).startsWith("payments-0 ").doesNotContain("·····"));
     }
@@ -113,7 +118,7 @@ class WorkloadHistoryTest {
                 .newDocumentBuilder()
                 .parse(new ByteArrayInputStream(svg.getBytes(java.nio.charset.StandardCharsets.UTF_8)));
         assertThat(svg)
-                .contains("2.0 s kill &lt;2&gt; &amp; &quot;more&quot;", "1 lost, 1 commits back", "orders-0", "≈ 2.")
+                .contains("2.0 s kill &lt;2&gt; &amp; &quot;more&quot;", "1 lost, commits regressed: 1", "orders-0", "≈ 2.")
                 .doesNotContain("href", "url(");
         assertThat(svg.split("class=\"gap\" x", -1)).hasSize(3);
     }
@@ -139,7 +144,7 @@ class WorkloadHistoryTest {
             one.reached(100, OptionalLong.of(0));
             one.endsAt(100);
         }
-        return context.toHistory(Judge.Isolation.READ_COMMITTED, List.of()).judge();
+        return WorkloadHistory.of(context, Judge.Isolation.READ_COMMITTED, List.of()).judge();
     }
 
     private void write(int partition, int offset) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.testkit.load;
 
+import io.quorate.testkit.load.internal.judge.Judge;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -322,7 +323,7 @@ class WorkloadIT {
             assertThat(report.incompleteBecause())
                     .singleElement()
                     .asString()
-                    .contains("bound on the number of records");
+                    .contains("limit of records");
         }
     }
 

@@ -1,0 +1,337 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.testkit.delivery;
+
+import io.quorate.testkit.cluster.TestCluster;
+import io.quorate.testkit.delivery.Footprint.Partition;
+import io.quorate.testkit.fault.Fault;
+import io.quorate.testkit.fault.Faults;
+import io.quorate.testkit.fault.Recovery;
+import io.quorate.testkit.internal.Texts;
+import io.quorate.testkit.load.Anomaly;
+import io.quorate.testkit.load.WorkloadException;
+import io.quorate.testkit.load.internal.history.OutcomeLog.Outcome;
+import io.quorate.testkit.time.Time;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** One run: start the traffic, inject each fault and wait for the output to resume, let the output settle, and report. */
+final class CheckRun {
+    private static final Logger LOGGER = LoggerFactory.getLogger(CheckRun.class);
+    private static final Duration POLL = Duration.ofMillis(50);
+    private static final Duration FAILING_INPUT = Duration.ofSeconds(10);
+    private static final Duration LATE_DUPLICATES = Duration.ofSeconds(2);
+
+    record Subject(DeliveryCheck check, Traffic traffic) {
+        Ledger ledger() {
+            return traffic.ledger();
+        }
+    }
+
+    interface Step {
+        void run() throws InterruptedException;
+    }
+
+    interface Condition {
+        boolean holds() throws InterruptedException;
+    }
+
+    private interface Injection {
+        String inject() throws InterruptedException;
+    }
+
+    private record Planned(String name, Injection injection) {}
+
+    /** The run cannot continue, and what was recorded so far is reported. */
+    private static final class Incomplete extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+
+        Incomplete(String reason) {
+            super(reason);
+        }
+    }
+
+    private final Time time = Time.system();
+    private final DeliveryCheck.Settings settings;
+    private final TestCluster cluster;
+    private final Footprint footprint;
+    private final Faults faults;
+    private final List<Subject> subjects = new ArrayList<>();
+    private final List<DeliveryReport.Phase> phases = new ArrayList<>();
+    private List<Partition> atStart = List.of();
+    private String current = "before the first fault";
+
+    private CheckRun(TestCluster cluster, DeliveryCheck.Settings settings, Faults faults) {
+        this.settings = settings;
+        this.cluster = cluster;
+        this.footprint = new Footprint(cluster.admin());
+        this.faults = faults;
+    }
+
+    /** Takes the applications of several checks through the same faults, which are those of the first. */
+    static List<DeliveryReport> run(TestCluster cluster, List<DeliveryCheck> checks) {
+        try (Faults faults = Faults.on(cluster)) {
+            CheckRun run = new CheckRun(cluster, checks.get(0).settings(), faults);
+            try {
+                return run.reports(checks);
+            } finally {
+                run.subjects.forEach(subject -> subject.traffic().close());
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new WorkloadException("The delivery check was interrupted.", e);
+        }
+    }
+
+    private List<DeliveryReport> reports(List<DeliveryCheck> checks) throws InterruptedException {
+        awaitCluster();
+        atStart = footprint.sample();
+        checks.forEach(check -> subjects.add(new Subject(check, check.startTraffic())));
+        warmUp();
+        Optional<String> incomplete = Optional.empty();
+        try {
+            for (Planned fault : plan()) {
+                inject(fault);
+            }
+            settle();
+        } catch (Incomplete e) {
+            incomplete = Optional.ofNullable(e.getMessage());
+        }
+        List<DeliveryReport> reports = new ArrayList<>();
+        for (Subject subject : subjects) {
+            subject.traffic().stopSending();
+            reports.add(new DeliveryReport(subject.ledger(), settings.seed(), phases, incomplete));
+        }
+        return reports;
+    }
+
+    private void warmUp() throws InterruptedException {
+        long began = time.nanos();
+        await(settings.startTimeout(), () -> {
+            boolean failing = time.nanos() - began > FAILING_INPUT.toNanos();
+            for (Subject subject : subjects) {
+                Optional<Throwable> error = subject.traffic().inputError();
+                if (failing && error.isPresent() && subject.ledger().count(Outcome.ACKNOWLEDGED) == 0) {
+                    throw new WorkloadException(
+                            "The input accepted no item in " + Texts.seconds(FAILING_INPUT) + ": " + error.get(),
+                            error.get());
+                }
+            }
+            return stalled(began).isEmpty();
+        });
+        Optional<Subject> silent = stalled(began);
+        if (silent.isPresent()) {
+            throw new WorkloadException(noOutput(silent.get(), began), null);
+        }
+        subjects.forEach(subject -> subject.ledger().excuseStartUp());
+        try {
+            beingWritten();
+        } catch (Incomplete e) {
+            throw new WorkloadException(String.valueOf(e.getMessage()), null);
+        }
+    }
+
+    private String noOutput(Subject subject, long since) throws InterruptedException {
+        Ledger ledger = subject.ledger();
+        List<String> topics = written().stream()
+                .filter(partition -> !partition.isInternal())
+                .map(partition -> partition.name().topic())
+                .distinct()
+                .toList();
+        List<Long> foreign = ledger.foreignIds();
+        return "Before any fault, the input accepted " + Texts.count(ledger.count(Outcome.ACKNOWLEDGED), "item")
+                + ", but none of " + Texts.list(ledger.stalledKeys(since)) + " reached the output within "
+                + Texts.seconds(settings.startTimeout()) + "."
+                + subject.traffic().diagnosis()
+                + (foreign.isEmpty() ? "" : " The output has other ids than Item.id(): " + Texts.list(foreign) + ".")
+                + " Topics written: " + (topics.isEmpty() ? "none" : Texts.list(topics)) + "."
+                + " Check that the application is running and passes every item on; if it is slow, raise timeout.";
+    }
+
+    private List<Planned> plan() {
+        Random random = new Random(settings.seed());
+        BrokerFaults brokers = new BrokerFaults(this, cluster, random);
+        ApplicationFaults application = new ApplicationFaults(this, cluster.admin());
+        List<Planned> plan = new ArrayList<>();
+        for (DeliveryFault fault : settings.faults()) {
+            plan.add(new Planned(
+                    fault.name(),
+                    switch (fault) {
+                        case KILL_LEADER -> brokers::killLeaders;
+                        case KILL_GROUP_COORDINATOR -> brokers::killGroupCoordinators;
+                        case KILL_TRANSACTION_COORDINATOR -> brokers::killTransactionCoordinators;
+                        case FREEZE_BROKER -> brokers::freeze;
+                        case BELOW_MIN_ISR -> brokers::belowMinIsr;
+                        case ROLLING_RESTART -> brokers::roll;
+                        case RESTART_APPLICATION -> application::restart;
+                        case LOST_COMMIT -> () -> application.loseCommits(settings.selected());
+                        case ABORTED_TRANSACTIONS -> application::abortTransactions;
+                    }));
+        }
+        settings.custom()
+                .forEach((name, action) -> plan.add(new Planned(name, () -> {
+                    action.accept(faults);
+                    String done = faults.open().stream().map(Fault::describe).collect(Collectors.joining("; "));
+                    sleep(settings.faultDuration());
+                    faults.undo();
+                    return done.isEmpty() ? "ran the test's own fault" : done;
+                })));
+        Collections.shuffle(plan, random);
+        return plan;
+    }
+
+    private void inject(Planned fault) throws InterruptedException {
+        LOGGER.info("Delivery check: injecting {} (seed: {})", fault.name(), settings.seed());
+        current = "after " + fault.name();
+        long began = time.nanos();
+        subjects.forEach(subject -> subject.ledger().mark(fault.name(), began));
+        String done;
+        try {
+            done = fault.injection().inject();
+        } catch (NotApplicable e) {
+            if (settings.selected()) {
+                throw new Incomplete(fault.name() + " was selected, but cannot be injected: " + e.getMessage() + ".");
+            }
+            subjects.forEach(subject -> subject.ledger().unmark());
+            phases.add(new DeliveryReport.Phase(fault.name(), false, "skipped: " + e.getMessage()));
+            return;
+        } catch (Incomplete e) {
+            phases.add(new DeliveryReport.Phase(fault.name(), true, "not finished"));
+            throw e;
+        }
+        long ended = time.nanos();
+        phases.add(new DeliveryReport.Phase(fault.name(), true, done));
+        if (subjects.stream().anyMatch(subject -> subject.ledger().attempts(began, ended) == 0)) {
+            throw new Incomplete("No item was put in during " + fault.name() + ". Raise itemsPerSecond.");
+        }
+        awaitCluster();
+        awaitOutput();
+    }
+
+    private void settle() throws InterruptedException {
+        if (phases.stream().noneMatch(DeliveryReport.Phase::injected)) {
+            throw new Incomplete("No fault could be injected, so the check proves nothing.");
+        }
+        // An application that flushes rarely needs more patience than the settle time.
+        Duration latency = awaitOutput().multipliedBy(2);
+        subjects.forEach(subject -> subject.traffic().stopSending());
+        if (!await(timeout(), () -> subjects.stream()
+                .noneMatch(subject -> subject.traffic().isSending()))) {
+            throw new Incomplete("An input call did not return within " + Texts.seconds(timeout()) + ".");
+        }
+        long stopped = time.nanos();
+        Duration limit = timeout().plus(settings.settleTime()).plus(latency);
+        for (Subject subject : subjects) {
+            if (!await(limit, () -> isSettled(subject, stopped, latency))) {
+                throw new Incomplete("The output did not settle within " + Texts.seconds(limit)
+                        + " after the last input." + subject.traffic().diagnosis());
+            }
+        }
+    }
+
+    /** Only time in which the output could be read counts as quiet. */
+    private boolean isSettled(Subject subject, long stopped, Duration latency) {
+        long readAt = subject.traffic().lastReadBegan();
+        Duration quiet = Collections.min(
+                List.of(subject.ledger().sinceLastChange(readAt), Duration.ofNanos(readAt - stopped)));
+        if (quiet.compareTo(latency) < 0) {
+            return false;
+        }
+        return quiet.compareTo(settings.settleTime()) >= 0
+                || (quiet.compareTo(LATE_DUPLICATES) >= 0
+                        && subject.ledger().problems().stream()
+                                .noneMatch(problem -> problem.kind() == Anomaly.Kind.LOST));
+    }
+
+    /** Waits until a new item of every key has gone all the way through, and returns how long that took. */
+    Duration awaitOutput() throws InterruptedException {
+        long began = time.nanos();
+        await(timeout(), () -> stalled(began).isEmpty());
+        Optional<Subject> stuck = stalled(began);
+        if (stuck.isPresent()) {
+            Ledger ledger = stuck.get().ledger();
+            throw new Incomplete("The application did not recover " + current + ": in " + Texts.seconds(timeout())
+                    + ", the input accepted " + Texts.count(ledger.count(Outcome.ACKNOWLEDGED, began), "item")
+                    + ", and no new item of " + Texts.list(ledger.stalledKeys(began)) + " reached the output."
+                    + stuck.get().traffic().diagnosis()
+                    + " Look in its log for an exception that stopped a consumer or a producer.");
+        }
+        return Duration.ofNanos(time.nanos() - began);
+    }
+
+    private Optional<Subject> stalled(long since) {
+        return subjects.stream()
+                .filter(subject -> !subject.ledger().stalledKeys(since).isEmpty())
+                .findFirst();
+    }
+
+    void awaitCluster() {
+        Recovery.of(cluster).await(timeout());
+    }
+
+    /** The partitions that have been written since the start, the internal ones too. */
+    List<Partition> written() throws InterruptedException {
+        return footprint.writtenSince(atStart);
+    }
+
+    /** The partitions that are written while an item of every key goes through; at least one. */
+    List<Partition> beingWritten() throws InterruptedException {
+        List<Partition> before = footprint.sample();
+        awaitOutput();
+        List<Partition> written = new ArrayList<>();
+        // With acks=1, a record counts for the end offset only when the followers have it too.
+        await(Duration.ofSeconds(5), () -> written.addAll(footprint.writtenSince(before).stream()
+                .filter(partition -> !partition.isInternal())
+                .toList()));
+        if (written.isEmpty()) {
+            throw new Incomplete("Items reach the output, but no topic of the test cluster is written, so no traffic"
+                    + " would cross a fault. Connect the application to " + cluster.bootstrapServers() + ".");
+        }
+        return written;
+    }
+
+    /** Polls until a condition holds, and returns whether it did in time. */
+    boolean await(Duration atMost, Condition condition) throws InterruptedException {
+        long began = time.nanos();
+        while (true) {
+            subjects.forEach(subject -> subject.traffic().throwIfBroken());
+            if (condition.holds()) {
+                return true;
+            }
+            if (time.nanos() - began >= atMost.toNanos()) {
+                return false;
+            }
+            time.sleep(POLL);
+        }
+    }
+
+    void sleep(Duration duration) throws InterruptedException {
+        time.sleep(duration);
+    }
+
+    List<Subject> subjects() {
+        return subjects;
+    }
+
+    Faults faults() {
+        return faults;
+    }
+
+    Footprint footprint() {
+        return footprint;
+    }
+
+    Duration timeout() {
+        return settings.timeout();
+    }
+
+    Duration faultDuration() {
+        return settings.faultDuration();
+    }
+}

@@ -1,0 +1,442 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.testkit.delivery;
+
+import io.quorate.testkit.cluster.TestCluster;
+import io.quorate.testkit.fault.Faults;
+import io.quorate.testkit.load.WorkloadException;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.EnumSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.header.Headers;
+import org.apache.kafka.common.header.internals.RecordHeaders;
+import org.apache.kafka.common.serialization.Deserializer;
+import org.apache.kafka.common.serialization.Serializer;
+import org.apache.kafka.common.serialization.StringDeserializer;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends numbered items through your application while brokers fail, and reports which were lost, duplicated or reordered. Say how
+ * an item goes in and how to read what came out:
+ *
+ * <pre>{@code
+ * DeliveryCheck.on(cluster)
+ *         .inputAsync(item -> kafka.send("orders", item.key(), new Order(item.id())))
+ *         .output(() -> jdbc.queryForList("select order_id from shipment order by seq", Long.class))
+ *         .restartWith(listeners::stop, listeners::start)
+ *         .run()
+ *         .assertExactlyOnce()
+ *         .assertOrderedByKey();
+ * }</pre>
+ *
+ * <p>The application must be running, and must pass every item on. Not thread-safe.
+ */
+public final class DeliveryCheck {
+    private final TestCluster cluster;
+    private final Map<String, Consumer<Faults>> custom = new LinkedHashMap<>();
+    private @Nullable Supplier<Source> source;
+    private @Nullable Supplier<Output> output;
+    private @Nullable Hook stop;
+    private @Nullable Hook start;
+    private @Nullable Set<DeliveryFault> selected;
+    private @Nullable Duration timeout;
+    private boolean inputIsTopic;
+    private long seed = 1;
+    private int keys = 8;
+    private int itemsPerSecond = 40;
+    private Duration faultDuration = Duration.ofSeconds(4);
+    private Duration settleTime = Duration.ofSeconds(10);
+
+    /** Puts one item into the application. */
+    @FunctionalInterface
+    public interface Input {
+        /**
+         * Puts an item in, and returns when the application has accepted it. From then on it must not be lost.
+         *
+         * @param item the item
+         * @throws Exception if it was not accepted, or if that is unknown; the item may then be delivered or not
+         */
+        void put(Item item) throws Exception;
+    }
+
+    /** Stops or starts the application. */
+    @FunctionalInterface
+    public interface Hook {
+        /**
+         * Returns when it is done.
+         *
+         * @throws Exception if it failed, which ends the check
+         */
+        void run() throws Exception;
+    }
+
+    /** What all applications of one run have in common. */
+    record Settings(
+            Set<DeliveryFault> faults,
+            boolean selected,
+            Map<String, Consumer<Faults>> custom,
+            long seed,
+            Duration faultDuration,
+            Duration startTimeout,
+            Duration timeout,
+            Duration settleTime) {}
+
+    private DeliveryCheck(TestCluster cluster) {
+        this.cluster = Objects.requireNonNull(cluster, "cluster");
+    }
+
+    /**
+     * Starts to describe a check. It needs one input and one output.
+     *
+     * @param cluster the cluster that the application is connected to
+     * @return a check
+     */
+    public static DeliveryCheck on(TestCluster cluster) {
+        return new DeliveryCheck(cluster);
+    }
+
+    /**
+     * Puts items in with any call, such as an HTTP request. It must throw unless the item was accepted, and is called by one thread
+     * for each key. For a call that returns a future, use {@link #inputAsync}.
+     *
+     * @param input the call
+     * @return this
+     */
+    public DeliveryCheck input(Input input) {
+        Objects.requireNonNull(input, "input");
+        return source(() -> input::put);
+    }
+
+    /**
+     * Puts items in with a call that returns a future, such as {@code KafkaTemplate.send} or {@code Producer.send}. An item is
+     * accepted when its future completes normally.
+     *
+     * @param input the call; made by one thread for each key
+     * @return this
+     */
+    public DeliveryCheck inputAsync(Function<Item, ? extends Future<?>> input) {
+        Objects.requireNonNull(input, "input");
+        return input(item -> input.apply(item).get(30, TimeUnit.SECONDS));
+    }
+
+    /**
+     * Writes each item to a topic, as a string, with the item's key and an idempotent producer.
+     *
+     * @param topic the topic that the application reads
+     * @param value creates the record's value
+     * @return this
+     */
+    public DeliveryCheck inputTopic(String topic, Function<Item, String> value) {
+        return inputTopic(topic, new StringSerializer(), value);
+    }
+
+    /**
+     * Writes each item to a topic, as a value of your own type, with the item's key and an idempotent producer.
+     *
+     * @param <V> the type of the values
+     * @param topic the topic that the application reads
+     * @param serializer a configured serializer; it may add headers, and is not closed
+     * @param value creates the record's value
+     * @return this
+     */
+    public <V> DeliveryCheck inputTopic(String topic, Serializer<? super V> serializer, Function<Item, V> value) {
+        source(() -> new TopicSource(cluster.clientConfig(), item -> {
+            Headers headers = new RecordHeaders();
+            byte[] bytes = serializer.serialize(topic, headers, value.apply(item));
+            return new ProducerRecord<>(topic, null, item.key(), bytes, headers);
+        }));
+        inputIsTopic = true;
+        return this;
+    }
+
+    private DeliveryCheck source(Supplier<Source> supplier) {
+        if (source != null) {
+            throw new IllegalStateException("A delivery check has one input, and it is already set.");
+        }
+        source = supplier;
+        return this;
+    }
+
+    /**
+     * Reads the output with any callback, such as a SQL query. It is called about ten times a second by one thread, and may fail
+     * during faults.
+     *
+     * @param ids returns the ids of all items that have come out, as numbers or their text, in the order of their arrival and with
+     *     their duplicates. Other ids are ignored
+     * @return this
+     */
+    public DeliveryCheck output(Callable<? extends Collection<?>> ids) {
+        Objects.requireNonNull(ids, "ids");
+        return sink(() -> Output.of(ids));
+    }
+
+    /**
+     * Reads the committed records that the application adds to a topic, as strings.
+     *
+     * @param topic the topic that the application writes
+     * @param id returns the item's id, as a number or its text; null for a record that is not an item
+     * @return this
+     */
+    public DeliveryCheck outputTopic(
+            String topic, Function<ConsumerRecord<String, String>, ? extends @Nullable Object> id) {
+        return outputTopic(topic, new StringDeserializer(), id);
+    }
+
+    /**
+     * Reads the committed records that the application adds to a topic, as values of your own type.
+     *
+     * @param <V> the type of the values
+     * @param topic the topic that the application writes
+     * @param deserializer a configured deserializer; it is not closed
+     * @param id returns the item's id, as a number or its text; null for a record that is not an item
+     * @return this
+     */
+    public <V> DeliveryCheck outputTopic(
+            String topic,
+            Deserializer<V> deserializer,
+            Function<ConsumerRecord<String, V>, ? extends @Nullable Object> id) {
+        return sink(() -> new TopicOutput(
+                cluster.clientConfig(),
+                topic,
+                raw -> id.apply(new ConsumerRecord<>(
+                        raw.topic(),
+                        raw.partition(),
+                        raw.offset(),
+                        raw.timestamp(),
+                        raw.timestampType(),
+                        raw.serializedKeySize(),
+                        raw.serializedValueSize(),
+                        raw.key(),
+                        deserializer.deserialize(topic, raw.headers(), raw.value()),
+                        raw.headers(),
+                        Optional.empty()))));
+    }
+
+    private DeliveryCheck sink(Supplier<Output> supplier) {
+        if (output != null) {
+            throw new IllegalStateException("A delivery check has one output, and it is already set.");
+        }
+        output = supplier;
+        return this;
+    }
+
+    /**
+     * Lets the check restart the application, for {@link DeliveryFault#RESTART_APPLICATION} and {@link DeliveryFault#LOST_COMMIT}.
+     * The more abruptly the application stops, the more the check finds.
+     *
+     * @param stopHook stops the application, or at least its consumers
+     * @param startHook starts it again
+     * @return this
+     */
+    public DeliveryCheck restartWith(Hook stopHook, Hook startHook) {
+        stop = Objects.requireNonNull(stopHook, "stopHook");
+        start = Objects.requireNonNull(startHook, "startHook");
+        return this;
+    }
+
+    /**
+     * Selects the built-in faults; the check fails if one of them cannot be injected. If not set, all but {@link
+     * DeliveryFault#ABORTED_TRANSACTIONS} run, and those that do not apply are skipped and listed in the report.
+     *
+     * @param faults the faults; none, to run only those of {@link #fault}
+     * @return this
+     */
+    public DeliveryCheck faults(DeliveryFault... faults) {
+        selected = EnumSet.noneOf(DeliveryFault.class);
+        Collections.addAll(selected, faults);
+        return this;
+    }
+
+    /**
+     * Adds a fault of your own. Whatever it leaves open in {@code Faults} is undone after {@link #faultDuration}.
+     *
+     * @param name its name in the report
+     * @param action injects it, for example {@code faults -> faults.killRack("b")}
+     * @return this
+     */
+    public DeliveryCheck fault(String name, Consumer<Faults> action) {
+        if (name.isBlank()
+                || name.equals(Ledger.BEFORE_FAULTS)
+                || custom.containsKey(name)
+                || Stream.of(DeliveryFault.values())
+                        .anyMatch(fault -> fault.name().equals(name))) {
+            throw new IllegalArgumentException("Each fault needs a name of its own, found '" + name + "'.");
+        }
+        custom.put(name, Objects.requireNonNull(action, "action"));
+        return this;
+    }
+
+    /**
+     * Sets the seed, which decides the order of the faults and the choice among equally busy brokers. If not set, 1.
+     *
+     * @param newSeed any number
+     * @return this
+     */
+    public DeliveryCheck seed(long newSeed) {
+        seed = newSeed;
+        return this;
+    }
+
+    /**
+     * Sets how many keys the items have, and so how many input calls can be in progress. If not set, 8.
+     *
+     * @param count 1 to 100
+     * @return this
+     */
+    public DeliveryCheck keys(int count) {
+        keys = within("keys", count, 100);
+        return this;
+    }
+
+    /**
+     * Sets the highest rate of the input, over all keys. The application must be faster. If not set, 40.
+     *
+     * @param rate 1 to 1,000
+     * @return this
+     */
+    public DeliveryCheck itemsPerSecond(int rate) {
+        itemsPerSecond = within("itemsPerSecond", rate, 1_000);
+        return this;
+    }
+
+    /**
+     * Sets how long a broker is frozen, the topics are below min ISR, the application is stopped, and your own faults last. A send
+     * fails only if this is longer than the producer's {@code delivery.timeout.ms}. If not set, 4 seconds.
+     *
+     * @param duration more than zero
+     * @return this
+     */
+    public DeliveryCheck faultDuration(Duration duration) {
+        faultDuration = positive("faultDuration", duration);
+        return this;
+    }
+
+    /**
+     * Sets how long the application may take to deliver again after a fault. If not set, 90 seconds, and 30 for the first items.
+     *
+     * @param duration more than zero
+     * @return this
+     */
+    public DeliveryCheck timeout(Duration duration) {
+        timeout = positive("timeout", duration);
+        return this;
+    }
+
+    /**
+     * Sets how long the output must be unchanged at the end before a missing item counts as lost. Raise it above the longest backoff
+     * of the application's retries. If not set, 10 seconds.
+     *
+     * @param duration more than zero
+     * @return this
+     */
+    public DeliveryCheck settleTime(Duration duration) {
+        settleTime = positive("settleTime", duration);
+        return this;
+    }
+
+    /**
+     * Runs the check, which takes one to two minutes with all faults. Every fault is undone afterwards.
+     *
+     * @return the report, on which to assert the guarantee that the application promises
+     * @throws IllegalStateException if the description is incomplete
+     * @throws WorkloadException if items do not go through the application and the cluster before any fault, or a hook fails
+     * @throws AssertionError if the application does not recover from a fault, or no traffic crossed one
+     */
+    public DeliveryReport run() {
+        return CheckRun.run(cluster, List.of(this)).get(0).requireComplete();
+    }
+
+    Settings settings() {
+        Set<DeliveryFault> faults =
+                selected == null ? EnumSet.complementOf(EnumSet.of(DeliveryFault.ABORTED_TRANSACTIONS)) : selected;
+        require(source != null, "The check has no input. Call input, inputAsync or inputTopic.");
+        require(output != null, "The check has no output. Call output or outputTopic.");
+        require(!faults.isEmpty() || !custom.isEmpty(), "The check has no fault, so it would prove nothing.");
+        require(inputIsTopic || !aborts(), "ABORTED_TRANSACTIONS needs inputTopic.");
+        for (DeliveryFault fault : List.of(DeliveryFault.RESTART_APPLICATION, DeliveryFault.LOST_COMMIT)) {
+            require(
+                    selected == null || !selected.contains(fault) || canRestart(),
+                    fault + " needs restartWith(stop, start).");
+        }
+        return new Settings(
+                faults,
+                selected != null,
+                custom,
+                seed,
+                faultDuration,
+                timeout == null ? Duration.ofSeconds(30) : timeout,
+                timeout == null ? Duration.ofSeconds(90) : timeout,
+                settleTime);
+    }
+
+    Traffic startTraffic() {
+        return new Traffic(
+                Objects.requireNonNull(source).get(),
+                Objects.requireNonNull(output).get(),
+                keys,
+                itemsPerSecond);
+    }
+
+    boolean aborts() {
+        return selected != null && selected.contains(DeliveryFault.ABORTED_TRANSACTIONS);
+    }
+
+    boolean canRestart() {
+        return stop != null;
+    }
+
+    void stopApplication() {
+        call("stop", Objects.requireNonNull(stop));
+    }
+
+    void startApplication() {
+        call("start", Objects.requireNonNull(start));
+    }
+
+    private static void call(String name, Hook hook) {
+        try {
+            hook.run();
+        } catch (Exception e) {
+            if (e instanceof InterruptedException) {
+                Thread.currentThread().interrupt();
+            }
+            throw new WorkloadException("The hook to " + name + " the application failed: " + e, e);
+        }
+    }
+
+    private static void require(boolean condition, String message) {
+        if (!condition) {
+            throw new IllegalStateException(message);
+        }
+    }
+
+    private static int within(String name, int value, int max) {
+        if (value < 1 || value > max) {
+            throw new IllegalArgumentException(name + " must be from 1 to " + max + ", found " + value + ".");
+        }
+        return value;
+    }
+
+    private static Duration positive(String name, Duration value) {
+        if (value.isNegative() || value.isZero()) {
+            throw new IllegalArgumentException(name + " must be positive, found " + value + ".");
+        }
+        return value;
+    }
+}

@@ -1,0 +1,40 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.testkit.delivery;
+
+/** The built-in faults of a {@link DeliveryCheck}. This is a catalogue: later releases may add constants. */
+public enum DeliveryFault {
+    /**
+     * Kills a leader of each topic that is being written. Its followers are frozen for a second before, so that it dies with records
+     * that they have not replicated.
+     */
+    KILL_LEADER,
+    /** Kills the coordinator of each active consumer group. */
+    KILL_GROUP_COORDINATOR,
+    /** Kills the coordinator of each active transactional producer. */
+    KILL_TRANSACTION_COORDINATOR,
+    /** Freezes a leader: its connections stay open, and it answers no request. */
+    FREEZE_BROKER,
+    /**
+     * Raises {@code min.insync.replicas} of the topics that are being written to their replication factor, and kills a broker, so that
+     * writes with {@code acks=all} are rejected. The setting is restored afterwards.
+     */
+    BELOW_MIN_ISR,
+    /** Restarts all nodes, one at a time. */
+    ROLLING_RESTART,
+    /**
+     * Stops the application while the input continues, starts it, and restarts it twice more while it works off the backlog. Needs
+     * {@link DeliveryCheck#restartWith}.
+     */
+    RESTART_APPLICATION,
+    /**
+     * Stops the application, takes back its last offset commits, and starts it: the effect of a crash between processing and commit.
+     * Needs {@link DeliveryCheck#restartWith}. Unless it is selected by name, it is skipped if transactions are in use, because they
+     * may commit the offsets together with the output.
+     */
+    LOST_COMMIT,
+    /**
+     * Writes every other item in a transaction that is aborted. These items must not reach the output. Needs {@link
+     * DeliveryCheck#inputTopic}, and runs only if it is selected by name, because it matters only for topics with transactional producers.
+     */
+    ABORTED_TRANSACTIONS
+}

@@ -1,0 +1,286 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.testkit.delivery;
+
+import io.quorate.testkit.internal.Texts;
+import io.quorate.testkit.load.Anomaly;
+import io.quorate.testkit.load.internal.history.OutcomeLog.Outcome;
+import io.quorate.testkit.load.internal.timeline.Chart;
+import io.quorate.testkit.load.internal.timeline.TimelineSvg;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * What a {@link DeliveryCheck} found. The {@code assert} methods throw an {@link AssertionError} that names the items, the fault and
+ * the likely cause.
+ *
+ * <p>Immutable.
+ */
+public final class DeliveryReport {
+    private static final List<Anomaly.Kind> KINDS =
+            List.of(Anomaly.Kind.LOST, Anomaly.Kind.DUPLICATED, Anomaly.Kind.REORDERED, Anomaly.Kind.ABORTED_READ);
+
+    /**
+     * Something that went wrong with an item.
+     *
+     * @param kind {@code LOST}, {@code DUPLICATED} (once for each extra copy), {@code REORDERED} or {@code ABORTED_READ}
+     * @param item the item
+     * @param fault the name of the fault during which it happened, or {@code "no fault"}. A fault lasts until the next one starts
+     */
+    public record Problem(Anomaly.Kind kind, Item item, String fault) {}
+
+    /**
+     * A time in which no new item of a key reached the output.
+     *
+     * @param duration how long
+     * @param key the key
+     * @param fault the name of the fault during which it happened
+     */
+    public record Stall(Duration duration, String key, String fault) {}
+
+    record Phase(String name, boolean injected, String detail) {}
+
+    private final long seed;
+    private final long accepted;
+    private final long unknown;
+    private final boolean isSet;
+    private final List<String> splitKeys;
+    private final List<Problem> problems;
+    private final List<Stall> stalls;
+    private final List<Phase> phases;
+    private final Optional<String> incomplete;
+    private final Chart chart;
+
+    DeliveryReport(Ledger ledger, long seed, List<Phase> phases, Optional<String> incomplete) {
+        this.seed = seed;
+        this.accepted = ledger.count(Outcome.ACKNOWLEDGED);
+        this.unknown = ledger.count(Outcome.UNKNOWN);
+        this.isSet = ledger.isSet();
+        this.splitKeys = ledger.splitKeys();
+        this.problems = List.copyOf(ledger.problems());
+        this.stalls = ledger.stalls();
+        this.phases = List.copyOf(phases);
+        this.incomplete = incomplete;
+        this.chart = ledger.chart(
+                "Delivery check, seed " + seed,
+                toString(),
+                problems.stream()
+                        .collect(Collectors.groupingBy(
+                                problem -> problem.item().key(),
+                                Collectors.collectingAndThen(Collectors.toList(), this::counts))));
+    }
+
+    /** {@return how many items the input accepted} */
+    public long accepted() {
+        return accepted;
+    }
+
+    /**
+     * {@return how many items may be missing from the output without being lost} Their input call failed or timed out, or they were
+     * sent before the application delivered its first item of their key.
+     */
+    public long unknown() {
+        return unknown;
+    }
+
+    /** {@return everything that went wrong, ordered by item} */
+    public List<Problem> problems() {
+        return problems;
+    }
+
+    /** {@return the accepted items that are not in the output} */
+    public List<Problem> lost() {
+        return of(Anomaly.Kind.LOST);
+    }
+
+    /** {@return one entry for each extra copy of an item in the output} */
+    public List<Problem> duplicated() {
+        return of(Anomaly.Kind.DUPLICATED);
+    }
+
+    /** {@return the accepted items whose first copy came after a later item of their key} */
+    public List<Problem> reordered() {
+        return of(Anomaly.Kind.REORDERED);
+    }
+
+    /** {@return the longest stall from the first fault on} */
+    public Stall longestStall() {
+        return stalls.stream()
+                .skip(1)
+                .max(Comparator.comparing(Stall::duration))
+                .orElse(stalls.get(0));
+    }
+
+    /** {@return the names of the faults that were injected, in order and without those that were skipped} */
+    public List<String> faults() {
+        return phases.stream().filter(Phase::injected).map(Phase::name).toList();
+    }
+
+    /**
+     * Asserts that every accepted item is in the output, and no aborted one.
+     *
+     * @return this
+     */
+    public DeliveryReport assertAtLeastOnce() {
+        return assertNone("every accepted item at least once", Anomaly.Kind.LOST, Anomaly.Kind.ABORTED_READ);
+    }
+
+    /**
+     * Asserts that every accepted item is in the output, no item more than once, and no aborted one.
+     *
+     * @return this
+     */
+    public DeliveryReport assertExactlyOnce() {
+        assertNone(
+                "every accepted item exactly once",
+                Anomaly.Kind.LOST,
+                Anomaly.Kind.DUPLICATED,
+                Anomaly.Kind.ABORTED_READ);
+        return failIf(isSet, "Cannot check for duplicates: the output is a Set. Return a List.");
+    }
+
+    /**
+     * Asserts that the accepted items of each key first appear in the order in which they were put in. It does not check for loss.
+     *
+     * @return this
+     */
+    public DeliveryReport assertOrderedByKey() {
+        failIf(isSet, "Cannot check the order: the output is a Set. Return a List.");
+        failIf(
+                !splitKeys.isEmpty(),
+                "Expected the items of each key in order, but those of " + Texts.list(splitKeys)
+                        + " are in several partitions of the output topic, which have no common order."
+                        + " Send them with their key.");
+        return assertNone("the items of each key in order", Anomaly.Kind.REORDERED);
+    }
+
+    /**
+     * Asserts that no key went without output for too long. The time depends on the machine and on the brokers' timeouts.
+     *
+     * @param limit the longest acceptable stall
+     * @return this
+     */
+    public DeliveryReport assertNoStallLongerThan(Duration limit) {
+        Stall stall = longestStall();
+        return failIf(
+                stall.duration().compareTo(limit) > 0,
+                "Expected no stall longer than " + Texts.seconds(limit) + ", found " + Texts.seconds(stall.duration())
+                        + " for " + stall.key() + " during " + stall.fault() + ".");
+    }
+
+    DeliveryReport requireComplete() {
+        if (incomplete.isPresent()) {
+            throw new AssertionError(incomplete.get() + "\n\n" + describe());
+        }
+        return this;
+    }
+
+    private DeliveryReport assertNone(String expected, Anomaly.Kind... kinds) {
+        List<Problem> found = Stream.of(kinds).flatMap(kind -> of(kind).stream()).toList();
+        Map<String, List<Problem>> byCause = new LinkedHashMap<>();
+        found.forEach(problem -> byCause.computeIfAbsent(
+                        Causes.of(problem.kind(), problem.fault()), cause -> new ArrayList<>())
+                .add(problem));
+        StringBuilder text = new StringBuilder("Expected " + expected + ", found " + counts(found) + ".");
+        byCause.forEach((cause, some) -> text.append("\n- %s %s: %s %s\n  Likely cause: %s."
+                .formatted(
+                        counts(some),
+                        when(some),
+                        some.size() == 1 ? "item" : "items",
+                        Texts.list(some.stream()
+                                .map(problem -> problem.item().id())
+                                .distinct()
+                                .toList()),
+                        cause)));
+        return failIf(!found.isEmpty(), text.toString());
+    }
+
+    private static String when(List<Problem> some) {
+        List<String> faults = some.stream().map(Problem::fault).distinct().toList();
+        return faults.equals(List.of(Ledger.BEFORE_FAULTS))
+                ? "before any fault"
+                : "during " + String.join(", ", faults);
+    }
+
+    private DeliveryReport failIf(boolean failed, String message) {
+        requireComplete();
+        if (failed) {
+            throw new AssertionError(message + "\n\n" + describe());
+        }
+        return this;
+    }
+
+    /** {@return the counts, and for each fault what was done, what went wrong and the longest stall} */
+    public String describe() {
+        List<String> lines = new ArrayList<>();
+        lines.add("Delivery check with seed " + seed + ": " + this);
+        String early = counts(during(Ledger.BEFORE_FAULTS));
+        if (!early.isEmpty()) {
+            lines.add("  before any fault: " + early);
+        }
+        for (Phase phase : phases) {
+            String wrong = counts(during(phase.name()));
+            lines.add("  " + phase.name() + ": " + phase.detail()
+                    + stalls.stream()
+                            .filter(stall -> stall.fault().equals(phase.name()))
+                            .map(stall -> "; longest stall " + Texts.seconds(stall.duration()))
+                            .collect(Collectors.joining())
+                    + (wrong.isEmpty() ? "" : "; " + wrong));
+        }
+        return String.join("\n", lines);
+    }
+
+    /** {@return an SVG document that shows when the items of each key went in and came out, with the start of each fault} */
+    public String timelineSvg() {
+        return TimelineSvg.of(chart);
+    }
+
+    @Override
+    public String toString() {
+        return "%d accepted, %d unknown, %d %s, %d duplicated, %d reordered"
+                .formatted(
+                        accepted,
+                        unknown,
+                        lost().size(),
+                        word(Anomaly.Kind.LOST),
+                        duplicated().size(),
+                        reordered().size());
+    }
+
+    private List<Problem> of(Anomaly.Kind kind) {
+        return problems.stream().filter(problem -> problem.kind() == kind).toList();
+    }
+
+    private List<Problem> during(String fault) {
+        return problems.stream()
+                .filter(problem -> problem.fault().equals(fault))
+                .toList();
+    }
+
+    private String counts(List<Problem> some) {
+        List<String> parts = new ArrayList<>();
+        for (Anomaly.Kind kind : KINDS) {
+            long count = some.stream().filter(problem -> problem.kind() == kind).count();
+            if (count > 0) {
+                parts.add(count + " " + word(kind));
+            }
+        }
+        return String.join(", ", parts);
+    }
+
+    /** Until the output has settled, a missing item may still arrive. */
+    private String word(Anomaly.Kind kind) {
+        return switch (kind) {
+            case LOST -> incomplete.isPresent() ? "not delivered" : "lost";
+            case DUPLICATED -> "duplicated";
+            case REORDERED -> "reordered";
+            default -> "aborted but delivered";
+        };
+    }
+}

@@ -1,0 +1,304 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.testkit.delivery;
+
+import io.quorate.testkit.load.Anomaly;
+import io.quorate.testkit.load.internal.history.Activity;
+import io.quorate.testkit.load.internal.history.Gaps;
+import io.quorate.testkit.load.internal.history.OutcomeLog;
+import io.quorate.testkit.load.internal.history.OutcomeLog.Outcome;
+import io.quorate.testkit.load.internal.judge.Checker;
+import io.quorate.testkit.load.internal.timeline.Chart;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * Records when each item went in and came out. A key is a producer to the workload's history and checker, and a row to its timeline.
+ *
+ * <p>Thread-safe. Takes the time instead of reading it.
+ */
+final class Ledger {
+    /** The size of the range of ids that one check has. */
+    static final int IDS = 100_000;
+
+    static final String BEFORE_FAULTS = "no fault";
+    private static final long NEVER = Long.MAX_VALUE;
+
+    private final int firstId;
+    private final long start;
+    private final List<OutcomeLog> outcomes;
+    private final List<List<Sent>> byKey;
+    private final List<Sent> items = new ArrayList<>();
+    private final Gaps inputGaps;
+    private final Gaps outputGaps;
+    private final Activity activity;
+    private final long[] newestDelivered;
+    private Output.Content content = new Output.Content(List.of(), false);
+    private long delivered;
+    private long lastChange;
+
+    /** Times are relative to the start. */
+    private static final class Sent {
+        final Item item;
+        final int key;
+        final int sequence;
+        final long sentAt;
+        final List<Long> deliveredAt = new ArrayList<>(1);
+        long finishedAt = NEVER;
+
+        Sent(Item item, int key, int sequence, long sentAt) {
+            this.item = item;
+            this.key = key;
+            this.sequence = sequence;
+            this.sentAt = sentAt;
+        }
+    }
+
+    Ledger(int firstId, int keys, long now) {
+        this.firstId = firstId;
+        this.start = now;
+        this.outcomes = Stream.generate(OutcomeLog::new).limit(keys).toList();
+        this.byKey = Stream.<List<Sent>>generate(ArrayList::new).limit(keys).toList();
+        this.inputGaps = new Gaps(keys);
+        this.outputGaps = new Gaps(keys);
+        this.activity = new Activity(keys);
+        this.newestDelivered = new long[keys];
+        Arrays.fill(newestDelivered, -1);
+        inputGaps.start(BEFORE_FAULTS, 0);
+        outputGaps.start(BEFORE_FAULTS, 0);
+    }
+
+    static String keyName(int key) {
+        return "key-" + key;
+    }
+
+    /** The next item of a key, whose outcome is unknown until it is finished; empty if the ids are used up. */
+    synchronized Optional<Item> next(int key, long now) {
+        if (items.size() == IDS - 1) {
+            return Optional.empty();
+        }
+        Item item = new Item(firstId + items.size(), keyName(key));
+        Sent sent = new Sent(item, key, outcomes.get(key).next(), now - start);
+        items.add(sent);
+        byKey.get(key).add(sent);
+        return Optional.of(item);
+    }
+
+    synchronized void finished(Item item, Outcome outcome, long now) {
+        Sent sent = items.get(item.id() - firstId);
+        sent.finishedAt = now - start;
+        outcomes.get(sent.key).settle(sent.sequence, outcome);
+        if (outcome == Outcome.ACKNOWLEDGED) {
+            inputGaps.happened(sent.key, now - start);
+            activity.note(Activity.Kind.ACKNOWLEDGED, sent.key, now - start);
+        }
+    }
+
+    /** Takes the whole output. The last one is judged, so a row that disappears again is lost. */
+    synchronized void read(Output.Content latest, long now) {
+        int[] counts = new int[items.size()];
+        long own = 0;
+        for (Output.Entry entry : latest.entries()) {
+            if (isOwn(entry)) {
+                own++;
+                Sent sent = sent(entry);
+                if (++counts[sent.item.id() - firstId] > sent.deliveredAt.size()) {
+                    deliver(sent, now - start);
+                }
+            }
+        }
+        if (own != delivered) {
+            lastChange = now - start;
+        }
+        delivered = own;
+        content = latest;
+    }
+
+    private void deliver(Sent sent, long at) {
+        sent.deliveredAt.add(at);
+        lastChange = at;
+        activity.note(Activity.Kind.DELIVERED, sent.key, at);
+        if (sent.deliveredAt.size() == 1) {
+            outputGaps.happened(sent.key, at);
+            newestDelivered[sent.key] = Math.max(newestDelivered[sent.key], sent.sentAt);
+        }
+    }
+
+    private boolean isOwn(Output.Entry entry) {
+        return entry.id() >= firstId && entry.id() < firstId + items.size();
+    }
+
+    private Sent sent(Output.Entry entry) {
+        return items.get((int) (entry.id() - firstId));
+    }
+
+    private Outcome outcome(Sent sent) {
+        return outcomes.get(sent.key).outcome(sent.sequence);
+    }
+
+    /**
+     * Excuses the items before the first delivered one of each key: a consumer with {@code auto.offset.reset=latest} skips what was
+     * written before it had its partitions.
+     */
+    synchronized void excuseStartUp() {
+        byKey.forEach(ofKey -> ofKey.stream()
+                .takeWhile(sent -> sent.deliveredAt.isEmpty())
+                .forEach(sent -> outcomes.get(sent.key).settle(sent.sequence, Outcome.UNKNOWN)));
+    }
+
+    synchronized void mark(String fault, long now) {
+        inputGaps.mark(fault, now - start);
+        outputGaps.mark(fault, now - start);
+    }
+
+    /** Takes back the last mark, of a fault that was skipped. */
+    synchronized void unmark() {
+        inputGaps.unmark();
+        outputGaps.unmark();
+    }
+
+    /** Ends the measurement of stalls, when the input stops. */
+    synchronized void end(long now) {
+        inputGaps.end(now - start);
+        outputGaps.end(now - start);
+    }
+
+    /** The keys of which no item that was sent at or after a time has been delivered. */
+    synchronized List<String> stalledKeys(long since) {
+        return IntStream.range(0, newestDelivered.length)
+                .filter(key -> newestDelivered[key] < since - start)
+                .mapToObj(Ledger::keyName)
+                .toList();
+    }
+
+    /** How many input calls were in progress at some moment of a period. */
+    synchronized long attempts(long from, long to) {
+        return items.stream()
+                .filter(sent -> sent.sentAt <= to - start && sent.finishedAt >= from - start)
+                .count();
+    }
+
+    synchronized long count(Outcome outcome) {
+        return outcomes.stream().mapToLong(log -> log.count(outcome)).sum();
+    }
+
+    /** How many items with an outcome were sent at or after a time. */
+    synchronized long count(Outcome outcome, long since) {
+        return items.stream()
+                .filter(sent -> sent.sentAt >= since - start && sent.finishedAt != NEVER && outcome(sent) == outcome)
+                .count();
+    }
+
+    /** How many items are in the output, with their duplicates. */
+    synchronized long delivered() {
+        return delivered;
+    }
+
+    synchronized Duration sinceLastChange(long now) {
+        return Duration.ofNanos(now - start - lastChange);
+    }
+
+    synchronized boolean isSet() {
+        return content.isSet();
+    }
+
+    /** The ids in the output that this check has not sent. */
+    synchronized List<Long> foreignIds() {
+        return content.entries().stream()
+                .filter(entry -> !isOwn(entry))
+                .map(Output.Entry::id)
+                .toList();
+    }
+
+    /** The keys whose items are in several partitions of the output, and so have no order. */
+    synchronized List<String> splitKeys() {
+        Map<String, Integer> partitions = new HashMap<>();
+        return List.copyOf(content.entries().stream()
+                .filter(this::isOwn)
+                .filter(entry -> partitions.computeIfAbsent(sent(entry).item.key(), key -> entry.partition())
+                        != entry.partition())
+                .map(entry -> sent(entry).item.key())
+                .collect(Collectors.toCollection(TreeSet::new)));
+    }
+
+    /** Judges the last output. */
+    synchronized List<DeliveryReport.Problem> problems() {
+        Checker checker = new Checker(outcomes);
+        List<DeliveryReport.Problem> problems = new ArrayList<>();
+        int[] counts = new int[items.size()];
+        for (Output.Entry entry : content.entries()) {
+            if (!isOwn(entry)) {
+                continue;
+            }
+            Sent sent = sent(entry);
+            int occurrence = Math.min(counts[sent.item.id() - firstId]++, sent.deliveredAt.size() - 1);
+            // An input call that failed may take effect at any later time, so its item has no place in the order.
+            Object stream = outcome(sent) == Outcome.ACKNOWLEDGED ? entry.partition() : sent.item;
+            for (Anomaly.Kind kind : checker.check(sent.key, sent.sequence, stream)) {
+                problems.add(problem(kind, sent, sent.deliveredAt.get(occurrence)));
+            }
+        }
+        for (int key = 0; key < byKey.size(); key++) {
+            List<Sent> ofKey = byKey.get(key);
+            checker.missing(key)
+                    .forEach(sequence ->
+                            problems.add(problem(Anomaly.Kind.LOST, ofKey.get(sequence), overtakenAt(ofKey, sequence))));
+        }
+        problems.sort(Comparator.comparingInt(problem -> problem.item().id()));
+        return problems;
+    }
+
+    /** An item can be in flight when a fault starts, so its loss dates from the delivery of the next item of its key. */
+    private static long overtakenAt(List<Sent> ofKey, int sequence) {
+        return ofKey.subList(sequence + 1, ofKey.size()).stream()
+                .filter(later -> !later.deliveredAt.isEmpty())
+                .mapToLong(later -> later.deliveredAt.get(0))
+                .findFirst()
+                .orElse(NEVER);
+    }
+
+    private DeliveryReport.Problem problem(Anomaly.Kind kind, Sent sent, long at) {
+        String fault = BEFORE_FAULTS;
+        for (Gaps.Phase phase : outputGaps.phases()) {
+            fault = phase.beganAt() <= at ? phase.name() : fault;
+        }
+        return new DeliveryReport.Problem(kind, sent.item, fault);
+    }
+
+    /** The longest time without a new item of a key, in each phase. The first phase includes the application's start. */
+    synchronized List<DeliveryReport.Stall> stalls() {
+        return outputGaps.phases().stream()
+                .map(phase -> IntStream.range(0, byKey.size())
+                        .mapToObj(key -> new DeliveryReport.Stall(phase.longest(key), keyName(key), phase.name()))
+                        .max(Comparator.comparing(DeliveryReport.Stall::duration))
+                        .orElseThrow())
+                .toList();
+    }
+
+    synchronized Chart chart(String title, String subtitle, Map<String, String> problemsByKey) {
+        Duration length = inputGaps.length();
+        int slices = Chart.slices(length, activity.sliceLength());
+        List<Chart.Row> rows = IntStream.range(0, byKey.size())
+                .mapToObj(key -> new Chart.Row(
+                        keyName(key),
+                        inputGaps.longest(key),
+                        problemsByKey.getOrDefault(keyName(key), ""),
+                        activity.slices(Activity.Kind.ACKNOWLEDGED, key, slices),
+                        activity.slices(Activity.Kind.DELIVERED, key, slices)))
+                .toList();
+        List<Chart.Mark> marks = inputGaps.phases().stream()
+                .skip(1)
+                .map(phase -> new Chart.Mark(phase.name(), Duration.ofNanos(phase.beganAt())))
+                .toList();
+        return new Chart(title, subtitle, length, activity.sliceLength(), marks, rows);
+    }
+}

@@ -1,0 +1,210 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.testkit.delivery;
+
+import io.quorate.testkit.load.WorkloadException;
+import io.quorate.testkit.load.internal.history.OutcomeLog.Outcome;
+import io.quorate.testkit.time.Time;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** The threads that put items into one application and read its output, and the ledger that they fill. */
+final class Traffic implements AutoCloseable {
+    private static final Duration READ_INTERVAL = Duration.ofMillis(100);
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
+    private static final AtomicInteger RANGES = new AtomicInteger();
+
+    private final Time time = Time.system();
+    private final Source source;
+    private final Output output;
+    private final Ledger ledger;
+    private final List<Thread> senders = new ArrayList<>();
+    private final Thread reader;
+    private volatile boolean sending = true;
+    private volatile boolean reading = true;
+    private volatile boolean aborting;
+    private volatile long lastReadBegan;
+    private volatile @Nullable Throwable inputError;
+    private volatile @Nullable Throwable outputError;
+    private volatile @Nullable WorkloadException fatal;
+
+    /** Starts the threads, and takes over the source and the output: they are closed also if this fails. */
+    Traffic(Source source, Output output, int keys, int itemsPerSecond) {
+        this.source = source;
+        this.output = output;
+        try {
+            int firstId = unusedRange(output.read()) + 1;
+            this.ledger = new Ledger(firstId, keys, time.nanos());
+        } catch (Exception | AssertionError e) {
+            source.close();
+            output.close();
+            throw e instanceof WorkloadException known
+                    ? known
+                    : new WorkloadException("Cannot read the output before the first item: " + e, e);
+        }
+        this.lastReadBegan = time.nanos();
+        Duration interval = Duration.ofSeconds(keys).dividedBy(itemsPerSecond);
+        for (int key = 0; key < keys; key++) {
+            int own = key;
+            senders.add(start(Ledger.keyName(key), () -> send(own, interval)));
+        }
+        this.reader = start("output", this::read);
+    }
+
+    /** Rows of earlier tests must not stand in for lost items. */
+    private static int unusedRange(Output.Content before) {
+        Set<Long> used =
+                before.entries().stream().map(entry -> entry.id() / Ledger.IDS).collect(Collectors.toSet());
+        int ranges = Integer.MAX_VALUE / Ledger.IDS - 1;
+        for (int attempt = 0; attempt < ranges; attempt++) {
+            int range = 1 + RANGES.getAndIncrement() % ranges;
+            if (!used.contains((long) range)) {
+                return range * Ledger.IDS;
+            }
+        }
+        throw new WorkloadException("The output has ids in every range that items could use. Empty it first.", null);
+    }
+
+    private interface Loop {
+        void run() throws InterruptedException;
+    }
+
+    private Thread start(String name, Loop loop) {
+        Thread thread = new Thread(
+                () -> {
+                    try {
+                        loop.run();
+                    } catch (InterruptedException e) {
+                        Thread.currentThread().interrupt();
+                    } catch (WorkloadException e) {
+                        fatal = e;
+                    } catch (RuntimeException | Error e) {
+                        fatal = new WorkloadException("The delivery check's thread for " + name + " failed: " + e, e);
+                    }
+                },
+                "quorate-delivery-" + name);
+        thread.setDaemon(true);
+        thread.start();
+        return thread;
+    }
+
+    private void send(int key, Duration interval) throws InterruptedException {
+        for (int count = 0; sending; count++) {
+            long began = time.nanos();
+            Item item = ledger.next(key, began)
+                    .orElseThrow(() -> new WorkloadException(
+                            "A delivery check sends fewer than " + Ledger.IDS + " items. Lower itemsPerSecond.", null));
+            Outcome outcome = put(item, aborting && count % 2 == 0);
+            ledger.finished(item, outcome, time.nanos());
+            time.sleep(interval.minusNanos(time.nanos() - began));
+        }
+    }
+
+    private Outcome put(Item item, boolean abort) throws InterruptedException {
+        try {
+            if (abort && source instanceof TopicSource topic) {
+                topic.putAndAbort(item);
+                return Outcome.ABORTED;
+            }
+            source.put(item);
+            return Outcome.ACKNOWLEDGED;
+        } catch (InterruptedException e) {
+            throw e;
+        } catch (Exception | AssertionError e) {
+            inputError = e instanceof ExecutionException && e.getCause() != null ? e.getCause() : e;
+            return Outcome.UNKNOWN;
+        }
+    }
+
+    private void read() throws InterruptedException {
+        while (reading) {
+            long began = time.nanos();
+            try {
+                Output.Content content = output.read();
+                ledger.read(content, time.nanos());
+                outputError = null;
+                lastReadBegan = began;
+            } catch (InterruptedException | WorkloadException e) {
+                throw e;
+            } catch (Exception | AssertionError e) {
+                outputError = e;
+            }
+            time.sleep(READ_INTERVAL);
+        }
+    }
+
+    Ledger ledger() {
+        return ledger;
+    }
+
+    void startAborting() {
+        aborting = true;
+    }
+
+    void stopAborting() {
+        aborting = false;
+    }
+
+    void stopSending() {
+        sending = false;
+        ledger.end(time.nanos());
+    }
+
+    boolean isSending() {
+        return senders.stream().anyMatch(Thread::isAlive);
+    }
+
+    /** When the last successful read of the output began. */
+    long lastReadBegan() {
+        return lastReadBegan;
+    }
+
+    Optional<Throwable> inputError() {
+        return Optional.ofNullable(inputError);
+    }
+
+    /** What is known about input and output, as sentences with a leading space. */
+    String diagnosis() {
+        Throwable input = inputError;
+        Throwable read = outputError;
+        return (input == null ? "" : " The last failed input: " + input + ".")
+                + (read == null ? "" : " The output cannot be read: " + read + ".")
+                + output.diagnosis();
+    }
+
+    void throwIfBroken() {
+        WorkloadException error = fatal;
+        if (error != null) {
+            throw new WorkloadException(String.valueOf(error.getMessage()), error.getCause());
+        }
+    }
+
+    @Override
+    public void close() {
+        stopSending();
+        reading = false;
+        source.close();
+        try {
+            // An interrupt can damage what the user's code is using, such as an embedded database, so it comes last.
+            long deadline = time.nanos() + CLOSE_TIMEOUT.toNanos();
+            for (Thread thread : senders) {
+                thread.join(Math.max(1, (deadline - time.nanos()) / 1_000_000));
+            }
+            reader.join(CLOSE_TIMEOUT.toMillis());
+            senders.forEach(Thread::interrupt);
+            reader.interrupt();
+            reader.join(CLOSE_TIMEOUT.toMillis());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        if (!reader.isAlive()) {
+            output.close();
+        }
+    }
+}

@@ -1,0 +1,174 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.testkit.load.internal.client;
+
+import io.quorate.testkit.load.internal.history.Activity;
+import io.quorate.testkit.load.internal.history.Gaps;
+import io.quorate.testkit.load.internal.history.LoadHistory;
+import io.quorate.testkit.load.internal.history.RecordCodec;
+import io.quorate.testkit.load.internal.history.Latencies;
+import io.quorate.testkit.load.internal.history.Failures;
+import io.quorate.testkit.load.internal.judge.Judge;
+import io.quorate.testkit.load.WorkloadHistory;
+import io.quorate.testkit.load.internal.history.Service;
+import io.quorate.testkit.time.Time;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.TopicPartition;
+
+/** What the threads of one workload share: where facts are written, and the two words "stop sending" and "stop reading". */
+public final class LoadContext {
+    static final Duration BACKOFF = Duration.ofMillis(200);
+
+    private final Time time;
+    private final LoadHistory history;
+    private final List<RecordCodec> codecs;
+    private final Gaps gaps;
+    /** For each partition, when the newest of its acknowledged records was due. */
+    private final Map<Integer, Long> newestAcknowledged = new ConcurrentHashMap<>();
+
+    private final Gaps deliveries;
+    private final Activity activity;
+    private final Failures failures = new Failures();
+    private final Latencies ackLatencies = new Latencies();
+    private final Latencies readLatencies = new Latencies();
+    private final AtomicBoolean sending = new AtomicBoolean(true);
+    private final AtomicBoolean reading = new AtomicBoolean(true);
+    private final AtomicBoolean readingPaused = new AtomicBoolean();
+
+    public LoadContext(Time time, LoadHistory history, List<RecordCodec> codecs) {
+        this.time = time;
+        this.history = history;
+        this.codecs = List.copyOf(codecs);
+        this.gaps = new Gaps(history.size());
+        this.deliveries = new Gaps(history.size());
+        this.activity = new Activity(history.size());
+    }
+
+    public Time time() {
+        return time;
+    }
+
+    public LoadHistory history() {
+        return history;
+    }
+
+    public List<RecordCodec> codecs() {
+        return codecs;
+    }
+
+    public RecordCodec codec(int partition) {
+        return codecs.get(partition);
+    }
+
+    /** Returns the gaps between acknowledgements. */
+    public Gaps gaps() {
+        return gaps;
+    }
+
+    /** Returns the gaps between deliveries to the group. */
+    public Gaps deliveries() {
+        return deliveries;
+    }
+
+    public void begin(String phase) {
+        long now = time.nanos();
+        gaps.start(phase, now);
+        deliveries.start(phase, now);
+    }
+
+    public void mark(String phase) {
+        long now = time.nanos();
+        gaps.mark(phase, now);
+        deliveries.mark(phase, now);
+    }
+
+    /** Ends the load; what is acknowledged and delivered later is no matter of gaps. */
+    public void end() {
+        long now = time.nanos();
+        gaps.end(now);
+        deliveries.end(now);
+    }
+
+    /** Returns the timings, once nothing is recorded any more. */
+    public Service service() {
+        return new Service(gaps, deliveries, activity, ackLatencies.drain(), readLatencies.drain());
+    }
+
+    public Failures failures() {
+        return failures;
+    }
+
+    public Latencies ackLatencies() {
+        return ackLatencies;
+    }
+
+    public Latencies readLatencies() {
+        return readLatencies;
+    }
+
+    boolean isSending() {
+        return sending.get();
+    }
+
+    boolean isReading() {
+        return reading.get();
+    }
+
+    boolean isReadingPaused() {
+        return readingPaused.get();
+    }
+
+    public void pauseReading() {
+        readingPaused.set(true);
+    }
+
+    public void resumeReading() {
+        readingPaused.set(false);
+    }
+
+    public void stopSending() {
+        sending.set(false);
+    }
+
+    public void stopReading() {
+        reading.set(false);
+    }
+
+    public void failed(String client, String operation, Throwable error) {
+        failures.add(client, operation, error, time.nanos());
+    }
+
+    /** Notes the final acknowledgement of a record that was due at the given time. */
+    public void acknowledged(int partition, long dueNanos) {
+        long now = time.nanos();
+        gaps.happened(partition, now);
+        note(Activity.Kind.ACKNOWLEDGED, partition, now);
+        ackLatencies.record(now - dueNanos);
+        newestAcknowledged.merge(partition, dueNanos, Math::max);
+    }
+
+    /** The partitions that have acknowledged no record that was due after this time. */
+    public List<TopicPartition> silentSince(long nanos) {
+        return IntStream.range(0, history.size())
+                .filter(index -> newestAcknowledged.getOrDefault(index, nanos) <= nanos)
+                .mapToObj(index -> history.partition(index).partition())
+                .toList();
+    }
+
+    /** Notes that the group was given a record that was due at the given time. */
+    public void delivered(int partition, long dueNanos, long now) {
+        deliveries.happened(partition, now);
+        note(Activity.Kind.DELIVERED, partition, now);
+        readLatencies.record(now - dueNanos);
+    }
+
+    private void note(Activity.Kind kind, int partition, long now) {
+        if (gaps.isRunning()) {
+            activity.note(kind, partition, now - gaps.startedAt());
+        }
+    }
+}

@@ -1,0 +1,17 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.testkit.load.internal.client;
+
+import java.time.Duration;
+
+/** How long transactions are and which are aborted. */
+public record TransactionShape(int records, Duration atMost, int abortEvery) {
+    public static final TransactionShape DEFAULT = new TransactionShape(100, Duration.ofSeconds(1), 10);
+
+    public TransactionShape {
+        if (records < 1 || atMost.isZero() || atMost.isNegative() || abortEvery < 0) {
+            throw new IllegalArgumentException(
+                    "A transaction needs at least 1 record, a positive duration, and abortEvery of 0 or more; found"
+                            + " %d records, %s and abortEvery %d.".formatted(records, atMost, abortEvery));
+        }
+    }
+}

@@ -1,0 +1,269 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.testkit.delivery;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.testkit.assertion.KafkaAssertions;
+import io.quorate.testkit.cluster.TestCluster;
+import io.quorate.testkit.delivery.Warehouse.Order;
+import io.quorate.testkit.load.WorkloadException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Properties;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.Producer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.serialization.Serdes;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.apache.kafka.streams.KafkaStreams;
+import org.apache.kafka.streams.StreamsBuilder;
+import org.apache.kafka.streams.kstream.Consumed;
+import org.apache.kafka.streams.kstream.Produced;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.springframework.kafka.support.serializer.JsonSerializer;
+
+/** Five applications with a bug each, and their corrected twins. To save time, all ten go through the same faults at once. */
+@Timeout(600)
+class DeliveryCheckIT {
+    private static final long SEED = Long.getLong("delivery.seed", 1);
+
+    @SuppressWarnings("NullAway.Init")
+    private static TestCluster cluster;
+
+    private final Deque<AutoCloseable> applications = new ArrayDeque<>();
+
+    @BeforeAll
+    static void start() {
+        // One coordinator of each kind, so one broker to kill.
+        cluster = TestCluster.builder()
+                .nodes(3)
+                .property("offsets.topic.num.partitions", "1")
+                .property("transaction.state.log.num.partitions", "1")
+                .start();
+    }
+
+    @AfterAll
+    static void stop() {
+        cluster.close();
+    }
+
+    @AfterEach
+    void stopApplications() throws Exception {
+        while (!applications.isEmpty()) {
+            applications.pop().close();
+        }
+    }
+
+    @Test
+    void findsFiveBugsAndPassesTheirTwins(@TempDir Path state) throws Exception {
+        Worker careless = worker("commit-first", Worker.Commit.BEFORE_PROCESSING);
+        Warehouse inserting = warehouse("insert", Warehouse.INSERT);
+        Map<String, DeliveryCheck> checks = new LinkedHashMap<>();
+        checks.put("commit-first", check("commit-first", careless).faults(DeliveryFault.values()));
+        checks.put("commit-last", check("commit-last", worker("commit-last", Worker.Commit.AFTER_PROCESSING)));
+        checks.put("acks-1", waiting("acks-1", Map.of("acks", "1")).itemsPerSecond(16));
+        checks.put("acks-all", waiting("acks-all", Map.of("acks", "all")));
+        Map<String, Object> impatient = Map.of("delivery.timeout.ms", 3_000, "request.timeout.ms", 2_000);
+        checks.put("ignored", ignoring("ignored", impatient));
+        checks.put("awaited", waiting("awaited", impatient));
+        checks.put("insert", check("insert", inserting));
+        checks.put("upsert", check("upsert", warehouse("upsert", Warehouse.UPSERT)));
+        checks.put("uncommitted", streams("uncommitted", "at_least_once", state));
+        checks.put("committed", streams("committed", "exactly_once_v2", state));
+
+        List<DeliveryReport> all = CheckRun.run(cluster, List.copyOf(checks.values()));
+
+        Map<String, DeliveryReport> reports = new HashMap<>();
+        checks.keySet().forEach(name -> reports.put(name, all.get(reports.size())));
+        if (Boolean.getBoolean("delivery.print")) {
+            reports.forEach((name, report) -> System.out.println(name + ": " + report.describe()));
+        }
+        assertFails(reports, "acks-1", "during KILL_LEADER", "acks=1");
+        assertFails(reports, "ignored", "BELOW_MIN_ISR", "its result was ignored");
+        assertFails(reports, "commit-first", "RESTART_APPLICATION", "committed before the records are processed");
+        assertFails(reports, "insert", "LOST_COMMIT", "not idempotent");
+        assertFails(reports, "uncommitted", "during ABORTED_TRANSACTIONS", "isolation.level=read_committed");
+        for (String twin : List.of("acks-all", "awaited", "upsert", "committed")) {
+            DeliveryReport report = report(reports, twin).assertExactlyOnce().assertOrderedByKey();
+            assertThat(report.accepted()).as(twin).isGreaterThan(50);
+            assertThat(report.faults()).hasSize(DeliveryFault.values().length);
+        }
+        report(reports, "commit-last").assertAtLeastOnce().assertOrderedByKey();
+        report(reports, "insert").assertAtLeastOnce();
+        assertThat(report(reports, "awaited").unknown()).isPositive();
+
+        // The applications' own data agrees.
+        assertThat(report(reports, "commit-first").lost())
+                .noneMatch(lost -> careless.processed.contains("" + lost.item().id()));
+        List<Integer> shipped = inserting.shipped();
+        assertThat(report(reports, "insert").duplicated())
+                .hasSize(shipped.size() - (int) shipped.stream().distinct().count());
+        KafkaAssertions.assertThat(cluster).topic("acks-all").hasConfig("min.insync.replicas", "2");
+    }
+
+    @Test
+    void anApplicationThatDoesNotUseTheClusterFails() {
+        List<Integer> memory = new CopyOnWriteArrayList<>();
+
+        assertThatThrownBy(quick().input(item -> memory.add(item.id())).output(() -> memory)::run)
+                .isInstanceOf(WorkloadException.class)
+                .hasMessageContaining("no topic of the test cluster is written");
+    }
+
+    @Test
+    void aMistypedTopicAndAWrongIdFailBeforeAnyFault() throws Exception {
+        createTopic("typo");
+
+        assertThatThrownBy(quick().timeout(Duration.ofSeconds(5))
+                        .inputTopic("typo", item -> "" + item.id())
+                        .outputTopic("tpyo", ConsumerRecord::value)::run)
+                .hasMessageContainingAll("Before any fault", "The output topic tpyo does not exist");
+        assertThatThrownBy(
+                        quick().inputTopic("typo", item -> "" + item.id()).outputTopic("typo", ConsumerRecord::key)::run)
+                .hasMessageContaining("expected the id of an item, as a number or its text, found 'key-");
+    }
+
+    @Test
+    void anApplicationThatDoesNotRecoverFails() throws Exception {
+        createTopic("dying");
+        AtomicBoolean alive = new AtomicBoolean(true);
+
+        assertThatThrownBy(DeliveryCheck.on(cluster)
+                        .inputTopic("dying", item -> "" + item.id())
+                        .outputTopic("dying", record -> alive.get() ? record.value() : null)
+                        .faults()
+                        .fault("poison", faults -> alive.set(false))
+                        .faultDuration(Duration.ofMillis(1))
+                        .timeout(Duration.ofSeconds(10))::run)
+                .isInstanceOf(AssertionError.class)
+                .hasMessageContainingAll("did not recover after poison", "not delivered");
+    }
+
+    @Test
+    void aCheckInWhichNoFaultIsPossibleFails() throws Exception {
+        createTopic("staging");
+
+        try (TestCluster staging = TestCluster.connect(cluster.clientConfig())) {
+            assertThatThrownBy(DeliveryCheck.on(staging)
+                            .inputTopic("staging", item -> "" + item.id())
+                            .outputTopic("staging", ConsumerRecord::value)::run)
+                    .isInstanceOf(AssertionError.class)
+                    .hasMessageContainingAll("No fault could be injected", "KILL_LEADER: skipped");
+        }
+    }
+
+    private static DeliveryCheck quick() {
+        return DeliveryCheck.on(cluster).faults().fault("none", faults -> {});
+    }
+
+    private static DeliveryReport report(Map<String, DeliveryReport> reports, String name) {
+        return Objects.requireNonNull(reports.get(name));
+    }
+
+    private static void assertFails(Map<String, DeliveryReport> reports, String name, String fault, String cause) {
+        assertThatThrownBy(report(reports, name)::assertExactlyOnce, name)
+                .isInstanceOf(AssertionError.class)
+                .message()
+                .containsPattern("(?m)^- .*" + fault + ".*\n  Likely cause: .*" + cause);
+    }
+
+    private static DeliveryCheck check() {
+        return DeliveryCheck.on(cluster).keys(4).itemsPerSecond(6).seed(SEED);
+    }
+
+    private static void createTopic(String... names) throws Exception {
+        List<NewTopic> topics = new ArrayList<>();
+        for (String name : names) {
+            topics.add(new NewTopic(name, Map.of(0, List.of(1, 2, 3))).configs(Map.of("min.insync.replicas", "2")));
+        }
+        cluster.admin().createTopics(topics).all().get();
+    }
+
+    private Producer<String, String> producer(String topic, Map<String, Object> settings) throws Exception {
+        createTopic(topic);
+        Map<String, Object> config = new HashMap<>(cluster.clientConfig());
+        config.putAll(settings);
+        Producer<String, String> producer = new KafkaProducer<>(config, new StringSerializer(), new StringSerializer());
+        applications.push(() -> producer.close(Duration.ZERO));
+        return producer;
+    }
+
+    private DeliveryCheck waiting(String topic, Map<String, Object> settings) throws Exception {
+        Producer<String, String> producer = producer(topic, settings);
+        return check().inputAsync(item -> producer.send(new ProducerRecord<>(topic, item.key(), "" + item.id())))
+                .outputTopic(topic, ConsumerRecord::value);
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // the bug
+    private DeliveryCheck ignoring(String topic, Map<String, Object> settings) throws Exception {
+        Producer<String, String> producer = producer(topic, settings);
+        return check().input(item -> producer.send(new ProducerRecord<>(topic, item.key(), "" + item.id())))
+                .outputTopic(topic, ConsumerRecord::value);
+    }
+
+    private Worker worker(String topic, Worker.Commit commit) throws Exception {
+        createTopic(topic);
+        Worker worker = new Worker(cluster.clientConfig(), topic, commit);
+        applications.push(worker::stop);
+        worker.start();
+        return worker;
+    }
+
+    private static DeliveryCheck check(String topic, Worker worker) {
+        return check().inputTopic(topic, item -> "" + item.id())
+                .output(() -> worker.processed)
+                .restartWith(worker::stop, worker::start);
+    }
+
+    private Warehouse warehouse(String topic, String sql) throws Exception {
+        createTopic(topic);
+        Warehouse warehouse = new Warehouse(cluster.clientConfig(), topic, sql);
+        applications.push(warehouse);
+        return warehouse;
+    }
+
+    private static DeliveryCheck check(String topic, Warehouse warehouse) {
+        return check().inputTopic(topic, new JsonSerializer<Order>(), item -> new Order(item.id(), "a book"))
+                .output(warehouse::shipped)
+                .restartWith(warehouse.listeners()::stop, warehouse.listeners()::start);
+    }
+
+    private DeliveryCheck streams(String name, String guarantee, Path state) throws Exception {
+        createTopic(name, name + "-out");
+        KafkaAssertions.assertThat(cluster).topic(name).isFullyInSync();
+        StreamsBuilder topology = new StreamsBuilder();
+        topology.stream(name, Consumed.with(Serdes.String(), Serdes.String()))
+                .mapValues(order -> "invoice " + order)
+                .to(name + "-out", Produced.with(Serdes.String(), Serdes.String()));
+        Properties config = new Properties();
+        config.putAll(cluster.clientConfig());
+        config.put("application.id", name);
+        config.put("processing.guarantee", guarantee);
+        config.put("commit.interval.ms", 500);
+        config.put("state.dir", state.toString());
+        KafkaStreams streams = new KafkaStreams(topology.build(), config);
+        applications.push(() -> streams.close(Duration.ofSeconds(30)));
+        streams.start();
+        return check().inputTopic(name, item -> "" + item.id())
+                .outputTopic(name + "-out", record -> record.value().substring("invoice ".length()))
+                .faults(DeliveryFault.ABORTED_TRANSACTIONS);
+    }
+}

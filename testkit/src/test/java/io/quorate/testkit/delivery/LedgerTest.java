@@ -1,0 +1,161 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.testkit.delivery;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.architecture.Golden;
+import io.quorate.testkit.load.internal.history.OutcomeLog.Outcome;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+class LedgerTest {
+    private static final long SECOND = Duration.ofSeconds(1).toNanos();
+
+    private final Ledger ledger = new Ledger(101, 2, 0);
+    private final List<Output.Entry> output = new ArrayList<>();
+    private final List<DeliveryReport.Phase> phases = new ArrayList<>();
+    private long now;
+
+    private int put(int key, Outcome outcome) {
+        Item item = ledger.next(key, now).orElseThrow();
+        ledger.finished(item, outcome, now);
+        return item.id();
+    }
+
+    private int accept(int key) {
+        return put(key, Outcome.ACKNOWLEDGED);
+    }
+
+    private void deliver(long... ids) {
+        for (long id : ids) {
+            output.add(new Output.Entry(id, 0));
+        }
+        ledger.read(new Output.Content(List.copyOf(output), false), now);
+        now += SECOND;
+    }
+
+    private void fault(DeliveryFault fault, String detail) {
+        ledger.mark(fault.name(), now);
+        phases.add(new DeliveryReport.Phase(fault.name(), true, detail));
+    }
+
+    private DeliveryReport report() {
+        ledger.end(now);
+        return new DeliveryReport(ledger, 7, phases, Optional.empty());
+    }
+
+    @Test
+    void aFailureNamesTheItemsTheFaultAndTheCause() {
+        deliver(accept(0), accept(1));
+        int inFlight = accept(0);
+        fault(DeliveryFault.KILL_LEADER, "killed broker 2, the leader of orders-0");
+        now += 3 * SECOND;
+        deliver(accept(0), accept(1));
+        fault(DeliveryFault.LOST_COMMIT, "took back the last commits of shop");
+        deliver(101, 102, accept(0), accept(1));
+        DeliveryReport report = report();
+
+        assertThat(report.lost())
+                .singleElement()
+                .extracting(lost -> lost.item().id(), DeliveryReport.Problem::fault)
+                .containsExactly(inFlight, "KILL_LEADER");
+        assertThat(report.longestStall())
+                .isEqualTo(new DeliveryReport.Stall(Duration.ofSeconds(3), "key-0", "KILL_LEADER"));
+        assertThat(report.timelineSvg()).contains("key-1", "LOST_COMMIT", "1 lost, 1 duplicated");
+        report.assertOrderedByKey().assertNoStallLongerThan(Duration.ofSeconds(3));
+        assertThatThrownBy(() -> report.assertNoStallLongerThan(Duration.ofSeconds(2)))
+                .hasMessageContaining("found 3 s for key-0 during KILL_LEADER");
+        assertThatThrownBy(report::assertExactlyOnce)
+                .satisfies(error -> Golden.assertGolden("delivery-failure", String.valueOf(error.getMessage())));
+    }
+
+    @Test
+    void anUnknownItemMayBeMissingOrLateButNotDuplicated() {
+        put(0, Outcome.UNKNOWN);
+        int late = put(0, Outcome.UNKNOWN);
+        deliver(accept(0), late);
+        assertThat(ledger.problems()).isEmpty();
+
+        deliver(late);
+
+        DeliveryReport report = report().assertAtLeastOnce().assertOrderedByKey();
+        assertThat(report.unknown()).isEqualTo(2);
+        assertThatThrownBy(report::assertExactlyOnce).hasMessageContaining("found 1 duplicated");
+    }
+
+    @Test
+    void theOrderCountsOnlyWithinAKey() {
+        int first = accept(0);
+        int other = accept(1);
+        deliver(other, first);
+        assertThat(ledger.problems()).isEmpty();
+
+        int earlier = accept(0);
+        deliver(accept(0), earlier);
+
+        assertThatThrownBy(report().assertExactlyOnce()::assertOrderedByKey)
+                .hasMessageContaining("1 reordered before any fault: item " + earlier);
+    }
+
+    @Test
+    void aKeyInSeveralPartitionsHasNoOrder() {
+        output.add(new Output.Entry(accept(0), 1));
+        deliver(accept(0));
+
+        assertThatThrownBy(report().assertExactlyOnce()::assertOrderedByKey)
+                .hasMessageContaining("key-0 are in several partitions");
+    }
+
+    @Test
+    void aSetProvesNeitherExactlyOnceNorOrder() throws Exception {
+        ledger.read(Output.of(() -> Set.of(accept(0))).read(), now);
+
+        DeliveryReport report = report().assertAtLeastOnce();
+        assertThatThrownBy(report::assertExactlyOnce).hasMessageContaining("is a Set");
+        assertThatThrownBy(report::assertOrderedByKey).hasMessageContaining("is a Set");
+    }
+
+    @Test
+    void aRowThatDisappearsIsLostAndOtherIdsAreIgnored() {
+        int id = accept(0);
+        deliver(id);
+        output.clear();
+        deliver(7, 7);
+
+        assertThat(report().problems()).singleElement().isEqualTo(report().lost().get(0));
+    }
+
+    @Test
+    void anAbortedItemMustNotBeDelivered() {
+        put(0, Outcome.ABORTED);
+        deliver(put(0, Outcome.ABORTED));
+
+        assertThatThrownBy(report()::assertAtLeastOnce).hasMessageContaining("found 1 aborted but delivered.");
+    }
+
+    @Test
+    void onlyItemsBeforeTheFirstDeliveryOfTheirKeyAreExcused() {
+        accept(0);
+        deliver(accept(0), accept(1));
+        int dropped = accept(0);
+        deliver(accept(0));
+
+        ledger.excuseStartUp();
+
+        assertThat(report().lost()).extracting(lost -> lost.item().id()).containsExactly(dropped);
+    }
+
+    @Test
+    void aCallInProgressCrossesAFault() {
+        accept(0);
+        assertThat(ledger.attempts(SECOND, 2 * SECOND)).isZero();
+
+        assertThat(ledger.next(1, now)).isPresent();
+        assertThat(ledger.attempts(SECOND, 2 * SECOND)).isOne();
+    }
+}
