@@ -99,7 +99,7 @@ public record AccessChanges(String clusterId, List<AccessStep> steps, List<LeftO
         return Stream.concat(
                         steps.stream().map(step -> "will " + step.describe()),
                         leftOut.stream()
-                                .map(left -> "will not touch " + left.drift().subject() + ": "
+                                .map(left -> "will not change " + left.drift().subject() + ": "
                                         + left.drift().describe() + " (" + left.reason() + ")"))
                 .collect(Collectors.joining("\n"));
     }

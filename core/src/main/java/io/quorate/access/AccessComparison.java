@@ -48,7 +48,7 @@ final class AccessComparison {
             drifts.add(new AccessDrift(
                     Kind.NOT_READABLE,
                     gap.subject(),
-                    "not known: " + gap.kind() + " (" + gap.cause() + ")",
+                    "could not be read: " + gap.kind() + " (" + gap.cause() + ")",
                     remedy(gap),
                     List.of()));
         }
@@ -59,10 +59,10 @@ final class AccessComparison {
             return "use a newer kafka-clients";
         }
         return switch (gap.kind()) {
-            case DENIED -> "compare with a principal that may describe the cluster and its configs";
+            case DENIED -> "use a principal with DESCRIBE and DESCRIBE_CONFIGS on the cluster";
             case UNSUPPORTED ->
-                "switch it on at the brokers (ACLs need an authorizer.class.name), or declare nothing about it";
-            default -> "compare again when the brokers answer";
+                "enable it on the brokers (ACLs require authorizer.class.name), or remove it from the policy";
+            default -> "retry when the brokers respond";
         };
     }
 
@@ -76,7 +76,7 @@ final class AccessComparison {
                         Kind.MISSING_USER,
                         "user " + name,
                         "cannot log in with " + (mechanisms.isEmpty() ? "SCRAM" : wanted),
-                        "give it a password for " + wanted + " with quorate.access().setPassword(...)",
+                        "set a password for " + wanted + " with quorate.access().setPassword(...)",
                         List.of()));
             }
         });
@@ -85,8 +85,8 @@ final class AccessComparison {
                 drifts.add(new AccessDrift(
                         Kind.UNDECLARED_USER,
                         "user " + name,
-                        "can log in with " + String.join(", ", mechanisms.keySet()) + ", and nobody declared it",
-                        "declare it, or delete its credentials by hand: nobody could give the password back",
+                        "can log in with " + String.join(", ", mechanisms.keySet()) + ", but is not declared",
+                        "declare it, or delete its credentials manually: a deleted password cannot be restored",
                         List.of()));
             }
         });

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.access;
 
+import io.quorate.result.Finding;
 import io.quorate.topic.Risk;
 import java.util.List;
 
@@ -13,7 +14,7 @@ import java.util.List;
  * @param remedy what to do about it
  * @param steps what would remove it; none if nothing here can
  */
-public record AccessDrift(Kind kind, String subject, String seen, String remedy, List<AccessStep> steps) {
+public record AccessDrift(Kind kind, String subject, String seen, String remedy, List<AccessStep> steps) implements Finding {
     /**
      * The kinds of differences.
      *
@@ -87,13 +88,23 @@ public record AccessDrift(Kind kind, String subject, String seen, String remedy,
         return kind == Kind.UNDECLARED_HIGHER_LIMIT ? List.of(kind.risk, Risk.AVAILABILITY) : List.of(kind.risk);
     }
 
-    /** {@return whether somebody has to do something about it; else it is a remark} */
+    /** {@return whether action is required; otherwise it is a remark} */
     public boolean isViolation() {
         return kind.risk != Risk.NONE;
     }
 
-    /** {@return the difference for people, without its subject} */
+    /** {@return the human-readable difference, without its subject} */
     public String describe() {
         return seen;
     }
+
+@Override
+public Level level() {
+return isViolation() ? Level.ERROR : kind == Kind.UNDECLARED_USER ? Level.WARNING : Level.INFO;
+}
+
+@Override
+public String message() {
+return subject + ": " + seen;
+}
 }

@@ -138,7 +138,7 @@ public final class AccessGrant {
         private Builder(String principal) {
             if (!principal.matches("[^:]+:.+")) {
                 throw new IllegalArgumentException(
-                        "a principal has a type and a name, like User:shop, not '" + principal + "'");
+                        "expected a principal with a type and a name, such as User:shop, found '" + principal + "'");
             }
             this.principal = principal;
         }
@@ -192,7 +192,7 @@ public final class AccessGrant {
             AclBinding acl = new AclBinding(pattern, entry);
             if (acl.isUnknown() || !entry.principal().equals(principal)) {
                 throw new IllegalArgumentException(
-                        "'" + AclText.of(acl) + "' is no ACL for " + principal + ": use values that Kafka knows");
+                        "'" + AclText.of(acl) + "' is not a valid ACL for " + principal + ": it must name this principal and have no UNKNOWN part");
             }
             if (pattern.name().isEmpty()) {
                 throw new IllegalArgumentException(

@@ -80,7 +80,7 @@ final class AccessPlanning {
         }
         Mode needed = neededMode(drift);
         if (mode.compareTo(needed) < 0) {
-            return Optional.of("mode " + needed.word() + " would, the mode is " + mode.word());
+            return Optional.of("mode " + needed.word() + " is required, but the mode is " + mode.word());
         }
         if (needed != Mode.RECONCILE) {
             return Optional.empty();
@@ -91,7 +91,7 @@ final class AccessPlanning {
                 .collect(Collectors.joining(" and "));
         return lacking.isEmpty()
                 ? Optional.empty()
-                : Optional.of("there is no consent to " + lacking + " for " + drift.subject());
+                : Optional.of("consent to " + lacking + " is required for " + drift.subject());
     }
 
     private static boolean isUnsupported(AccessDrift drift) {

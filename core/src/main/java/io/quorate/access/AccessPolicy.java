@@ -41,7 +41,7 @@ public final class AccessPolicy {
         this.owned = builder.owned;
     }
 
-    /** {@return one that declares nothing} */
+    /** {@return a policy that declares nothing} */
     public static AccessPolicy none() {
         return NONE;
     }
@@ -51,27 +51,27 @@ public final class AccessPolicy {
         return new Builder();
     }
 
-    /** {@return who may do what} */
+    /** {@return the declared ACLs, by principal} */
     public List<AccessGrant> grants() {
         return grants;
     }
 
-    /** {@return the limits of users, client ids and addresses} */
+    /** {@return the quotas of users, client ids and IP addresses} */
     public List<QuotaBackup> quotas() {
         return quotas;
     }
 
-    /** {@return the users who log in with SCRAM, with the mechanisms that each needs; none means that any will do} */
+    /** {@return the SCRAM users with their required mechanisms; an empty set accepts any} */
     public Map<String, Set<String>> users() {
         return users;
     }
 
-    /** {@return the names about which nobody else declares anything} */
+    /** {@return the owned names, which no other declaration may use} */
     public Ownership owned() {
         return owned;
     }
 
-    /** {@return whether it says nothing about the access to any cluster} */
+    /** {@return whether the policy declares and owns nothing} */
     public boolean isEmpty() {
         return grants.isEmpty()
                 && quotas.isEmpty()
@@ -80,23 +80,23 @@ public final class AccessPolicy {
     }
 
     /**
-     * Compares what is declared with what was seen. Decides only: nothing is asked of the cluster, nothing is changed. An ACL
-     * whose host is a CIDR range counts as unsupported; see {@link #validate(AccessState, Observed)}.
+     * Compares the policy with an observed state. Makes no calls to the cluster. An ACL whose host is a CIDR range
+     * counts as unsupported; see {@link #validate(AccessState, Observed)}.
      *
-     * @param state what was seen
-     * @return every drift at once; what could not be read is one, too
+     * @param state the observed ACLs, quotas and users
+     * @return all differences, including anything that could not be read
      */
     public AccessReport validate(AccessState state) {
         return AccessComparison.compare(this, state, HostRanges.NOT_KNOWN_TO_WORK);
     }
 
     /**
-     * Like {@link #validate(AccessState)}, for a cluster whose features were read: from {@code metadata.version} 4.4-IV1 on, the host of
-     * an ACL may be a CIDR range.
+     * Like {@link #validate(AccessState)}, for a cluster whose features were read: from {@code metadata.version}
+     * 4.4-IV1 on, the host of an ACL may be a CIDR range.
      *
-     * @param state what was seen
+     * @param state the observed ACLs, quotas and users
      * @param features the finalized features of the same cluster
-     * @return every drift at once; what could not be read is one, too
+     * @return all differences, including anything that could not be read
      */
     public AccessReport validate(AccessState state, Observed<ClusterFeatures> features) {
         return AccessComparison.compare(this, state, HostRanges.of(features));
@@ -113,7 +113,7 @@ public final class AccessPolicy {
         private Builder() {}
 
         /**
-         * Adds what a principal may do; what several grants give it, adds up.
+         * Adds ACLs for a principal. Several grants for one principal are combined.
          *
          * @param grant the grant
          * @return this builder
@@ -124,11 +124,11 @@ public final class AccessPolicy {
         }
 
         /**
-         * Adds the limits of a user, client id or address.
+         * Adds the quota of a user, client id or IP address.
          *
-         * @param quota its limits
+         * @param quota the entity and its values
          * @return this builder
-         * @throws IllegalArgumentException if it has some already, or a limit is below zero
+         * @throws IllegalArgumentException if the entity already has a quota, or a value is negative
          */
         public Builder quota(QuotaBackup quota) {
             quota.limits().forEach((key, limit) -> {
@@ -145,18 +145,18 @@ public final class AccessPolicy {
         }
 
         /**
-         * Adds a user who logs in with SCRAM. Its password is nobody's business here.
+         * Declares a SCRAM user. Passwords are not part of a policy.
          *
          * @param name its name
-         * @param mechanisms {@code SCRAM-SHA-256}, {@code SCRAM-SHA-512} or both; none means that any will do
+         * @param mechanisms {@code SCRAM-SHA-256}, {@code SCRAM-SHA-512} or both; none accepts any
          * @return this builder
-         * @throws IllegalArgumentException if a mechanism is none of these
+         * @throws IllegalArgumentException for any other mechanism
          */
         public Builder user(String name, String... mechanisms) {
             for (String mechanism : mechanisms) {
                 if (!mechanism.matches("SCRAM-SHA-(256|512)")) {
                     throw new IllegalArgumentException("user " + name
-                            + ": a mechanism is SCRAM-SHA-256 or SCRAM-SHA-512, not '" + mechanism + "'");
+                            + ": the mechanism must be SCRAM-SHA-256 or SCRAM-SHA-512, not '" + mechanism + "'");
                 }
             }
             Set<String> all = new java.util.TreeSet<>(users.getOrDefault(name, Set.of()));
@@ -166,7 +166,7 @@ public final class AccessPolicy {
         }
 
         /**
-         * Sets what is owned. If not set, nothing: then nothing is ever removed.
+         * Sets the owned names. Undeclared ACLs and quotas are removed only for these. Default: none.
          *
          * @param names the names
          * @return this builder

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.access;
 
+import io.quorate.internal.DriftText;
 import io.quorate.backup.AccessBackup;
 import io.quorate.topic.Mode;
 import java.util.List;
@@ -52,24 +53,20 @@ public record AccessReport(AccessState state, List<AccessDrift> drifts) {
     /** {@return the report for people: a line for each subject, and under it a line for each drift and its remedy} */
     public String describe() {
         if (drifts.isEmpty() && state.access().equals(AccessBackup.notAsked())) {
-            return "Nothing is declared about the access to cluster " + state.clusterId() + ".";
+            return "No ACLs, quotas or users are declared for cluster " + state.clusterId() + ".";
         }
         if (drifts.isEmpty()) {
-            return "The access to cluster " + state.clusterId() + " is as declared.";
+            return "The ACLs, quotas and users of cluster " + state.clusterId() + " are as declared.";
         }
         Map<String, List<AccessDrift>> bySubject =
                 drifts.stream().collect(Collectors.groupingBy(AccessDrift::subject, TreeMap::new, Collectors.toList()));
         int violations = violations().size();
-        StringBuilder text = new StringBuilder(violations + " violations and " + (drifts.size() - violations)
-                + " remarks about the access to cluster " + state.clusterId());
+        StringBuilder text = new StringBuilder(DriftText.counts(violations, drifts.size() - violations) + " in the ACLs, quotas and users of cluster " + state.clusterId());
         bySubject.forEach((subject, ofSubject) -> {
             text.append("\n").append(subject);
-            ofSubject.forEach(drift -> text.append("\n  ")
-                    .append(drift.isViolation() ? drift.risk() : "remark")
-                    .append(": ")
-                    .append(drift.describe())
-                    .append("\n    -> ")
-                    .append(drift.remedy()));
+            for (AccessDrift drift : ofSubject) {
+text.append(drift.isViolation() ? DriftText.violation(drift.describe(), drift.risks(), drift.remedy()) : DriftText.remark(drift.describe(), drift.remedy()));
+}
         });
         return text.toString();
     }

@@ -18,7 +18,7 @@ public sealed interface AccessStep {
     record CreateAcl(AclBinding acl) implements AccessStep {
         @Override
         public String describe() {
-            return "create acl " + AclText.of(acl);
+            return "create ACL " + AclText.of(acl);
         }
     }
 
@@ -30,7 +30,7 @@ public sealed interface AccessStep {
     record RemoveAcl(AclBinding acl) implements AccessStep {
         @Override
         public String describe() {
-            return "remove acl " + AclText.of(acl);
+            return "remove ACL " + AclText.of(acl);
         }
     }
 

@@ -94,13 +94,12 @@ final class AclComparison {
                 drifts.add(new AccessDrift(
                         Kind.MISSING_DENIAL,
                         grant.principal(),
-                        "is not denied what is declared: " + AclText.of(acl),
-                        "create the denial with consent: it takes a right that may be in use"
+                        "missing DENY ACL: " + AclText.of(acl),
+                        "create it with consent: it may revoke access that is in use"
                                 + (mayBeOpen
                                                 && !withoutAcl(List.of(acl), ofAnybody)
                                                         .isEmpty()
-                                        ? ", and as the resource's first ACL it may lock out everybody else"
-                                                + " (allow.everyone.if.no.acl.found)"
+                                        ? ", and as the resource's first ACL it may lock out all other principals (allow.everyone.if.no.acl.found)"
                                         : ""),
                         List.of(new AccessStep.CreateAcl(acl))));
             }
@@ -118,12 +117,9 @@ final class AclComparison {
             drifts.add(new AccessDrift(
                     isFirst ? Kind.FIRST_ACL : Kind.MISSING_RIGHT,
                     grant.principal(),
-                    "lacks '" + what + "': " + operations(missing),
+                    "missing ACLs for '" + what + "': " + operations(missing),
                     isFirst
-                            ? "grant it with consent: brokers may let everybody use what has no ACL"
-                                    + " (allow.everyone.if.no.acl.found), and this would be the first one for "
-                                    + firstOn
-                                    + ", which locks out everybody who has no right of their own"
+                            ? "grant it with consent: this would be the first ACL on " + firstOn + ", which may lock out all other principals (allow.everyone.if.no.acl.found)"
                             : "grant it",
                     missing.stream().<AccessStep>map(AccessStep.CreateAcl::new).toList()));
         }
@@ -166,13 +162,11 @@ final class AclComparison {
             drifts.add(new AccessDrift(
                     isRight ? Kind.UNDECLARED_RIGHT : Kind.UNDECLARED_DENIAL,
                     principal,
-                    "nobody declared: " + AclText.of(acl) + (victim == null ? "" : ", which takes " + victim),
+                    "undeclared ACL: " + AclText.of(acl) + (victim == null ? "" : ", which blocks " + victim),
                     restricted
                             .map(
                                     allow ->
-                                            "its removal waits, because it restricts an ALLOW ACL that is not owned here: "
-                                                    + AclText.of(allow)
-                                                    + "; declare the DENY ACL to keep it, or declare the right that it denies to remove it")
+                                            "it is not removed, because it restricts an ALLOW ACL that this policy does not own: " + AclText.of(allow) + "; declare the DENY ACL to keep it, or declare the access that it denies to remove it")
                             .orElseGet(() -> "declare it, or remove it with consent" + opened(acl)),
                     restricted.isPresent() ? List.of() : List.of(new AccessStep.RemoveAcl(acl))));
         } else if (victim != null && ranges.mayIgnore(acl)) {
@@ -181,15 +175,15 @@ final class AclComparison {
             drifts.add(new AccessDrift(
                     Kind.DENIED_RIGHT,
                     principal,
-                    AclText.of(acl) + " takes " + victim + ": a denial beats every right",
-                    "ask who made it; it is not owned here, so it is not removed",
+                    AclText.of(acl) + " blocks " + victim + ": DENY takes precedence over ALLOW",
+                    "ask its owner to remove it; this policy does not own the resource",
                     List.of()));
         } else if (principals.contains(principal)) {
             drifts.add(new AccessDrift(
                     Kind.OTHER_RIGHT,
                     principal,
-                    "nobody declared here: " + AclText.of(acl),
-                    "nothing, if somebody else answers for it; it is not owned here",
+                    "undeclared ACL on a resource that this policy does not own: " + AclText.of(acl),
+                    "no action needed if it is managed elsewhere",
                     List.of()));
         }
     }
@@ -197,8 +191,7 @@ final class AclComparison {
     /** The last ACL of something is what keeps everybody else out, where brokers are open without one. */
     private String opened(AclBinding acl) {
         return mayBeOpen && withoutAcl(List.of(acl), ofAnybodyAfter).length() > 0
-                ? "; it is the last one for " + AclText.describe(acl.pattern())
-                        + ", and brokers may let everybody use what has none, so that resource needs a consent of its own"
+                ? "; it is the last ACL on " + AclText.describe(acl.pattern()) + ", which may then be open to all principals, so that resource needs its own consent"
                 : "";
     }
 

@@ -37,7 +37,7 @@ final class AclEdits {
             drifts.add(new AccessDrift(
                     Kind.NOT_READABLE,
                     gap.subject(),
-                    "not known: " + gap.kind() + " (" + gap.cause() + ")",
+                    "could not be read: " + gap.kind() + " (" + gap.cause() + ")",
                     "nothing is changed unless the ACLs can be read",
                     List.of()));
         }
@@ -79,7 +79,7 @@ final class AclEdits {
                 .map(acls -> new AccessDrift(
                         Kind.UNDECLARED_RIGHT,
                         acls.get(0).entry().principal(),
-                        "there is no ACL " + AclText.of(acls.get(0)),
+                        "no such ACL: " + AclText.of(acls.get(0)),
                         "check its names, host and pattern type with listAcls",
                         List.of()))
                 .toList();
@@ -92,9 +92,7 @@ final class AclEdits {
                 acl.entry().principal(),
                 "to be added: " + AclText.of(acl)
                         + (isFirst
-                                ? ", which as the resource's first ACL may lock out everybody else:"
-                                        + " allow.everyone.if.no.acl.found is set, or could not be read"
-                                        + " (DESCRIBE_CONFIGS on the cluster)"
+                                ? ", which as the resource's first ACL may lock out all other principals: allow.everyone.if.no.acl.found is set, or could not be read (DESCRIBE_CONFIGS on the cluster)"
                                 : ""),
                 "add it",
                 List.of(new AccessStep.CreateAcl(acl)));
@@ -151,7 +149,7 @@ final class AclEdits {
             }
         }
         if (!problems.isEmpty()) {
-            throw new IllegalArgumentException("Did not plan ACLs: " + String.join("; ", problems));
+            throw new IllegalArgumentException("Invalid ACLs: " + String.join("; ", problems));
         }
     }
 
@@ -170,6 +168,6 @@ final class AclEdits {
             return Optional.of("matches no topic"
                     + (name.contains("*") ? prefix : ": topic names have only letters, digits, '.', '_' and '-'"));
         }
-        return name.endsWith("*") ? Optional.of("has a * that is no wildcard" + prefix) : Slips.anyName(name);
+        return name.endsWith("*") ? Optional.of("contains a * that is not a wildcard" + prefix) : Slips.anyName(name);
     }
 }

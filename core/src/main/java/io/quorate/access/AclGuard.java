@@ -107,8 +107,7 @@ final class AclGuard {
             return Optional.empty();
         }
         return Optional.of("it would now be the first ACL on " + AclText.describe(acl.pattern())
-                + ", which may lock out everybody else (allow.everyone.if.no.acl.found), and there is no consent to "
-                + consent.risk() + " for " + consent.subject());
+                + ", which may lock out all other principals (allow.everyone.if.no.acl.found); consent to " + consent.risk() + " is required for " + consent.subject());
     }
 
     private static Optional<String> opens(ResourcePattern pattern, Open brokers) {
@@ -116,7 +115,7 @@ final class AclGuard {
             return Optional.empty();
         }
         String risk = "no ACL would be left on " + AclText.describe(pattern)
-                + ", which may open it to everybody (allow.everyone.if.no.acl.found); ";
+                + ", which may open it to all principals (allow.everyone.if.no.acl.found); ";
         if (brokers.missing().touching(AclIndex.ANYBODY, pattern).findAny().isPresent()) {
             return Optional.of(risk + "it waits for the missing ACLs of that resource");
         }

@@ -47,7 +47,7 @@ public final class AclText {
      */
     public static ResourcePattern pattern(ResourceType type, String name) {
         if (name.isBlank()) {
-            throw new IllegalArgumentException("a name of a " + word(type) + " is empty; write * if all are meant");
+            throw new IllegalArgumentException("a " + word(type) + " name must not be empty; use * for all names");
         }
         boolean isBeginning = name.endsWith(ALL) && !name.equals(ALL);
         return isBeginning

@@ -72,7 +72,7 @@ public record ExistingAccess(AccessPolicy policy, List<String> leftOut) {
             gaps.stream()
                     // What is switched off in a cluster is not there.
                     .filter(gap -> gap.kind() != Gap.Kind.UNSUPPORTED || gap.needsNewerClient())
-                    .forEach(gap -> leftOut.add("Not seen: " + gap.describe()));
+                    .forEach(gap -> leftOut.add("Could not read " + gap.describe()));
         }
         AccessPolicy.Builder policy = AccessPolicy.builder();
         Map<String, Map<String, Set<AclBinding>>> byPrincipal = new TreeMap<>();
@@ -103,18 +103,18 @@ public record ExistingAccess(AccessPolicy policy, List<String> leftOut) {
 
     private static void quota(QuotaBackup quota, AccessPolicy.Builder policy, List<String> leftOut) {
         if (quota.entity().isEmpty() || !ENTITIES.containsAll(quota.entity().keySet())) {
-            leftOut.add(quota.subject() + ": a policy file has quotas only for users, client ids and addresses");
+            leftOut.add(quota.subject() + ": a policy file supports quotas only for users, client ids and IP addresses");
             return;
         }
         if (quota.entity().containsValue(Optional.of("<default>"))) {
-            leftOut.add(quota.subject() + ": a policy file would take this name for the default");
+            leftOut.add(quota.subject() + ": a policy file would read this name as the default entity");
             return;
         }
         Map<String, Double> limits = new TreeMap<>(quota.limits());
         limits.keySet().retainAll(LIMITS);
         quota.limits().keySet().stream()
                 .filter(key -> !LIMITS.contains(key))
-                .forEach(key -> leftOut.add(quota.subject() + ": " + key + ", which Apache Kafka does not have"));
+                .forEach(key -> leftOut.add(quota.subject() + ": " + key + ", which is not an Apache Kafka quota"));
         try {
             if (!limits.isEmpty()) {
                 policy.quota(new QuotaBackup(quota.entity(), limits));

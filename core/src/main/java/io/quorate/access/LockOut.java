@@ -62,11 +62,9 @@ public record LockOut(Set<AccessStep> steps, String reason) {
                 ofCluster.stream().filter(step -> !taking.contains(step)).toList();
         return new LockOut(
                 new HashSet<>(control.staysAfter(giving) ? taking : ofCluster),
-                doubt.map(why -> "it may take the control of the cluster from whoever applies it, and " + why)
+                doubt.map(why -> "it may lock the caller out of the cluster, and " + why)
                         .orElseGet(
-                                () -> "it would take the control of the cluster from "
-                                        + caller.principal().orElseThrow()
-                                        + ", who is applying it; declare 'operate' for it first, or let a super user apply it"));
+                                () -> "it would lock the caller " + caller.principal().orElseThrow() + " out of the cluster; declare 'operate' for that principal first, or apply it as a super user"));
     }
 
     /** An ALLOW ACL is created only after the DENY ACLs that restrict it, and the caller must be able to do that. */
@@ -98,7 +96,7 @@ public record LockOut(Set<AccessStep> steps, String reason) {
         /** Why the caller's name cannot be relied on. A misspelled name has nothing to lose, so it would pass every check. */
         Optional<String> doubt() {
             if (caller.principal().isEmpty()) {
-                return Optional.of("nobody has said who that is; say it, and plan again");
+                return Optional.of("the caller is unknown; name it with as(Caller.of(...)) or --as, and plan again");
             }
             String name = caller.principal().orElseThrow();
             if (!name.contains(":")) {

@@ -98,7 +98,7 @@ final class QuotaComparison {
                 : drift(
                         step,
                         Kind.HIGH_LIMIT,
-                        "lower it with consent: clients that are within their limit now would be throttled");
+                        "lower it with consent: clients that are within their current quota would be throttled");
     }
 
     private static AccessDrift drift(ChangeLimit step, Kind kind, String remedy) {
@@ -106,7 +106,7 @@ final class QuotaComparison {
     }
 
     private static String difference(ChangeLimit step) {
-        return step.key() + " is " + step.from().map(String::valueOf).orElse("not set")
-                + step.to().map(limit -> ", declared is " + limit).orElse(", and nobody declared it");
+        String found = step.from().map(String::valueOf).orElse("none");
+return step.to().map(limit -> "expected " + step.key() + "=" + limit + ", found " + found).orElse("undeclared quota: " + step.key() + "=" + found);
     }
 }

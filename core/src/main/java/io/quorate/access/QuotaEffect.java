@@ -107,7 +107,7 @@ final class QuotaEffect {
                 .findFirst();
         int rank = precedence.indexOf(entity);
         if (old.isEmpty()) {
-            return to.map(value -> "clients without a limit would get " + new Limit(entity, value).describe());
+            return to.map(value -> "clients without a quota would get " + new Limit(entity, value).describe());
         }
         Limit effective = old.get();
         if (precedence.indexOf(effective.entity()) < rank) {

@@ -44,7 +44,7 @@ final class QuotaRules {
         Set<String> types = entity.keySet();
         if (types.isEmpty()
                 || !(types.equals(Set.of(IP)) || Set.of(USER, CLIENT_ID).containsAll(types))) {
-            return Optional.of("a quota is for a user, a client id, both, or an IP address alone");
+            return Optional.of("a quota applies to a user, a client id, both, or an IP address alone");
         }
         if (entity.containsValue(Optional.of(""))) {
             return Optional.of("a name must not be empty");
@@ -56,10 +56,10 @@ final class QuotaRules {
 
     private static Optional<String> problem(String key, double value) {
         if (value <= 0) {
-            return Optional.of("a limit must be greater than 0");
+            return Optional.of("a quota must be greater than 0");
         }
         return Optional.ofNullable(INTEGERS.get(key))
                 .filter(max -> value > max.doubleValue() || value % 1 > ROUNDING)
-                .map(max -> "the limit must be an integer of at most " + max);
+                .map(max -> "the quota must be an integer of at most " + max);
     }
 }

@@ -19,17 +19,14 @@ public final class BackupException extends KafkaOperationException {
     static BackupException notWritten(Path file, Exception cause) {
         return new BackupException(
                 file,
-                "Did not write the backup " + file + ": " + cause
-                        + ". What was there before is still there. Check that the directory exists, may be written and"
-                        + " has room.",
+                "Cannot write the backup " + file + ": " + cause + ". An existing file is unchanged. Check that the directory exists, is writable and has free space.",
                 cause);
     }
 
     static BackupException notRead(Path file, Exception cause) {
         return new BackupException(
                 file,
-                "Did not read the backup " + file + ": " + cause.getMessage()
-                        + ". Read a file that ClusterBackup.writeTo has written, unchanged and whole.",
+                "Cannot read the backup " + file + ": " + cause.getMessage() + ". Expected a complete, unmodified file written by ClusterBackup.writeTo.",
                 cause);
     }
 

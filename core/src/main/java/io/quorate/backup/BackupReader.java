@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.backup;
 
+import io.quorate.internal.Text;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import io.quorate.cluster.ClusterFeatures;
@@ -60,8 +61,7 @@ final class BackupReader {
     private static long version(JsonTree field) {
         int version = field.integer();
         if (version != BackupWriter.SCHEMA_VERSION) {
-            throw new IllegalArgumentException("schemaVersion is " + version + ", and this Quorate knows "
-                    + BackupWriter.SCHEMA_VERSION + " only");
+            throw new IllegalArgumentException("unsupported schemaVersion " + version + "; this version of Quorate reads only " + BackupWriter.SCHEMA_VERSION);
         }
         return version;
     }
@@ -70,7 +70,7 @@ final class BackupReader {
         version(document.get("schemaVersion"));
         ClusterBackup.Builder backup = ClusterBackup.builder(
                         document.get("clusterId").text(),
-                        document.get("observedAt").parse(Instant::parse, "a time"))
+                        document.get("observedAt").parse(Instant::parse, "a timestamp"))
                 .features(section(
                         document.get("features"), levels -> new ClusterFeatures(levels.fields(JsonTree::integer))))
                 .racks(section(document.get("brokers"), ContentReader::racks))
@@ -100,7 +100,7 @@ final class BackupReader {
     private static Gap gap(JsonTree gap) {
         return new Gap(
                 gap.get("subject").text(),
-                gap.get("kind").parse(Gap.Kind::valueOf, "a kind of gap"),
+                gap.get("kind").parse(Gap.Kind::valueOf, "a gap kind"),
                 gap.get("cause").text());
     }
 
@@ -109,18 +109,18 @@ final class BackupReader {
                 section.get("status").parse(SectionStatus::valueOf, "OK, PARTIAL, NOT_AVAILABLE or DENIED");
         List<Gap> gaps = section.get("gaps").list(gap -> gap.translated(Gap.class));
         if (status.hasContent() != section.get("content").isThere()) {
-            throw new IllegalArgumentException(section.path() + " says " + status + " and has "
+            throw new IllegalArgumentException(section.path() + " has status " + status + " but has "
                     + (status.hasContent() ? "no content" : "content"));
         }
         if ((status == SectionStatus.OK) != gaps.isEmpty()) {
             throw new IllegalArgumentException(
-                    section.path() + " says " + status + " and has " + gaps.size() + " gaps");
+                    section.path() + " has status " + status + " but " + Text.count(gaps.size(), "gap"));
         }
         Observed<T> read = status.hasContent()
                 ? Observed.of(translate.apply(section.get("content")), gaps)
                 : Observed.unavailable(gaps.get(0));
         if (SectionStatus.of(read) != status) {
-            throw new IllegalArgumentException(section.path() + " says " + status + " because of "
+            throw new IllegalArgumentException(section.path() + " has status " + status + ", which does not match its gap: "
                     + gaps.get(0).describe());
         }
         return read;

@@ -17,25 +17,25 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * A backup of what a cluster knows beside its records: topics, dynamic configs, committed offsets, ACLs and quotas. A
- * value; written as one JSON document whose order never changes, so that two of them can be compared line by line:
- * those of a cluster in which nothing has changed differ in {@code observedAt} only.
+ * An immutable backup of a cluster's metadata: topics, dynamic configs, committed offsets, ACLs and quotas. It is
+ * written as one JSON document in a stable order, so two backups of an unchanged cluster differ only in {@code
+ * observedAt}.
  *
  * <pre>{@code
  * quorate.backup().writeTo(Path.of("cluster.json"));
  * ClusterBackup saved = ClusterBackup.readFrom(Path.of("cluster.json"));
  * }</pre>
  *
- * <p>Every section says whether it is whole, partial, not available or denied, and why; what could not be read is never an
- * empty section. {@link #NOT_CONTAINED} lists what is left out on purpose. It is no backup of records and none of the
- * metadata log: a lost quorum needs the disks of its controllers.
+ * <p>Each section records whether it is complete, partial, unavailable or denied, and why; an unreadable section is
+ * never saved as empty. {@link #NOT_CONTAINED} lists what is omitted on purpose, including records and the metadata
+ * log: recovering a lost quorum requires the disks of its controllers.
  *
  * @param clusterId the cluster's id
  * @param observedAt when it was read
  * @param features the finalized feature levels
  * @param racks by node id, the rack of each registered broker, if it has one
- * @param topics the topics of the users, by name
- * @param configs by what they are set on, and there by name; all scopes are there
+ * @param topics the topics by name, without internal topics
+ * @param configs dynamic configs by scope and name; all scopes are present
  * @param groups the consumer groups, by group id
  * @param access ACLs, quotas and SCRAM users
  */
@@ -48,7 +48,7 @@ public record ClusterBackup(
         Map<ConfigScope, Observed<Map<String, ConfigBackup>>> configs,
         Observed<Map<String, GroupBackup>> groups,
         AccessBackup access) {
-    /** What is in no backup; each document says so. */
+    /** What a backup never contains. Each file repeats this list. */
     public static final List<String> NOT_CONTAINED = List.of(
             "records, and the metadata log of the controllers",
             "internal topics",
@@ -67,8 +67,8 @@ public record ClusterBackup(
      * @param observedAt when it was read
      * @param features the finalized feature levels
      * @param racks by node id, the rack
-     * @param topics the topics of the users
-     * @param configs by what they are set on; a scope that is missing becomes one that nobody asked for
+     * @param topics the topics, without internal topics
+     * @param configs dynamic configs by scope; a missing scope is marked as not requested
      * @param groups the consumer groups
      * @param access ACLs, quotas and SCRAM users
      */
@@ -80,20 +80,20 @@ public record ClusterBackup(
     }
 
     /**
-     * Makes a backup of topics, their configs and groups. Pure. What else a whole one has is {@link Gap.Kind#NOT_ASKED}; {@link
-     * io.quorate.backup.observe.ClusterExport} reads all of it.
+     * Creates a backup of topics, topic configs and groups, without calling the cluster. The other sections are {@link
+     * Gap.Kind#NOT_ASKED}; {@link io.quorate.backup.observe.ClusterExport} reads all of it.
      *
-     * @param state the cluster; sections needed: features, topics, topic configs; where reassignments were read, partitions
-     *     have the replicas that they lead to
+     * @param state the cluster; sections needed: features, topics, topic configs; where reassignments were read,
+     *     partitions have their target replicas
      * @param groups its consumer groups, as {@link io.quorate.group.ConsumerGroups#observe()} returns them
-     * @return the backup; a section that was not seen is unavailable in it, too
+     * @return the backup; a section that was not observed is unavailable
      */
     public static ClusterBackup of(ClusterState state, Observed<Map<String, ConsumerGroup>> groups) {
         return BackupMaker.backup(state, groups).build();
     }
 
     /**
-     * Returns a builder of a backup of which nothing was asked yet.
+     * Returns a builder of a backup whose sections are all marked as not requested.
      *
      * @param clusterId the cluster's id
      * @param observedAt when it was read
@@ -116,18 +116,18 @@ public record ClusterBackup(
     }
 
     /**
-     * Returns the configs that are set on one kind of things.
+     * Returns the dynamic configs of one resource type.
      *
      * @param scope topics, brokers, groups or subscriptions
-     * @return by name; those on which nothing is set may be missing
+     * @return by resource name; resources without dynamic configs may be omitted
      */
     public Observed<Map<String, ConfigBackup>> configs(ConfigScope scope) {
         return Objects.requireNonNull(configs.get(scope));
     }
 
     /**
-     * Tells whether nothing is missing. What a cluster does not have, such as ACLs without an authorizer or the configs of groups
-     * on an old release, is not missing; what only an old kafka-clients cannot ask for is, and so is anything about topics.
+     * Returns whether nothing is missing. Features that the cluster lacks, such as ACLs without an authorizer, do not
+     * count as missing. Anything that an old kafka-clients cannot request does, and so does any gap in the topics.
      *
      * @return {@code true} if every section, and the offsets of every group, are complete
      */
@@ -155,9 +155,9 @@ public record ClusterBackup(
     }
 
     /**
-     * Writes the backup. The file is replaced at once and only when all is written, or not at all.
+     * Writes the backup. The file is replaced atomically.
      *
-     * @param file where to; its directory must exist
+     * @param file the destination; its directory must exist
      * @throws BackupException if it cannot be written
      */
     public void writeTo(Path file) {
@@ -167,9 +167,10 @@ public record ClusterBackup(
     /**
      * Reads a backup of any size, as a stream. {@code docs/limits.md} says how much heap the result takes.
      *
-     * @param file one that {@link #writeTo} has written
-     * @return an equal backup
-     * @throws BackupException if the file cannot be read, is not a backup or only a part of one, or has another schema version
+     * @param file a file that {@link #writeTo} has written
+     * @return the backup
+     * @throws BackupException if the file cannot be read, is not a backup or is truncated, or has another schema
+     *     version
      */
     public static ClusterBackup readFrom(Path file) {
         return BackupReader.read(file);
@@ -206,7 +207,7 @@ public record ClusterBackup(
         }
 
         /**
-         * Sets the finalized feature levels. If not set, nobody asked.
+         * Sets the finalized feature levels. Default: not requested.
          *
          * @param section the section
          * @return this builder
@@ -217,7 +218,7 @@ public record ClusterBackup(
         }
 
         /**
-         * Sets the brokers with their racks. If not set, nobody asked.
+         * Sets the brokers with their racks. Default: not requested.
          *
          * @param section the section
          * @return this builder
@@ -228,7 +229,7 @@ public record ClusterBackup(
         }
 
         /**
-         * Sets the topics. If not set, nobody asked.
+         * Sets the topics. Default: not requested.
          *
          * @param section the section
          * @return this builder
@@ -239,7 +240,7 @@ public record ClusterBackup(
         }
 
         /**
-         * Sets the configs of one kind of things. If not set, nobody asked.
+         * Sets the configs of one resource type. Default: not requested.
          *
          * @param scope topics, brokers, groups or subscriptions
          * @param section the section
@@ -251,7 +252,7 @@ public record ClusterBackup(
         }
 
         /**
-         * Sets the groups. If not set, nobody asked.
+         * Sets the groups. Default: not requested.
          *
          * @param section the section
          * @return this builder
@@ -262,7 +263,7 @@ public record ClusterBackup(
         }
 
         /**
-         * Sets ACLs, quotas and SCRAM users. If not set, nobody asked.
+         * Sets ACLs, quotas and SCRAM users. Default: not requested.
          *
          * @param sections the sections
          * @return this builder

@@ -87,8 +87,7 @@ final class ContentReader {
         Map<TopicPartition, OffsetBackup> all = new HashMap<>();
         for (Offset one : offsets.list(element -> element.translated(Offset.class))) {
             if (all.put(one.partition(), one.offset()) != null) {
-                throw new IllegalArgumentException(offsets.path() + ".[" + all.size() + "] is about " + one.partition()
-                        + ", which was there before");
+                throw new IllegalArgumentException(offsets.path() + ".[" + all.size() + "] is a duplicate entry for " + one.partition());
             }
         }
         return all;
@@ -103,16 +102,16 @@ final class ContentReader {
                 one.get("metadata").text());
         Optional<LogRange> log = one.optional("logStart", JsonTree::number)
                 .map(start -> new LogRange(start, one.get("logEnd").number()));
-        Optional<Instant> time = one.optional("recordTime", at -> at.parse(Instant::parse, "a time"));
+        Optional<Instant> time = one.optional("recordTime", at -> at.parse(Instant::parse, "a timestamp"));
         return new Offset(partition, new OffsetBackup(commit, time, log));
     }
 
     static AclBinding acl(JsonTree acl) {
         return new AclBinding(
                 new ResourcePattern(
-                        acl.get("resourceType").parse(ResourceType::valueOf, "a type of resource"),
+                        acl.get("resourceType").parse(ResourceType::valueOf, "a resource type"),
                         acl.get("resource").text(),
-                        acl.get("patternType").parse(PatternType::valueOf, "a type of pattern")),
+                        acl.get("patternType").parse(PatternType::valueOf, "a pattern type")),
                 new AccessControlEntry(
                         acl.get("principal").text(),
                         acl.get("host").text(),

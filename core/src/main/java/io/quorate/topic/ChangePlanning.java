@@ -86,7 +86,7 @@ final class ChangePlanning {
             return Optional.of(drift.remedy());
         }
         if (recreated.contains(drift.topic())) {
-            return Optional.of("it is not the topic that was declared");
+            return Optional.of("the topic was recreated and no longer has the declared id");
         }
         Optional<String> contradiction = contradictions.about(drift);
         if (contradiction.isPresent()) {
@@ -100,7 +100,7 @@ final class ChangePlanning {
             return waits;
         }
         if (drift instanceof TopicDrift.Missing && colliding.contains(drift.topic())) {
-            return Optional.of("another topic has its name but for '.' and '_'");
+            return Optional.of("its name collides with another topic ('.' and '_' are interchangeable)");
         }
         if (drift instanceof TopicDrift.Missing && breakingRules.contains(drift.topic())) {
             return Optional.of("it would not be co-partitioned as declared");
@@ -132,15 +132,15 @@ final class ChangePlanning {
     private Optional<String> missingConsent(TopicDrift drift, List<Risk> all) {
         Mode needed = neededMode(drift, all);
         if (mode.compareTo(needed) < 0) {
-            return Optional.of("mode " + needed.word() + " would, the mode is " + mode.word());
+            return Optional.of("mode " + needed.word() + " is required, but the mode is " + mode.word());
         }
         List<Risk> missing = all.stream()
                 .filter(risk -> risk != Risk.SAFE && !isAccepted(drift.topic(), risk))
                 .toList();
         return missing.isEmpty()
                 ? Optional.empty()
-                : Optional.of("it " + missing.stream().map(Risk::cost).collect(Collectors.joining(" and "))
-                        + ", and there is no consent to " + DriftRisks.names(missing) + " for this topic"
+                : Optional.of("the fix " + missing.stream().map(Risk::cost).collect(Collectors.joining(" and "))
+                        + "; consent to " + DriftRisks.names(missing) + " is required for this topic"
                         + risks.detail(drift));
     }
 

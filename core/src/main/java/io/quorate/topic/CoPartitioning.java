@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.topic;
 
+import io.quorate.internal.Text;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Topic;
@@ -25,7 +26,7 @@ final class CoPartitioning {
                 .filter(other -> policy.coPartitionedWith().contains(other.subject()))
                 .flatMap(other -> other.partitions().stream()
                         .filter(range -> range.minimum() > own.maximum() || own.minimum() > range.maximum())
-                        .map(range -> policy.subject() + " declares " + own + " partitions, but is co-partitioned with "
+                        .map(range -> policy.subject() + " declares " + own.counted() + ", but is co-partitioned with "
                                 + other.subject() + ", which declares " + range))
                 .toList();
     }
@@ -71,7 +72,7 @@ final class CoPartitioning {
             if (partner.isPresent() && partner.get().partitionCount() != topic.partitionCount()) {
                 drifts.add(new TopicDrift.RuleBroken(
                         topic.name(),
-                        "expected " + partner.get().partitionCount() + " partitions as in co-partitioned topic " + name
+                        "expected " + Text.count(partner.get().partitionCount(), "partition") + " as in co-partitioned topic " + name
                                 + ", found " + topic.partitionCount(),
                         "copy one topic to a new one with the other's partition count; adding partitions leaves the"
                                 + " existing records of a key in their old partition"));
@@ -95,8 +96,8 @@ final class CoPartitioning {
             if (found < count) {
                 drifts.add(new TopicDrift.RuleBroken(
                         topic,
-                        "it would get " + count + " partitions, but co-partitioned topic " + name + " has " + found,
-                        "declare " + found + " partitions"));
+                        "it would be created with " + Text.count(count, "partition") + ", but co-partitioned topic " + name + " has " + found,
+                        "declare " + Text.count(found, "partition")));
             } else if (state.topic(name).isEmpty()
                     && (hasGap(name, state) || !policies.byName().containsKey(name))) {
                 drifts.add(new TopicDrift.RuleBroken(

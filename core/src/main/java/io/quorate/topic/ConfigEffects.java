@@ -104,8 +104,8 @@ final class ConfigEffects {
             text.append("; the defaults of brokers ").append(inherited.unread(topic));
             text.append(
                     inherited.missesPartitionOf(topic)
-                            ? " could not be read, and count as the worst values"
-                            : " could not be read, and are assumed to be those of the others");
+                            ? " could not be read, so the worst case is assumed"
+                            : " could not be read, and are assumed to match the other brokers");
         }
         return text.toString();
     }
@@ -139,7 +139,7 @@ final class ConfigEffects {
             }
         }
         if (changes && edit.value().isEmpty()) {
-            risks.put(Risk.UNKNOWN_OWNER, new ConfigRisk(Risk.UNKNOWN_OWNER, "somebody may have set it on purpose"));
+            risks.put(Risk.UNKNOWN_OWNER, new ConfigRisk(Risk.UNKNOWN_OWNER, "it may have been set on purpose"));
         }
         if (risks.size() > 1) {
             risks.remove(Risk.SAFE);

@@ -5,6 +5,7 @@ import static io.quorate.topic.EffectiveConfigs.CLEANUP_POLICY;
 import static io.quorate.topic.EffectiveConfigs.REMOTE_STORAGE;
 import static io.quorate.topic.EffectiveConfigs.TIMESTAMP_TYPE;
 
+import io.quorate.internal.Text;
 import io.quorate.cluster.Partition;
 import io.quorate.cluster.Topic;
 import java.util.ArrayList;
@@ -44,12 +45,12 @@ record ConfigRules(Topic topic, EffectiveConfigs before, EffectiveConfigs after)
             return safe("the effective value stays the same");
         }
         if (HARMLESS.contains(key)) {
-            return safe("takes effect on segments and requests from now on");
+            return safe("it affects only new segments and requests");
         }
         return switch (key) {
             case "retention.ms", "retention.bytes" ->
                 before.mayExpire() && after.mayExpire()
-                        ? retention(key, "records older or beyond the new limit are deleted at the next check")
+                        ? retention(key, "records beyond the new limit are deleted at the next retention check")
                         : safe("it has no effect unless cleanup.policy includes delete");
             case "local.retention.ms", "local.retention.bytes" ->
                 after.mayBeTiered()
@@ -57,7 +58,7 @@ record ConfigRules(Topic topic, EffectiveConfigs before, EffectiveConfigs after)
                                 key, "brokers delete records beyond the new limit, and only the remote tier has them")
                         : safe("it has no effect without tiered storage");
             case "delete.retention.ms" -> compaction(key, "tombstones are deleted before slow consumers read them");
-            case "min.compaction.lag.ms" -> compaction(key, "compaction removes records that are kept today");
+            case "min.compaction.lag.ms" -> compaction(key, "compaction removes records that are currently retained");
             case "max.message.bytes" -> acceptance(key);
             case "compression.type" -> compression(key);
             case "segment.bytes" ->
@@ -67,15 +68,15 @@ record ConfigRules(Topic topic, EffectiveConfigs before, EffectiveConfigs after)
                                                 .orElse(EffectiveConfigs.UNLIMITED)
                         ? risk(
                                 Risk.PRODUCER_BREAK,
-                                "a batch that is larger than a segment is refused, even if max.message.bytes allows it")
-                        : safe("every batch that is accepted today fits into a segment");
+                                "a batch that is larger than a segment is rejected, even if max.message.bytes allows it")
+                        : safe("every batch that is currently accepted fits into a segment");
             case "segment.index.bytes" ->
                 mayBeLower(key) && after.limit(key).orElse(0) < MIN_INDEX_BYTES
                         ? risk(
                                 Risk.PRODUCER_BREAK,
                                 "with an index below " + MIN_INDEX_BYTES
-                                        + " bytes, segments roll all the time or writes fail")
-                        : safe("takes effect on segments from now on");
+                                        + " bytes, segments roll constantly or writes fail")
+                        : safe("it affects only new segments");
             case "message.timestamp.difference.max.ms",
                     "message.timestamp.before.max.ms",
                     "message.timestamp.after.max.ms" ->
@@ -83,21 +84,21 @@ record ConfigRules(Topic topic, EffectiveConfigs before, EffectiveConfigs after)
                         ? acceptance(key)
                         : safe("it has no effect with LogAppendTime");
             case TIMESTAMP_TYPE ->
-                risk(Risk.PRODUCER_BREAK, "timestamps mean something else from now on, for retention and for readers");
+                risk(Risk.PRODUCER_BREAK, "the meaning of timestamps changes, for retention and for consumers");
             case CLEANUP_POLICY -> cleanupPolicy();
             case "min.insync.replicas" -> minInSyncReplicas(key);
             case "unclean.leader.election.enable" -> uncleanElection(key);
             case REMOTE_STORAGE -> remoteStorage();
             case "remote.log.delete.on.disable", "remote.log.copy.disable" ->
                 before.mayBeTiered() || after.mayBeTiered()
-                        ? risk(Risk.DATA_LOSS, "decides whether what the remote tier holds is kept")
+                        ? risk(Risk.DATA_LOSS, "it determines whether data in the remote tier is retained")
                         : safe("it has no effect without tiered storage");
             default -> risk(Risk.DATA_LOSS, "Quorate does not know this config, so it assumes the worst");
         };
     }
 
     private List<ConfigRisk> retention(String key, String loss) {
-        return mayBeLower(key) ? risk(Risk.DATA_LOSS, loss) : safe("records are kept longer, on more disk");
+        return mayBeLower(key) ? risk(Risk.DATA_LOSS, loss) : safe("records are retained longer and use more disk space");
     }
 
     private List<ConfigRisk> compaction(String key, String loss) {
@@ -108,19 +109,19 @@ record ConfigRules(Topic topic, EffectiveConfigs before, EffectiveConfigs after)
 
     private List<ConfigRisk> acceptance(String key) {
         return mayBeLower(key)
-                ? risk(Risk.PRODUCER_BREAK, "records that are accepted today would be refused")
-                : safe("more records are accepted than today");
+                ? risk(Risk.PRODUCER_BREAK, "records that are currently accepted would be rejected")
+                : safe("it only relaxes a limit on records");
     }
 
     /** Brokers check max.message.bytes on the batch as it was sent, and again after they have recompressed it. */
     private List<ConfigRisk> compression(String key) {
         if (after.is(key, "producer") || before.is(key, "uncompressed")) {
-            return safe("batches are stored as they are sent, or compressed more than today");
+            return safe("batches are stored as sent, or with stronger compression");
         }
         boolean weaker = (before.mayBe(key, "gzip") || before.mayBe(key, "zstd"))
                 && (after.mayBe(key, "lz4") || after.mayBe(key, "snappy"));
         return weaker || after.mayBe(key, "uncompressed")
-                ? risk(Risk.PRODUCER_BREAK, "batches grow on the broker, and are refused beyond max.message.bytes")
+                ? risk(Risk.PRODUCER_BREAK, "batches grow on the broker, and are rejected if they exceed max.message.bytes")
                 : safe("brokers recompress batches; only one that exceeds max.message.bytes uncompressed may not fit");
     }
 
@@ -128,9 +129,9 @@ record ConfigRules(Topic topic, EffectiveConfigs before, EffectiveConfigs after)
         if (after.mayCompact() && !before.compacts()) {
             return List.of(
                     new ConfigRisk(Risk.DATA_LOSS, "compaction keeps only the latest record of each key"),
-                    new ConfigRisk(Risk.PRODUCER_BREAK, "records without a key are refused"));
+                    new ConfigRisk(Risk.PRODUCER_BREAK, "records without a key are rejected"));
         }
-        return beginsToExpire() ? expiry() : safe("no record is deleted that is kept today");
+        return beginsToExpire() ? expiry() : safe("no currently retained record is deleted");
     }
 
     private boolean beginsToExpire() {
@@ -143,7 +144,7 @@ record ConfigRules(Topic topic, EffectiveConfigs before, EffectiveConfigs after)
 
     private List<ConfigRisk> remoteStorage() {
         if (!after.is(REMOTE_STORAGE, "true")) {
-            return risk(Risk.DATA_LOSS, "what only the remote tier holds is out of reach or deleted");
+            return risk(Risk.DATA_LOSS, "data that exists only in the remote tier becomes unreadable or is deleted");
         }
         return after.is(CLEANUP_POLICY, "") && beginsToExpire()
                 ? expiry()
@@ -162,15 +163,14 @@ record ConfigRules(Topic topic, EffectiveConfigs before, EffectiveConfigs after)
                 .ifPresent(waiting -> risks.add(new ConfigRisk(
                         Risk.DATA_LOSS,
                         "partition " + waiting.index()
-                                + " has no leader: any replica becomes it, and what that one lacks is"
-                                + " lost; bring back the replicas that were in sync last")));
+                                + " has no leader: an out-of-sync replica would be elected, losing the records that it lacks; restart the brokers of the last ISR instead")));
         risks.add(new ConfigRisk(
-                Risk.DURABILITY, "a replica that is behind may become leader and drop acknowledged records"));
+                Risk.DURABILITY, "an out-of-sync replica may become leader and lose acknowledged records"));
         return risks;
     }
 
     private List<ConfigRisk> minInSyncReplicas(String key) {
-        ConfigRisk fewer = new ConfigRisk(Risk.DURABILITY, "records are acknowledged by fewer replicas than today");
+        ConfigRisk fewer = new ConfigRisk(Risk.DURABILITY, "records are acknowledged by fewer replicas than before");
         if (after.limit(key).isEmpty()) {
             ConfigRisk more = new ConfigRisk(Risk.AVAILABILITY, "a higher value may stop writes");
             return before.is(key, "1") ? List.of(more) : List.of(fewer, more);
@@ -187,19 +187,17 @@ record ConfigRules(Topic topic, EffectiveConfigs before, EffectiveConfigs after)
                 return risk(
                         Risk.AVAILABILITY,
                         "partition " + partition.index() + " has "
-                                + partition.targetReplicationFactor()
-                                + (partition.isReassigning() ? " target" : "")
-                                + " replicas: the loss of one would stop writes; raise the replication factor first");
+                                + Text.count(partition.targetReplicationFactor(), partition.isReassigning() ? "target replica" : "replica") + ": the loss of one would stop writes; raise the replication factor first");
             }
             // Not isUnderReplicated(): the ISR may count replicas that a reassignment is about to remove.
             if (!partition.isFullyInSync()) {
                 return risk(
                         Risk.AVAILABILITY,
                         "partition " + partition.index() + " has ISR " + partition.isr()
-                                + ": writes would stop at once, or with the next loss; wait until it is full");
+                                + ": writes would stop immediately or at the next broker failure; wait until all replicas are in sync");
             }
         }
-        return safe("every ISR is full, and has one replica more");
+        return safe("all replicas are in sync, and at least one is spare");
     }
 
     private boolean mayBeLower(String key) {

@@ -140,7 +140,7 @@ enum ConfigType {
 
     private static String article(ConfigType type) {
         return switch (type) {
-            case INTEGER -> "a whole number";
+            case INTEGER -> "an integer";
             case DECIMAL -> "a number";
             case BOOLEAN -> "true or false";
             case SET, TEXT -> "text";

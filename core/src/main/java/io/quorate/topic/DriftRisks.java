@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.topic;
 
+import io.quorate.internal.Text;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.ConfigSet;
 import io.quorate.internal.InheritedConfigs;
@@ -98,7 +99,7 @@ final class DriftRisks {
         if (drift instanceof TopicDrift.TooFewPartitions
                 && drift.risk() == Risk.ORDERING
                 && isCompacted(drift.topic())) {
-            return "; the default of cleanup.policy, with its brokers, is "
+            return "; the default cleanup.policy by broker is "
                     + inherited.known(EffectiveConfigs.CLEANUP_POLICY);
         }
         if (drift instanceof TopicDrift.TooFewPartitions && hasUnreadableConfigs(drift.topic())) {
@@ -113,8 +114,7 @@ final class DriftRisks {
                 .orElse(
                         of(drift).size() == 1
                                 ? ""
-                                : "; the default that applies without it is unknown (reading it needs DESCRIBE_CONFIGS on the"
-                                        + " cluster, and all brokers of the topic online)");
+                                : "; the default that would apply is unknown (reading it requires DESCRIBE_CONFIGS on the cluster, and all brokers of the topic online)");
     }
 
     /** The drift's description with its {@link #detail}, and its risks if there are several. */
@@ -124,6 +124,6 @@ final class DriftRisks {
     }
 
     static String names(List<Risk> risks) {
-        return risks.stream().map(Risk::name).collect(Collectors.joining(" and "));
+        return Text.and(risks);
     }
 }

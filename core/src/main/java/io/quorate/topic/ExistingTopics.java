@@ -86,12 +86,12 @@ public record ExistingTopics(TopicPolicies policies, List<String> leftOut) {
 
     private static ExistingTopics withoutRules(ClusterState state, Map<String, String> owners) {
         List<String> leftOut = new ArrayList<>();
-        hiddenTopics(state).ifPresent(gap -> leftOut.add("Not seen: " + gap.describe()));
+        hiddenTopics(state).ifPresent(gap -> leftOut.add("Could not read " + gap.describe()));
         for (Gap gap : state.topics().gaps()) {
-            leftOut.add("Not seen: " + gap.describe());
+            leftOut.add("Could not read " + gap.describe());
         }
         for (Gap gap : state.topicConfigs().gaps()) {
-            leftOut.add("Not seen: " + gap.describe());
+            leftOut.add("Could not read " + gap.describe());
         }
         List<TopicPolicy> all = new ArrayList<>();
         Map<String, String> folded = new HashMap<>();
@@ -100,7 +100,7 @@ public record ExistingTopics(TopicPolicies policies, List<String> leftOut) {
                     if (topic.name().startsWith("__")) {
                         leftOut.add(
                                 topic.name()
-                                        + ": the whole topic, because names that begin with __ are reserved for Kafka and its tools");
+                                        + ": topic skipped, because names that begin with __ are reserved for Kafka and its tools");
                     } else {
                         try {
                             TopicPolicy policy = policy(state, topic, owners, leftOut);
@@ -108,12 +108,12 @@ public record ExistingTopics(TopicPolicies policies, List<String> leftOut) {
                             if (twin == null) {
                                 all.add(policy);
                             } else {
-                                leftOut.add(topic.name() + ": the whole topic, because its name differs from " + twin
+                                leftOut.add(topic.name() + ": topic skipped, because its name differs from " + twin
                                         + " only in '.' and '_'");
                             }
                         } catch (IllegalArgumentException e) {
                             // Services that only speak Kafka's protocol can have topics that Kafka would refuse.
-                            leftOut.add(topic.name() + ": the whole topic. " + e.getMessage());
+                            leftOut.add(topic.name() + ": topic skipped. " + e.getMessage());
                         }
                     }
                 });
@@ -130,14 +130,14 @@ public record ExistingTopics(TopicPolicies policies, List<String> leftOut) {
         }
         Optional<String> doubt = doubt(state, topic);
         if (topic.replicaGap().isPresent()) {
-            leftOut.add(topic.name() + ": its replication factor, because the cluster does not report replica lists");
+            leftOut.add(topic.name() + ": replication factor skipped, because the cluster does not report replica lists");
         } else if (doubt.isPresent()) {
-            leftOut.add(topic.name() + ": its replication factor, because " + doubt.get()
+            leftOut.add(topic.name() + ": replication factor skipped, because " + doubt.get()
                     + "; export again when all replicas are in sync");
         } else if (even) {
             policy.replicationFactor(replicas);
         } else {
-            leftOut.add(topic.name() + ": its partitions have different numbers of replicas");
+            leftOut.add(topic.name() + ": replication factor skipped, because it differs between partitions");
         }
         Optional.ofNullable(state.topicConfigs().orElse(Map.of()).get(topic.name()))
                 .map(configs -> new TreeMap<>(configs.values()))
@@ -170,7 +170,7 @@ public record ExistingTopics(TopicPolicies policies, List<String> leftOut) {
     /** Declares a config, or returns why that cannot be. */
     private static Optional<String> config(TopicPolicy.Builder policy, String key, String value, int replicas) {
         if (key.equals(MIN_ISR) && !value.strip().matches("\\+?0*[1-9]\\d{0,8}")) {
-            return Optional.of(", which is not a number of replicas");
+            return Optional.of(", which is not a valid replica count");
         }
         if (key.equals(MIN_ISR) && replicas > 1 && Integer.parseInt(value.strip()) >= replicas) {
             return Optional.of(" with " + replicas
@@ -180,7 +180,7 @@ public record ExistingTopics(TopicPolicies policies, List<String> leftOut) {
             policy.config(key, value);
             return Optional.empty();
         } catch (IllegalArgumentException e) {
-            return Optional.of(", which Kafka does not know");
+            return Optional.of(", which is not valid in Kafka");
         }
     }
 

@@ -49,12 +49,12 @@ final class JoinedPolicies {
             for (TopicPolicies other : declarations.subList(one + 1, declarations.size())) {
                 ours.overlap(other.owned())
                         .ifPresent(name -> problems.add(
-                                "one owns " + ours.names() + ", and another " + name + ", which overlaps"));
+                                "ownership of " + ours.names() + " overlaps with " + name + " in another declaration"));
             }
         }
         if (!problems.isEmpty()) {
             throw new IllegalArgumentException(
-                    "Did not put policies for topics together: " + String.join("; ", problems) + ".");
+                    "Cannot merge topic policies: " + String.join("; ", problems) + ".");
         }
     }
 }

@@ -3,23 +3,26 @@ package io.quorate.topic;
 
 import java.util.Locale;
 
-/** How much may be changed to make topics as declared. No mode deletes a topic. */
+/**
+ * The changes that Quorate may make to match a declaration. Each mode includes the previous ones. No mode deletes a
+ * topic.
+ */
 public enum Mode {
-    /** Nothing: look and report. */
+    /** Reports differences, and changes nothing. */
     VALIDATE,
-    /** Declared topics that do not exist are created. */
+    /** Creates declared topics that do not exist. */
     CREATE_MISSING,
-    /** As {@link #CREATE_MISSING}, and configs are set where that is {@link Risk#SAFE}. */
+    /** Also sets configs where the change is {@link Risk#SAFE}. */
     RECONCILE_SAFE,
-    /** As {@link #RECONCILE_SAFE}, and what somebody consented to, topic by topic. */
+    /** Also makes risky changes, if there is a {@link TopicConsent} for the topic and the risk. */
     RECONCILE,
     /**
-     * As {@link #RECONCILE}, and partitions get as many replicas as declared. More are copied to other brokers; fewer need
-     * consent to {@link Risk#DURABILITY}. Needs {@code io.quorate:quorate-reassignment}.
+     * Also changes replication factors by reassignment. Removing replicas requires consent to {@link Risk#DURABILITY}.
+     * Requires {@code io.quorate:quorate-reassignment}.
      */
     REASSIGN;
 
-    /** {@return the mode as people write it on command lines and in properties, such as {@code create-missing}} */
+    /** {@return the name used on command lines and in properties, such as {@code create-missing}} */
     public String word() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }

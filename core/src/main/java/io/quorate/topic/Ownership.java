@@ -27,7 +27,7 @@ public record Ownership(Set<String> names) {
     public Ownership {
         for (String name : names) {
             if (name.isBlank()) {
-                throw new IllegalArgumentException("a name that is owned is empty; write * if all are meant");
+                throw new IllegalArgumentException("an owned name must not be empty; use * for all names");
             }
         }
         names = java.util.Collections.unmodifiableSet(new TreeSet<>(names));

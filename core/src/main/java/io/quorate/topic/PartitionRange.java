@@ -18,9 +18,13 @@ public record PartitionRange(int minimum, int maximum) {
     public PartitionRange {
         if (minimum < 1 || maximum < minimum) {
             throw new IllegalArgumentException(
-                    "Partitions must be at least 1 and the maximum not below the minimum, not " + minimum + " to "
-                            + maximum + ".");
+                    "Invalid partition range " + minimum + " to " + maximum + ": the minimum must be at least 1 and must not exceed the maximum" + ".");
         }
+    }
+
+    /** The range with its noun: {@code 1 partition}, {@code 12 to 24 partitions}. */
+    String counted() {
+        return this + (minimum == 1 && (maximum == 1 || maximum == Integer.MAX_VALUE) ? " partition" : " partitions");
     }
 
     @Override

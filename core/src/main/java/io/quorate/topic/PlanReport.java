@@ -123,9 +123,9 @@ public record PlanReport(String clusterId, Map<String, List<Entry>> sections) {
         Map<Status, String> words = new LinkedHashMap<>();
         words.put(Status.PLANNED, " to change");
         words.put(Status.DONE, " changed");
-        words.put(Status.LEFT_OUT, " left as it is");
+        words.put(Status.LEFT_OUT, " left unchanged");
         words.put(Status.FAILED, " failed");
-        words.put(Status.UNKNOWN, " not known");
+        words.put(Status.UNKNOWN, " unknown");
         String counts = words.entrySet().stream()
                 .filter(word -> count(word.getKey()) > 0)
                 .map(word -> count(word.getKey()) + word.getValue())
@@ -139,7 +139,7 @@ public record PlanReport(String clusterId, Map<String, List<Entry>> sections) {
             case PLANNED -> "will " + text + because(entry);
             case DONE -> "done: " + text + because(entry);
             case FAILED -> "FAILED: " + text + because(entry);
-            case LEFT_OUT -> "stays: " + entry.why() + " [" + entry.risk() + "]\n    -> " + text;
+            case LEFT_OUT -> "not changed: " + entry.why() + " [" + entry.risk() + "]\n    -> " + text;
             case UNKNOWN -> entry.why() + "\n    -> " + text;
         };
     }

@@ -18,19 +18,19 @@ final class PolicyChecks {
         }
         int replicas = policy.replicationFactor().orElse(0);
         if (declared != null && replicas > 1 && Integer.parseInt(declared.trim()) >= replicas) {
-            problems.add(MIN_INSYNC_REPLICAS + " " + declared + " is not below the replication factor " + replicas
+            problems.add(MIN_INSYNC_REPLICAS + " " + declared + " must be less than the replication factor " + replicas
                     + ": the loss of one broker would stop writes. Declare at most " + (replicas - 1)
-                    + ", or more replicas");
+                    + ", or add replicas");
         }
         if (policy.topic().isEmpty() && policy.id().isPresent()) {
-            problems.add("an id belongs to one topic, not to the pattern " + policy.subject());
+            problems.add("a topic id cannot be declared for the pattern " + policy.subject());
         }
         if (policy.coPartitionedWith().contains(policy.subject())) {
             problems.add("it cannot be co-partitioned with itself");
         }
         if (!problems.isEmpty()) {
             throw new IllegalArgumentException(
-                    "Did not declare topic " + policy.subject() + ": " + String.join("; ", problems) + ".");
+                    "Invalid policy for topic " + policy.subject() + ": " + String.join("; ", problems) + ".");
         }
     }
 }

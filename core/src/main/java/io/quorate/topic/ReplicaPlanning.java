@@ -24,18 +24,18 @@ final class ReplicaPlanning {
         OptionalInt minIsr = state.minInSyncReplicas(drift.topic());
         if (!drift.dropsReplicas()) {
             return minIsr.isPresent() && minIsr.getAsInt() > drift.declared()
-                    ? Optional.of(tooHigh(minIsr.getAsInt(), drift.declared()) + ", else nobody could write")
+                    ? Optional.of(tooHigh(minIsr.getAsInt(), drift.declared()) + ", or all writes with acks=all would fail")
                     : Optional.empty();
         }
         if (!consents.contains(new TopicConsent(drift.topic(), Risk.DURABILITY))) {
-            return Optional.of("partitions would lose replicas, and there is no consent to DURABILITY for this topic");
+            return Optional.of("partitions would lose replicas; consent to DURABILITY is required for this topic");
         }
         if (minIsr.isEmpty()) {
-            return Optional.of(MIN_ISR + " of the topic is not known");
+            return Optional.of(MIN_ISR + " of the topic is unknown");
         }
         return minIsr.getAsInt() > most(drift.declared())
                 ? Optional.of(
-                        tooHigh(minIsr.getAsInt(), drift.declared()) + ", else the loss of one broker stops writes")
+                        tooHigh(minIsr.getAsInt(), drift.declared()) + ", or the loss of one broker would stop writes")
                 : Optional.empty();
     }
 
@@ -52,14 +52,14 @@ final class ReplicaPlanning {
     static Optional<String> waitsForReplicas(TopicDrift drift, Map<String, TopicStep.ChangeReplicationFactor> planned) {
         TopicStep.ChangeReplicationFactor change = planned.get(drift.topic());
         if (change != null && change.from().lastKey() > change.to() && mayLeaveNoSpare(drift, change.to())) {
-            return Optional.of("its risk depends on the replicas that remain: apply again when they are dropped");
+            return Optional.of("its risk depends on the remaining replicas; apply again after the reassignment");
         }
         return change != null
                         && change.from().firstKey() < change.to()
                         && drift instanceof TopicDrift.Config config
                         && config.key().equals(MIN_ISR)
                         && config.risk() == Risk.AVAILABILITY
-                ? Optional.of("it is safe once the replicas are copied: apply again then")
+                ? Optional.of("it is safe only with the new replicas; apply again after the reassignment")
                 : Optional.empty();
     }
 

@@ -6,27 +6,27 @@ package io.quorate.topic;
  */
 public enum Risk {
     /** Nothing to remove: the value is as declared, and only inherited. */
-    NONE("costs nothing"),
+    NONE("has no risk"),
     /** Takes effect at once, and no record, client or replica notices. */
-    SAFE("costs nothing but disk space"),
+    SAFE("costs at most disk space"),
     /** Keys go to other partitions than before: their order across the change is lost. */
-    ORDERING("sends keys to other partitions than before"),
+    ORDERING("maps keys to different partitions"),
     /** Records may be deleted that are kept today. */
-    DATA_LOSS("may delete records that are kept today"),
+    DATA_LOSS("may delete records that are currently retained"),
     /** Fewer failures can be survived than today. */
-    DURABILITY("lets acknowledged records depend on fewer replicas"),
+    DURABILITY("leaves acknowledged records on fewer replicas"),
     /** Writes may be refused that are accepted today. */
     AVAILABILITY("may stop writes"),
     /** Records of producers may be refused, or get other timestamps, that are accepted today. */
-    PRODUCER_BREAK("may refuse records that producers send today"),
+    PRODUCER_BREAK("may reject records that are currently accepted"),
     /** Replicas must be copied between brokers: {@link Mode#REASSIGN} does it, at a rate that you choose. */
     HEAVY("copies replicas between brokers"),
     /** Somebody set a value that no policy declares: perhaps on purpose. */
-    UNKNOWN_OWNER("removes a value that somebody set and no policy declares"),
+    UNKNOWN_OWNER("removes a value that no policy declares"),
     /** The topic is not the one that was recorded. */
-    IDENTITY("is about another topic of the same name"),
+    IDENTITY("affects a different topic of the same name"),
     /** Kafka has no way to do it while the topic exists, or none that is safe while the topic is as it is. */
-    IMPOSSIBLE("cannot be done to the topic as it is");
+    IMPOSSIBLE("cannot be applied to the topic in its current state");
 
     private final String cost;
 

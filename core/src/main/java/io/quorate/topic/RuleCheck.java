@@ -42,28 +42,28 @@ final class RuleCheck {
                 .ifPresent(least -> policy.replicationFactor().ifPresent(declared -> {
                     if (declared < least) {
                         problems.add(policy.subject() + " declares replication factor " + declared
-                                + ", the rule requires at least " + least);
+                                + ", but the rules require at least " + least);
                     }
                 }));
         rules.minInSyncReplicas().ifPresent(least -> {
             String declared = policy.configs().get(MIN_INSYNC_REPLICAS);
             if (declared != null && Integer.parseInt(declared.trim()) < least) {
                 problems.add(policy.subject() + " declares " + MIN_INSYNC_REPLICAS + " " + declared
-                        + ", the rule requires at least " + least);
+                        + ", but the rules require at least " + least);
             }
         });
         if (rules.forbidsUncleanLeaderElection()
                 && "true".equals(policy.configs().get(UNCLEAN))) {
-            problems.add(policy.subject() + " declares " + UNCLEAN + ", which the rule forbids");
+            problems.add(policy.subject() + " declares " + UNCLEAN + ", which the rules forbid");
         }
         rules.namePattern().ifPresent(pattern -> policy.topic()
                 .filter(name -> !pattern.matcher(name).matches())
                 .ifPresent(name ->
-                        problems.add("topic " + name + " does not match the rule for names, /" + pattern + "/")));
+                        problems.add("topic " + name + " does not match the required name pattern /" + pattern + "/")));
         rules.partitions().ifPresent(range -> policy.partitions()
                 .filter(declared -> declared.minimum() < range.minimum() || mostRequired(declared) > range.maximum())
                 .ifPresent(declared -> problems.add(
-                        policy.subject() + " declares " + declared + " partitions, the rule requires " + range)));
+                        policy.subject() + " declares " + declared.counted() + ", but the rules require " + range)));
         return problems;
     }
 
@@ -101,16 +101,15 @@ final class RuleCheck {
                 && fewest < rules.minReplicationFactor().getAsInt()) {
             drifts.add(new TopicDrift.RuleBroken(
                     topic.name(),
-                    "the rule requires replication factor "
-                            + rules.minReplicationFactor().getAsInt() + " at least, and a partition has " + fewest,
-                    "raise it: ReassignmentGoal.ChangeReplicationFactor of the reassignment module"));
+                    "the rules require a replication factor of at least " + rules.minReplicationFactor().getAsInt() + ", found " + fewest,
+                    "raise it with ReassignmentGoal.ChangeReplicationFactor (quorate-reassignment)"));
         }
         if (unspread >= 0) {
             drifts.add(new TopicDrift.RuleBroken(
                     topic.name(),
-                    "the rule requires replicas in as many racks as there can be, and partition " + unspread + " is on "
+                    "the rules require replicas to span as many racks as possible, found partition " + unspread + " on brokers "
                             + topic.targetReplicas(unspread),
-                    "spread them: ReassignmentGoal.RepairRacks of the reassignment module"));
+                    "spread them with ReassignmentGoal.RepairRacks (quorate-reassignment)"));
         }
     }
 
@@ -155,11 +154,10 @@ final class RuleCheck {
                     if (fewest > 0 && (seen < least || seen >= fewest)) {
                         drifts.add(new TopicDrift.RuleBroken(
                                 topic.name(),
-                                "the rule requires " + MIN_INSYNC_REPLICAS + " " + least
-                                        + " at least and below the replication factor, it is " + seen
+                                "the rules require " + MIN_INSYNC_REPLICAS + " to be at least " + least + " and less than the replication factor, found " + seen
                                         + " with replication factor " + fewest,
                                 seen < least && least < fewest
-                                        ? "set it to " + least + " when every ISR is full"
+                                        ? "set it to " + least + " once all replicas are in sync"
                                         : "raise the replication factor first, then set it to " + least));
                     }
                 }));
@@ -167,7 +165,7 @@ final class RuleCheck {
                 && "true".equals(values.value(UNCLEAN).orElse("false"))) {
             drifts.add(new TopicDrift.RuleBroken(
                     topic.name(),
-                    "the rule forbids " + UNCLEAN + ", and it is true",
+                    "the rules require " + UNCLEAN + "=false, found true",
                     "set it to false on the topic, or on all brokers"));
         }
     }
@@ -177,13 +175,13 @@ final class RuleCheck {
                 .filter(pattern -> !pattern.matcher(topic.name()).matches())
                 .ifPresent(pattern -> drifts.add(new TopicDrift.RuleBroken(
                         topic.name(),
-                        "the name does not match the rule for names, /" + pattern + "/",
-                        "move its users to a topic with another name")));
+                        "the name does not match the required pattern /" + pattern + "/",
+                        "migrate its clients to a topic with a valid name")));
         rules.partitions()
                 .filter(range -> topic.partitionCount() < range.minimum() || topic.partitionCount() > range.maximum())
                 .ifPresent(range -> drifts.add(new TopicDrift.RuleBroken(
                         topic.name(),
-                        "the rule requires " + range + " partitions, it has " + topic.partitionCount(),
-                        "declare it with the right number, or change the rule")));
+                        "the rules require " + range.counted() + ", found " + topic.partitionCount(),
+                        "declare it with an allowed partition count, or change the rule")));
     }
 }

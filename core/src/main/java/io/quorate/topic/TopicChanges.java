@@ -66,7 +66,7 @@ public record TopicChanges(String clusterId, List<TopicStep> steps, List<LeftOut
         return steps.stream().map(step -> "will " + step.describe()).collect(Collectors.joining("\n"))
                 + (steps.isEmpty() || leftOut.isEmpty() ? "" : "\n")
                 + leftOut.stream()
-                        .map(left -> "will not touch " + left.drift().topic() + ": "
+                        .map(left -> "will not change " + left.drift().topic() + ": "
                                 + left.drift().describe() + " (" + left.reason() + ")")
                         .collect(Collectors.joining("\n"));
     }

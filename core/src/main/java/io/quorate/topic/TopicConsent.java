@@ -17,8 +17,8 @@ public record TopicConsent(String topic, Risk risk) {
      */
     public TopicConsent {
         if (!risk.canBeConsentedTo()) {
-            throw new IllegalArgumentException("Consent to " + risk + " for topic " + topic + " means nothing: it "
-                    + risk.cost() + (risk == Risk.HEAVY ? ", and mode reassign is the consent to that" : "") + ".");
+            throw new IllegalArgumentException("Cannot consent to " + risk + " for topic " + topic + ": the change "
+                    + risk.cost() + (risk == Risk.HEAVY ? "; use mode reassign instead" : "") + ".");
         }
     }
 }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.topic;
 
+import io.quorate.result.Finding;
+import io.quorate.internal.Text;
 import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.Gap;
 import java.util.Collections;
@@ -9,13 +11,13 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.Uuid;
 
-/** One difference between a topic and its declaration, with what removing it costs, and how to remove it. */
-public sealed interface TopicDrift {
-    /** Whether somebody has to do something. */
+/** One difference between a topic and its declaration, with its remedy and the risk of the fix. */
+public sealed interface TopicDrift extends Finding {
+    /** Whether action is required. */
     enum Severity {
         /** The topic is not as declared. */
         VIOLATION,
-        /** Worth to know; the topic is as declared. */
+        /** For information; the topic is as declared. */
         REMARK
     }
 
@@ -26,16 +28,31 @@ public sealed interface TopicDrift {
     Risk risk();
 
     /**
-     * Says what was declared and what was seen.
+     * Describes what was expected and what was found.
      *
      * @return a sentence without a full stop
      */
     String describe();
 
     /** {@return what to do about it; a sentence without a full stop} */
+    @Override
     String remedy();
 
-    /** {@return whether somebody has to do something} */
+    /** {@return {@code ERROR} for a violation, as in a strict report; a start-up check may tolerate it} */
+    @Override
+    default Level level() {
+        if (severity() == Severity.VIOLATION) {
+            return Level.ERROR;
+        }
+        return risk() == Risk.NONE ? Level.INFO : Level.WARNING;
+    }
+
+@Override
+default String message() {
+return topic() + ": " + describe();
+}
+
+    /** {@return whether action is required} */
     default Severity severity() {
         return Severity.VIOLATION;
     }
@@ -67,14 +84,14 @@ public sealed interface TopicDrift {
 
         @Override
         public String describe() {
-            return "the topic does not exist" + (policy.owner().isEmpty() ? "" : "; its owner is " + policy.owner());
+            return "topic does not exist" + (policy.owner().isEmpty() ? "" : "; its owner is " + policy.owner());
         }
 
         @Override
         public String remedy() {
             return canBeCreated()
                     ? "create it, for example with mode create-missing"
-                    : "declare its partitions so that it can be created, or create it by hand";
+                    : "declare its partition count so that it can be created, or create it manually";
         }
 
         @Override
@@ -109,14 +126,14 @@ public sealed interface TopicDrift {
             return switch (gap.kind()) {
                 case DENIED ->
                     gap.subject().equals(TopicValidation.REASSIGNMENTS)
-                            ? "allow this principal Describe on the cluster (ACL), or check again when all replicas are in sync"
-                            : "allow this principal Describe and DescribeConfigs on the topic (ACLs)";
-                case UNREACHABLE -> "check that brokers run and can be reached, and try again";
-                case VANISHED -> "it is being created or deleted: try again";
+                            ? "grant this principal DESCRIBE on the cluster (ACL), or check again when all replicas are in sync"
+                            : "grant this principal DESCRIBE and DESCRIBE_CONFIGS on the topic (ACLs)";
+                case UNREACHABLE -> "check that the brokers are running and reachable, then retry";
+                case VANISHED -> "the topic is being created or deleted; retry";
                 case UNSUPPORTED ->
-                    "correct the name if it is misspelt; otherwise this cluster does not report it, so it cannot be verified: remove it from the declaration or the rules";
-                case NOT_ASKED -> "read topics, their configs and brokers before you validate";
-                case FAILED -> "look into the brokers' logs for the cause, and try again";
+                    "correct the name if it is misspelled; otherwise this cluster does not report it, so remove it from the policy or the rules";
+                case NOT_ASKED -> "observe topics, topic configs and brokers before validating";
+                case FAILED -> "check the broker logs for the cause, then retry";
             };
         }
     }
@@ -136,12 +153,12 @@ public sealed interface TopicDrift {
 
         @Override
         public String describe() {
-            return "it has the id " + seen + ", not " + declared + ": it was deleted and created again";
+            return "expected topic id " + declared + ", found " + seen + ": the topic was deleted and recreated";
         }
 
         @Override
         public String remedy() {
-            return "find out who did it and what was lost; then declare the new id";
+            return "find out why it was recreated and what was lost, then declare the new id";
         }
     }
 
@@ -159,12 +176,12 @@ public sealed interface TopicDrift {
 
         @Override
         public String describe() {
-            return "it cannot be created beside " + existing + ": the names differ only in '.' and '_'";
+            return "its name collides with existing topic " + existing + ": the names differ only in '.' and '_'";
         }
 
         @Override
         public String remedy() {
-            return "use " + existing + ", or declare another name";
+            return "use " + existing + ", or choose a different name";
         }
     }
 
@@ -179,18 +196,17 @@ public sealed interface TopicDrift {
     record TooFewPartitions(String topic, PartitionRange declared, int seen, Risk risk) implements TopicDrift {
         @Override
         public String describe() {
-            return "it has " + seen + " partitions, declared are " + declared;
+            return "expected " + declared.counted() + ", found " + seen;
         }
 
         @Override
         public String remedy() {
             return switch (risk) {
                 case IMPOSSIBLE ->
-                    "do not grow a topic of Kafka Streams: reset the application, which creates it again";
+                    "do not add partitions to a Kafka Streams topic; reset the application, which recreates it";
                 case DATA_LOSS ->
-                    "its records have keys, and those of one key would be in two partitions: create a new topic with "
-                            + declared.minimum() + " partitions and copy, or consent to DATA_LOSS";
-                default -> "add " + (declared.minimum() - seen) + " partitions, with consent to ORDERING";
+                    "adding partitions would split the records of a key: copy the data to a new topic with " + Text.count(declared.minimum(), "partition") + ", or consent to DATA_LOSS";
+                default -> "add " + Text.count(declared.minimum() - seen, "partition") + ", with consent to ORDERING";
             };
         }
     }
@@ -210,12 +226,12 @@ public sealed interface TopicDrift {
 
         @Override
         public String describe() {
-            return "it has " + seen + " partitions, declared are " + declared;
+            return "expected " + declared.counted() + ", found " + seen;
         }
 
         @Override
         public String remedy() {
-            return "declare " + seen + ", or make a new topic and copy: Kafka cannot take partitions away";
+            return "declare " + Text.count(seen, "partition") + ", or copy the data to a new topic: Kafka cannot remove partitions";
         }
     }
 
@@ -245,9 +261,9 @@ public sealed interface TopicDrift {
 
         @Override
         public String describe() {
-            return "declared is replication factor " + declared + ", and "
+            return "expected replication factor " + declared + ", found "
                     + partitions.entrySet().stream()
-                            .map(entry -> entry.getValue() + " partitions have " + entry.getKey())
+                            .map(entry -> entry.getKey() + " on " + Text.count(entry.getValue(), "partition"))
                             .collect(Collectors.joining(", "));
         }
 
@@ -283,7 +299,7 @@ public sealed interface TopicDrift {
             implements TopicDrift {
         @Override
         public String describe() {
-            return key + " is " + seen.value() + " (" + seen.source() + "), declared is " + declared;
+            return "expected " + key + "=" + declared + ", found " + seen.value() + " (" + seen.source() + ")";
         }
 
         @Override
@@ -311,12 +327,12 @@ public sealed interface TopicDrift {
 
         @Override
         public String describe() {
-            return "nobody declared it, and its name is among those that are owned";
+            return "topic is owned by this declaration, but not declared";
         }
 
         @Override
         public String remedy() {
-            return "declare it, or delete it by hand if nobody needs its records: no mode deletes topics";
+            return "declare it, or delete it manually if its records are not needed: no mode deletes topics";
         }
 
         @Override
@@ -341,7 +357,7 @@ public sealed interface TopicDrift {
 
         @Override
         public String describe() {
-            return key + "=" + value + " is set on the topic and not declared";
+            return key + "=" + value + " is set on the topic but not declared";
         }
 
         @Override
@@ -366,14 +382,14 @@ public sealed interface TopicDrift {
 
         @Override
         public String describe() {
-            return key + " is " + seen.value() + " as declared, by the default of the brokers (" + seen.source() + ")";
+            return key + " is " + seen.value() + " as declared, but inherited from the broker default (" + seen.source() + ")";
         }
 
         @Override
         public String remedy() {
             return severity == Severity.VIOLATION
                     ? "set it on the topic, for example with mode reconcile-safe"
-                    : "nothing to do; pinDefaults() in the policy sets it on the topic";
+                    : "no action needed; pinDefaults() in the policy would set it on the topic";
         }
     }
 

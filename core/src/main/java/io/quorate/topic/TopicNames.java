@@ -26,7 +26,7 @@ final class TopicNames {
         List<String> problems = problems(name);
         if (!problems.isEmpty()) {
             throw new IllegalArgumentException(
-                    "Did not declare topic '" + name + "': " + String.join("; ", problems) + ".");
+                    "Invalid topic name '" + name + "': " + String.join("; ", problems) + ".");
         }
         return new TopicNames(name, Pattern.compile(Pattern.quote(name)));
     }
@@ -36,8 +36,7 @@ final class TopicNames {
             return new TopicNames(null, Pattern.compile(pattern));
         } catch (PatternSyntaxException e) {
             throw new IllegalArgumentException(
-                    "Did not declare topics by the pattern '" + pattern + "': it is no regular expression ("
-                            + e.getDescription() + " at " + e.getIndex() + ").",
+                    "Invalid topic pattern '" + pattern + "': not a regular expression (" + e.getDescription() + " at index " + e.getIndex() + ").",
                     e);
         }
     }
@@ -46,13 +45,13 @@ final class TopicNames {
     private static List<String> problems(String name) {
         List<String> problems = new ArrayList<>();
         if (name.length() > LONGEST) {
-            problems.add("it has " + name.length() + " characters, and Kafka takes " + LONGEST);
+            problems.add("it has " + name.length() + " characters, but Kafka allows at most " + LONGEST);
         }
         if (!LEGAL.matcher(name).matches() || name.equals(".") || name.equals("..")) {
-            problems.add("a name has letters, digits, '.', '_' and '-', and is not . or ..");
+            problems.add("a name may contain only letters, digits, '.', '_' and '-', and must not be . or ..");
         }
         if (name.startsWith("__")) {
-            problems.add("names that begin with __ are Kafka's own; declare what they should be like with TopicRules");
+            problems.add("names that begin with __ are reserved for Kafka; use TopicRules to check these topics");
         }
         return problems;
     }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.topic;
 
+import io.quorate.internal.Text;
 import io.quorate.cluster.ClusterState;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -26,9 +27,8 @@ import org.jspecify.annotations.Nullable;
  * TopicReport report = policies.validate(state);
  * }</pre>
  *
- * <p>Where a topic has a policy of its own name, patterns do not apply to it; of several patterns all apply. Whoever {@linkplain
- * Builder#owned owns} names says something about these alone with patterns and rules.
- * Immutable and thread-safe.
+ * <p>Patterns do not apply to a topic that is declared by name. If several patterns match a topic, all apply. If names
+ * are {@linkplain Builder#owned owned}, patterns and rules apply only to those names. Immutable and thread-safe.
  */
 public final class TopicPolicies {
     private final List<TopicPolicy> policies;
@@ -62,23 +62,33 @@ public final class TopicPolicies {
     }
 
     /**
-     * Makes one declaration of several, for example one for each team. What each says with patterns and rules stays about what it
-     * owns; patterns of one that owns no names are about what no other owns.
+     * Merges several declarations, for example one for each team. The patterns and rules of each still apply only to the
+     * names that it owns. The patterns of one that owns nothing apply to the names that no other owns.
      *
      * @param declarations the declarations
-     * @return all of them
-     * @throws IllegalArgumentException if two are about the same topic or own the same names, or are for different clusters
+     * @return the merged policies
+     * @throws IllegalArgumentException if two declare the same topic, own the same names, or are for different clusters
      */
-    public static TopicPolicies together(List<TopicPolicies> declarations) {
+    public static TopicPolicies merge(List<TopicPolicies> declarations) {
         return JoinedPolicies.of(declarations);
     }
 
     /**
-     * Compares what is declared with what was seen. Decides only: nothing is asked of the cluster, nothing is changed.
+     * The former name of {@link #merge}.
      *
-     * @param state what was seen: brokers, topics and their configs, with {@link #configKeys} among those that were read
-     *     and {@link #topics} among the topics that were asked for by name
-     * @return every drift at once; what could not be read is one, too
+     * @param declarations the declarations
+     * @return the merged policies
+     */
+    public static TopicPolicies together(List<TopicPolicies> declarations) {
+        return merge(declarations);
+    }
+
+    /**
+     * Compares the policies with an observed state. Makes no calls to the cluster.
+     *
+     * @param state brokers, topics and topic configs; it must include the {@link #configKeys}, and the {@link #topics}
+     *     must have been requested by name
+     * @return all differences, including anything that could not be read
      */
     public TopicReport validate(ClusterState state) {
         return new TopicValidation(this, state).report();
@@ -90,9 +100,9 @@ public final class TopicPolicies {
     }
 
     /**
-     * Returns the rules for all topics, or for all that are {@linkplain #owned() owned}.
+     * Returns the rules for all topics, or for all {@linkplain #owned() owned} topics.
      *
-     * @return the rules; if several declarations were put {@linkplain #together together}, those for the whole cluster
+     * @return the rules; after a {@link #merge}, those for the entire cluster
      */
     public TopicRules rules() {
         return scopes.stream()
@@ -105,26 +115,36 @@ public final class TopicPolicies {
     }
 
     /**
-     * Tells whether this was put {@linkplain #together together} of declarations with patterns or rules about different names, so that no
-     * single file can say the same.
+     * The former name of {@link #hasMultipleOwners}.
      *
-     * @return {@code true} if it was
+     * @return the same
+     * @deprecated use {@link #hasMultipleOwners}
      */
+    @Deprecated
     public boolean isOfSeveralOwners() {
+        return hasMultipleOwners();
+    }
+
+    /**
+     * Returns whether this is a {@link #merge} of patterns or rules for different owned names, which one file cannot express.
+     *
+     * @return {@code true} if it is
+     */
+    public boolean hasMultipleOwners() {
         return scopes.stream()
                 .anyMatch(scope -> !scope.isEmpty() && !scope.owned().equals(owned));
     }
 
-    /** {@return the names that are owned: nobody else declares topics with them} */
+    /** {@return the owned names, which no other declaration may use} */
     public Ownership owned() {
         return owned;
     }
 
     /**
-     * Returns the same with other policies for some topics.
+     * Returns a copy with some policies replaced.
      *
-     * @param change returns the policy to take instead of one, or the same
-     * @return policies with the same rules, for the same cluster
+     * @param change returns the replacement for a policy, or the policy itself
+     * @return policies with the same rules and cluster id
      * @throws IllegalArgumentException as {@link Builder#build()}
      */
     public TopicPolicies with(UnaryOperator<TopicPolicy> change) {
@@ -137,10 +157,10 @@ public final class TopicPolicies {
     }
 
     /**
-     * Returns the same for somebody who answers for all topics of some names: one that exists and that nobody declared is a violation.
+     * Returns a copy in which an owned topic that exists but is not declared is a violation.
      *
-     * @param names what is owned; counts if these policies do not say it themselves
-     * @return policies with the same rules, for the same cluster
+     * @param names the owned names; used only if these policies own none
+     * @return policies with the same rules and cluster id
      * @throws IllegalArgumentException as {@link Builder#build()}
      */
     public TopicPolicies exactFor(Ownership names) {
@@ -164,25 +184,17 @@ public final class TopicPolicies {
         return scopes;
     }
 
-    /** How bad it is if a topic is there that is owned, and nobody declared it. */
+    /** The severity of an owned topic that exists but is not declared. */
     TopicDrift.Severity undeclared() {
         return undeclared;
     }
 
-    /**
-     * Returns the cluster that the policies are for.
-     *
-     * @return its id; empty if any cluster will do
-     */
+    /** {@return the id of the cluster that the policies are for; empty for any cluster} */
     public Optional<String> clusterId() {
         return Optional.ofNullable(clusterId);
     }
 
-    /**
-     * Returns the topics that have a policy of their own name.
-     *
-     * @return the names, in alphabetical order
-     */
+    /** {@return the topics that are declared by name, in alphabetical order} */
     public Set<String> topics() {
         return new TreeSet<>(byName.keySet());
     }
@@ -214,10 +226,10 @@ public final class TopicPolicies {
     }
 
     /**
-     * Tells whether the configs of a topic must be read to validate it, which needs the ACL DESCRIBE_CONFIGS.
+     * Returns whether validating a topic requires its configs, and therefore the DESCRIBE_CONFIGS ACL.
      *
      * @param topic its name
-     * @return {@code true} if a policy or a rule is about its configs
+     * @return {@code true} if a policy or a rule applies to its configs
      */
     public boolean needsConfigs(String topic) {
         return applyingTo(topic).stream()
@@ -227,22 +239,19 @@ public final class TopicPolicies {
     }
 
     /**
-     * Tells whether a drift would harm an application that relies on these policies. Less than declared does: a missing topic, fewer
-     * partitions or replicas, a shorter retention. More than declared does not, nor does a tuning config or a value that may not be
-     * read. Every violation of an {@linkplain TopicPolicy#isExact() exact} policy or of a rule counts as harmful.
+     * Returns whether a drift would harm an application that relies on these policies. Less than declared is harmful: a
+     * missing topic, fewer partitions or replicas, a shorter retention. More than declared is not, nor is a tuning
+     * config or an unreadable value. Every violation of an {@linkplain TopicPolicy#isExact() exact} policy or of a rule
+     * is harmful.
      *
-     * @param drift one of a report of these policies
+     * @param drift a drift from a report of these policies
      * @return {@code true} if the application should not start
      */
     public boolean isHarmful(TopicDrift drift) {
         return drift.severity() == TopicDrift.Severity.VIOLATION && Harm.of(drift, applyingTo(drift.topic()));
     }
 
-    /**
-     * Returns the configs of topics that must be read to validate.
-     *
-     * @return the keys, in alphabetical order
-     */
+    /** {@return the keys of the topic configs that validation needs, in alphabetical order} */
     public Set<String> configKeys() {
         Set<String> keys = new TreeSet<>();
         policies.forEach(policy -> keys.addAll(policy.configs().keySet()));
@@ -250,10 +259,10 @@ public final class TopicPolicies {
     }
 
     /**
-     * Tells whether a topic must be looked at to validate: others cost time, and may not be this application's to see.
+     * Returns whether validation needs to describe a topic. Other topics are skipped, which saves time and ACLs.
      *
      * @param topic its name
-     * @return {@code true} if a policy or a rule is about it, or its name is in the way of a declared one
+     * @return {@code true} if it is owned, a policy or a rule applies to it, or its name collides with a declared one
      */
     public boolean concerns(String topic) {
         return foldedNames.contains(TopicNames.folded(topic))
@@ -274,9 +283,9 @@ public final class TopicPolicies {
         private Builder() {}
 
         /**
-         * Adds a policy. If none is added, only the rules are checked.
+         * Adds a policy. Without any, only the rules are checked.
          *
-         * @param policy of a topic or of a pattern
+         * @param policy for a topic or a pattern
          * @return this builder
          */
         public Builder topic(TopicPolicy policy) {
@@ -285,7 +294,7 @@ public final class TopicPolicies {
         }
 
         /**
-         * Sets the rules for all topics. If not set, there are none.
+         * Sets the rules for all topics. Default: none.
          *
          * @param all the rules
          * @return this builder
@@ -296,8 +305,8 @@ public final class TopicPolicies {
         }
 
         /**
-         * Sets the names that are owned. Patterns and rules are then about topics with these names alone, and a topic with such a name that
-         * nobody declared is a drift. If not set, they are about all topics.
+         * Sets the owned names. Patterns and rules then apply only to these, and an undeclared topic with such a name
+         * is a drift. By default, patterns and rules apply to all topics.
          *
          * @param names the names
          * @return this builder
@@ -308,7 +317,7 @@ public final class TopicPolicies {
         }
 
         /**
-         * Makes it a violation if a topic is owned and nobody declared it. If not called, that is a remark.
+         * Makes an owned but undeclared topic a violation. By default it is a remark.
          *
          * @return this builder
          */
@@ -318,10 +327,9 @@ public final class TopicPolicies {
         }
 
         /**
-         * Sets the cluster that the policies are for: on another one nothing is validated or changed. If not set, any
-         * cluster will do.
+         * Restricts the policies to one cluster: on any other, nothing is validated or changed. Default: any cluster.
          *
-         * @param id the cluster's id
+         * @param id the cluster id
          * @return this builder
          */
         public Builder clusterId(String id) {
@@ -330,11 +338,11 @@ public final class TopicPolicies {
         }
 
         /**
-         * Returns the policies.
+         * Builds the policies.
          *
          * @return immutable policies
-         * @throws IllegalArgumentException if two policies have the same name, or names that Kafka cannot have side by
-         *     side, or one breaks the rules; the message lists every reason
+         * @throws IllegalArgumentException if two names are equal or collide in Kafka, or a policy violates the rules;
+         *     the message lists every reason
          */
         public TopicPolicies build() {
             List<TopicPolicy> patterns =
@@ -352,7 +360,7 @@ public final class TopicPolicies {
                         problems.add("topic " + name + " is declared twice; keep one");
                     } else if (same != null) {
                         problems.add("topics " + same + " and " + name
-                                + " differ only in '.' and '_', which Kafka refuses; rename one");
+                                + " differ only in '.' and '_', which Kafka rejects; rename one");
                     }
                 });
                 problems.addAll(CoPartitioning.declared(policy, policies));
@@ -363,8 +371,7 @@ public final class TopicPolicies {
                         .forEach(scope -> problems.addAll(RuleCheck.declared(scope.rules(), policy)));
             }
             if (!problems.isEmpty()) {
-                throw new IllegalArgumentException("Did not make policies for topics, " + problems.size()
-                        + " problems:\n- " + String.join("\n- ", problems));
+                throw new IllegalArgumentException("Invalid topic policies (" + Text.count(problems.size(), "problem") + "):\n- " + String.join("\n- ", problems));
             }
             return new TopicPolicies(this, scopes);
         }

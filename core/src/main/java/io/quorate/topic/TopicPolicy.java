@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.topic;
 
+import java.util.Locale;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.EnumSet;
@@ -27,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  *         .build();
  * }</pre>
  *
- * <p>Immutable and thread-safe. {@link TopicPolicies} puts several together.
+ * <p>Immutable and thread-safe. {@link TopicPolicies} combines several.
  */
 public final class TopicPolicy {
     static final String MIN_INSYNC_REPLICAS = "min.insync.replicas";
@@ -61,53 +62,53 @@ public final class TopicPolicy {
     }
 
     /**
-     * Returns a builder of a policy for one topic.
+     * Starts a policy for one topic.
      *
      * @param topic its name
      * @return the builder
-     * @throws IllegalArgumentException if Kafka cannot have a topic of that name, or keeps it for itself
+     * @throws IllegalArgumentException if the name is invalid or reserved for Kafka
      */
     public static Builder named(String topic) {
         return new Builder(TopicNames.exactly(topic));
     }
 
     /**
-     * Returns a builder of a policy for every topic whose whole name matches a pattern. It finds drift; it cannot create.
+     * Starts a policy for every topic whose entire name matches a pattern. It detects drift, but creates no topics.
      *
-     * @param pattern a regular expression of {@link Pattern}
+     * @param pattern a {@linkplain Pattern regular expression}
      * @return the builder
-     * @throws IllegalArgumentException if it is no regular expression
+     * @throws IllegalArgumentException if the pattern is invalid
      */
     public static Builder matching(String pattern) {
         return new Builder(TopicNames.matching(pattern));
     }
 
     /**
-     * Tells whether the policy is about a topic.
+     * Returns whether the policy applies to a topic.
      *
      * @param topic the name
-     * @return {@code true} if it is
+     * @return {@code true} if the name is equal or matches the pattern
      */
     public boolean appliesTo(String topic) {
         return names.contains(topic);
     }
 
-    /** {@return the name of the topic, where the policy is about one; empty if it is about a pattern} */
+    /** {@return the name of the topic; empty for a pattern} */
     public Optional<String> topic() {
         return names.name();
     }
 
-    /** {@return what the policy is about, for messages; or the pattern between slashes} */
+    /** {@return the name of the topic, or the pattern between slashes} */
     public String subject() {
         return names.toString();
     }
 
-    /** {@return the allowed partition counts; empty if any will do} */
+    /** {@return the allowed partition counts; empty if not declared} */
     public Optional<PartitionRange> partitions() {
         return Optional.ofNullable(partitions);
     }
 
-    /** {@return the declared replication factor; empty if any will do} */
+    /** {@return the replication factor; empty if not declared} */
     public OptionalInt replicationFactor() {
         return replicationFactor == null ? OptionalInt.empty() : OptionalInt.of(replicationFactor);
     }
@@ -133,12 +134,12 @@ public final class TopicPolicy {
         return traits.contains(Trait.PINNED);
     }
 
-    /** {@return the id that the topic must have; empty if any will do} */
+    /** {@return the required topic id; empty if not declared} */
     public Optional<Uuid> id() {
         return Optional.ofNullable(id);
     }
 
-    /** {@return who to ask about the topic; empty text if not declared} */
+    /** {@return the contact for the topic; an empty string if not declared} */
     public String owner() {
         return owner;
     }
@@ -186,7 +187,8 @@ public final class TopicPolicy {
         }
 
         /**
-         * Sets the exact number of partitions. If not set, any number will do, and the topic cannot be created.
+         * Sets the exact partition count. Without one, any count is accepted, and the topic is created only if it is
+         * {@linkplain #coPartitionedWith co-partitioned}.
          *
          * @param count at least 1
          * @return this builder
@@ -196,10 +198,10 @@ public final class TopicPolicy {
         }
 
         /**
-         * Sets how many partitions there may be. If not set, any number will do, and the topic cannot be created.
+         * Sets a range of allowed partition counts.
          *
-         * @param minimum the fewest, at least 1; a topic is created with as many
-         * @param maximum the most; {@link Integer#MAX_VALUE} for no limit
+         * @param minimum at least 1; a new topic gets this count
+         * @param maximum {@link Integer#MAX_VALUE} for no limit
          * @return this builder
          */
         public Builder partitionsBetween(int minimum, int maximum) {
@@ -208,11 +210,11 @@ public final class TopicPolicy {
         }
 
         /**
-         * Sets how many replicas each partition has. If not set, any number will do, and one is chosen for a new topic.
+         * Sets the replication factor. By default any is accepted, and Quorate chooses one for a new topic.
          *
          * @param replicas at least 1
          * @return this builder
-         * @throws IllegalArgumentException if it is not
+         * @throws IllegalArgumentException if it is less than 1
          */
         public Builder replicationFactor(int replicas) {
             if (replicas < 1) {
@@ -260,7 +262,7 @@ public final class TopicPolicy {
         /**
          * Sets {@code retention.ms}. If not set, it is not checked.
          *
-         * @param time how long records are kept
+         * @param time how long records are retained
          * @return this builder
          */
         public Builder retention(Duration time) {
@@ -279,7 +281,7 @@ public final class TopicPolicy {
         /**
          * Sets {@code retention.bytes} of each partition. If not set, it is not checked.
          *
-         * @param bytes how much is kept
+         * @param bytes the limit in bytes
          * @return this builder
          */
         public Builder retentionBytes(long bytes) {
@@ -287,9 +289,9 @@ public final class TopicPolicy {
         }
 
         /**
-         * Sets {@code cleanup.policy}. If not set, it is not checked.
+         * Sets {@code cleanup.policy} by name. Prefer {@link #compacted()} or {@link #cleanupPolicy(CleanupPolicy)}.
          *
-         * @param policies {@code delete}, {@code compact} or both; their order does not matter
+         * @param policies {@code delete}, {@code compact} or both, in any order
          * @return this builder
          */
         public Builder cleanupPolicy(String... policies) {
@@ -297,7 +299,36 @@ public final class TopicPolicy {
         }
 
         /**
+         * Sets {@code cleanup.policy}. If not set, it is not checked.
+         *
+         * @param policy the cleanup policy
+         * @return this builder
+         */
+        public Builder cleanupPolicy(CleanupPolicy policy) {
+            return cleanupPolicy(policy.value());
+        }
+
+        /**
+         * Sets {@code cleanup.policy} to {@code compact}.
+         *
+         * @return this builder
+         */
+        public Builder compacted() {
+            return cleanupPolicy(CleanupPolicy.COMPACT);
+        }
+
+        /**
          * Sets {@code compression.type}. If not set, it is not checked.
+         *
+         * @param codec the codec that brokers store batches with
+         * @return this builder
+         */
+        public Builder compression(Compression codec) {
+            return compression(codec.name().toLowerCase(Locale.ROOT));
+        }
+
+        /**
+         * Sets {@code compression.type} by name. Prefer {@link #compression(Compression)}.
          *
          * @param codec for example {@code producer}, {@code lz4} or {@code zstd}
          * @return this builder
@@ -307,28 +338,29 @@ public final class TopicPolicy {
         }
 
         /**
-         * Sets any config of topics. If not set, a config is not checked.
+         * Sets any topic config. Configs that are not declared are not checked.
          *
-         * @param key spelled as Kafka spells it
-         * @param value as Kafka reads it
+         * @param key Kafka's name of the config
+         * @param value in Kafka's format
          * @return this builder
-         * @throws IllegalArgumentException if the key has another value already, or Kafka cannot read the value
+         * @throws IllegalArgumentException if the key already has a different value, or the value has the wrong type
          */
         public Builder config(String key, String value) {
             Objects.requireNonNull(value, key);
             ConfigType.problem(key, value).ifPresent(problem -> {
-                throw new IllegalArgumentException("Did not declare topic " + names + ": " + problem + ".");
+                throw new IllegalArgumentException("Invalid policy for topic " + names + ": " + problem + ".");
             });
             String before = configs.putIfAbsent(key, value);
             if (before != null && !ConfigType.same(key, before, value)) {
-                throw new IllegalArgumentException("Did not declare topic " + names + ": " + key
+                throw new IllegalArgumentException("Invalid policy for topic " + names + ": " + key
                         + " is declared twice, as " + before + " and as " + value + ". Keep one.");
             }
             return this;
         }
 
         /**
-         * Says that records have keys whose order matters. If not set, they have if the topic is compacted.
+         * Declares that the order of records with the same key matters, so adding partitions is {@link Risk#DATA_LOSS}.
+         * Compacted topics always count as keyed.
          *
          * @return this builder
          */
@@ -338,7 +370,8 @@ public final class TopicPolicy {
         }
 
         /**
-         * Makes every config that is set on the topic and not declared a drift. If not set, it is only a remark.
+         * Makes undeclared config overrides violations instead of remarks, and makes every violation fail a start-up
+         * check.
          *
          * @return this builder
          */
@@ -348,8 +381,8 @@ public final class TopicPolicy {
         }
 
         /**
-         * Wants declared values to be set on the topic itself. If not set, a default of the brokers that is the same will
-         * do, which changes when somebody changes the brokers.
+         * Requires declared values to be set on the topic itself. By default an equal broker default is accepted,
+         * although it can change later.
          *
          * @return this builder
          */
@@ -359,7 +392,7 @@ public final class TopicPolicy {
         }
 
         /**
-         * Sets the id that the topic must have. If not set, a topic that was deleted and created again is not noticed.
+         * Sets the required topic id, which detects a topic that was deleted and recreated.
          *
          * @param topicId the id
          * @return this builder
@@ -370,7 +403,7 @@ public final class TopicPolicy {
         }
 
         /**
-         * Sets a note who is to be asked about the topic. If not set, there is none.
+         * Sets the contact for the topic.
          *
          * @param note shown in reports
          * @return this builder
@@ -381,11 +414,11 @@ public final class TopicPolicy {
         }
 
         /**
-         * Returns the policy.
+         * Builds the policy.
          *
          * @return an immutable policy
-         * @throws IllegalArgumentException if what is declared cannot be, or would stop writes when one broker is lost; the
-         *     message lists every reason
+         * @throws IllegalArgumentException if the settings contradict each other, or the loss of one broker would stop
+         *     writes; the message lists every reason
          */
         public TopicPolicy build() {
             TopicPolicy policy = new TopicPolicy(this);

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.topic;
 
+import io.quorate.internal.DriftText;
+import io.quorate.internal.Text;
 import io.quorate.cluster.ClusterState;
 import java.util.List;
 import java.util.Map;
@@ -18,38 +20,30 @@ import java.util.stream.Collectors;
  * report.throwIfViolated();
  * }</pre>
  *
- * @param state what was seen; a change is made only as long as it still holds
- * @param drifts every drift and remark
- * @param comparedTopics how many topics were looked at
+ * @param state the observed state; a planned change is applied only while it still holds
+ * @param drifts all violations and remarks
+ * @param comparedTopics the number of topics compared
  */
 public record TopicReport(ClusterState state, List<TopicDrift> drifts, int comparedTopics) {
     /**
      * Copies the drifts.
      *
-     * @param state what was seen
+     * @param state the observed state
      * @param drifts every drift and remark
-     * @param comparedTopics how many topics were looked at
+     * @param comparedTopics the number of topics compared
      */
     public TopicReport {
         drifts = List.copyOf(drifts);
     }
 
-    /**
-     * Returns what somebody has to do something about.
-     *
-     * @return the drifts without the remarks
-     */
+    /** {@return the drifts that require action, without the remarks} */
     public List<TopicDrift> violations() {
         return drifts.stream()
                 .filter(drift -> drift.severity() == TopicDrift.Severity.VIOLATION)
                 .toList();
     }
 
-    /**
-     * Tells whether every topic is as declared.
-     *
-     * @return {@code true} if there is no violation
-     */
+    /** {@return whether there is no violation} */
     public boolean isAsDeclared() {
         return violations().isEmpty();
     }
@@ -65,10 +59,10 @@ public record TopicReport(ClusterState state, List<TopicDrift> drifts, int compa
     }
 
     /**
-     * Returns the topics whose replication factor is to be changed. {@link Mode#REASSIGN} does it; with this you can do it
-     * yourself with the {@code reassignment} module.
+     * Returns the topics whose replication factor differs. {@link Mode#REASSIGN} fixes them; use this to plan the
+     * reassignment yourself.
      *
-     * @return by declared replication factor, the names of topics
+     * @return topic names by declared replication factor
      */
     public Map<Integer, Set<String>> replicationChanges() {
         return drifts.stream()
@@ -81,10 +75,10 @@ public record TopicReport(ClusterState state, List<TopicDrift> drifts, int compa
     }
 
     /**
-     * Says what to do where a topic is to have more replicas than there are brokers.
+     * Checks whether a drift requires more replicas than there are online brokers.
      *
      * @param drift one of {@link #drifts()}
-     * @return what stands in the way and what to do; empty if nothing does
+     * @return the problem and its remedy; empty if there are enough brokers
      */
     public Optional<String> tooFewBrokers(TopicDrift drift) {
         int declared = 0;
@@ -95,28 +89,27 @@ public record TopicReport(ClusterState state, List<TopicDrift> drifts, int compa
         }
         int online = state.onlineBrokers().size();
         return declared > online
-                ? Optional.of(declared + " replicas need " + declared + " brokers, and " + online
-                        + " are online: start more, or declare replication factor " + Math.max(1, online))
+                ? Optional.of("replication factor " + declared + " requires " + Text.count(declared, "broker") + ", found " + online + " online; start more brokers, or declare replication factor " + Math.max(1, online))
                 : Optional.empty();
     }
 
     /**
-     * Says why Apache Kafka would reject a step, as far as that can be told without asking brokers.
+     * Checks a step against Apache Kafka's limits, without calling the brokers.
      *
-     * @param step one that was planned from this report
-     * @return the reasons; empty if none is known
+     * @param step a step planned from this report
+     * @return why Kafka would reject it; empty if no reason is known
      */
     public Optional<String> rejection(TopicStep step) {
         return new KafkaLimits(state).rejection(step);
     }
 
     /**
-     * Plans the changes that bring the topics nearer to what is declared. Nothing is changed by it, and nothing is ever
-     * planned to be deleted or created again. {@code TopicReconciler.plan} also leaves out what brokers would reject.
+     * Plans the changes that the mode and the consents allow. Changes nothing, and never plans to delete or recreate a
+     * topic. {@code TopicReconciler.plan} also omits steps that brokers would reject.
      *
-     * @param mode how much may be changed
-     * @param consents the risks that somebody takes, each for one topic; they count from mode {@link Mode#RECONCILE} on
-     * @return the steps, and what is left out and why
+     * @param mode the allowed changes
+     * @param consents the accepted risks, by topic; they apply from mode {@link Mode#RECONCILE} up
+     * @return the steps, and the drifts that remain with the reasons
      */
     public TopicChanges plan(Mode mode, Set<TopicConsent> consents) {
         return ChangePlanning.plan(this, mode, consents);
@@ -134,9 +127,8 @@ public record TopicReport(ClusterState state, List<TopicDrift> drifts, int compa
     }
 
     /**
-     * Returns the report for people.
-     *
-     * @return a line for each topic that has something to say, and under it a line for each drift and its remedy
+     * {@return a human-readable report: a summary, then each topic with its drifts, the risk of each fix, and the
+     * remedies}
      */
     public String describe() {
         return describeDrifts()
@@ -148,25 +140,18 @@ public record TopicReport(ClusterState state, List<TopicDrift> drifts, int compa
 
     private String describeDrifts() {
         if (drifts.isEmpty()) {
-            return "All of " + comparedTopics + " topics of cluster " + state.clusterId() + " are as declared.";
+            return "No differences in " + Text.count(comparedTopics, "topic") + " of cluster " + state.clusterId() + ".";
         }
         Map<String, List<TopicDrift>> byTopic =
                 drifts.stream().collect(Collectors.groupingBy(TopicDrift::topic, TreeMap::new, Collectors.toList()));
-        StringBuilder text = new StringBuilder(violations().size() + " violations and "
-                + (drifts.size() - violations().size()) + " remarks about topics of cluster " + state.clusterId() + " ("
-                + comparedTopics + " looked at)");
+        int violations = violations().size();
+StringBuilder text = new StringBuilder(DriftText.counts(violations, drifts.size() - violations) + " in " + Text.count(byTopic.size(), "topic") + " of cluster " + state.clusterId() + (comparedTopics == 0 ? "" : " (" + comparedTopics + " compared)"));
         DriftRisks risks = new DriftRisks(state, drifts);
         byTopic.forEach((topic, ofTopic) -> {
             text.append("\n").append(topic);
-            ofTopic.forEach(drift -> text.append("\n  ")
-                    .append(
-                            drift.severity() == TopicDrift.Severity.REMARK
-                                    ? "remark"
-                                    : risks.of(drift).get(0))
-                    .append(": ")
-                    .append(risks.describe(drift))
-                    .append("\n    -> ")
-                    .append(drift.remedy()));
+            for (TopicDrift drift : ofTopic) {
+text.append(drift.severity() == TopicDrift.Severity.REMARK ? DriftText.remark(risks.describe(drift), drift.remedy()) : DriftText.violation(drift.describe() + risks.detail(drift), risks.of(drift), drift.remedy()));
+}
         });
         return text.toString();
     }

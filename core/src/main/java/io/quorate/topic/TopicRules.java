@@ -203,10 +203,7 @@ public final class TopicRules {
         public TopicRules build() {
             if (minReplicationFactor > 0 && minInSyncReplicas >= minReplicationFactor) {
                 throw new IllegalArgumentException(
-                        "Did not make rules for topics: minInSyncReplicas " + minInSyncReplicas
-                                + " is not below minReplicationFactor " + minReplicationFactor
-                                + ", so a topic with the fewest replicas could not keep both. Set it to "
-                                + (minReplicationFactor - 1) + " or less.");
+                        "Invalid topic rules: minInSyncReplicas " + minInSyncReplicas + " must be less than minReplicationFactor " + minReplicationFactor + ". Set it to " + (minReplicationFactor - 1) + " or less.");
             }
             return new TopicRules(this);
         }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.topic;
 
+import io.quorate.internal.Text;
 import io.quorate.internal.InheritedConfigs;
 import java.util.Collections;
 import java.util.Map;
@@ -60,7 +61,7 @@ public sealed interface TopicStep {
                         case CLUSTER_DEFAULT -> "the cluster's default replication factor";
                         default -> "replication factor " + replicationFactor;
                     };
-            return "create topic " + topic + " with " + partitions + " partitions, " + factor
+            return "create topic " + topic + " with " + Text.count(partitions, "partition") + ", " + factor
                     + (configs.isEmpty() ? "" : ", " + new TreeMap<>(configs));
         }
     }
@@ -76,7 +77,7 @@ public sealed interface TopicStep {
     record GrowPartitions(String topic, Uuid id, int from, int to) implements TopicStep {
         @Override
         public String describe() {
-            return "grow topic " + topic + " from " + from + " to " + to + " partitions";
+            return "increase topic " + topic + " from " + from + " to " + to + " partitions";
         }
     }
 
@@ -138,7 +139,7 @@ public sealed interface TopicStep {
 
         @Override
         public String describe() {
-            StringBuilder text = new StringBuilder("topic " + topic + ":");
+            StringBuilder text = new StringBuilder("alter topic " + topic + ":");
             new TreeMap<>(set).forEach((key, value) -> text.append(" set ")
                     .append(key)
                     .append(' ')

@@ -51,7 +51,7 @@ final class TopicValidation {
     TopicReport report() {
         policies.clusterId().filter(id -> !id.equals(state.clusterId())).ifPresent(id -> {
             throw new IllegalArgumentException("Did not validate topics: the policies are for cluster " + id
-                    + ", and this is cluster " + state.clusterId() + ". Check bootstrap.servers.");
+                    + ", but this is cluster " + state.clusterId() + ". Check bootstrap.servers.");
         });
         if (state.topics().value().isEmpty()) {
             drifts.add(new TopicDrift.NotReadable(
@@ -216,9 +216,9 @@ final class TopicValidation {
                     new Gap(
                             keySubject(key, topic.name()),
                             Gap.Kind.UNSUPPORTED,
-                            "the brokers know no such config"
+                            "the brokers do not recognize this config"
                                     + TopicKeys.nearest(key)
-                                            .map(near -> "; is it " + near + "?")
+                                            .map(near -> "; did you mean " + near + "?")
                                             .orElse(""))));
             return;
         }

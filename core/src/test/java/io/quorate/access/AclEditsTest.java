@@ -50,7 +50,7 @@ class AclEditsTest {
         AccessState open = Seen.state(List.of(), List.of(), AccessState.WithoutAcls.PERHAPS_ALLOWED);
 
         assertThat(plan(open, List.of(READS), List.of()).describe())
-                .contains("first ACL", "no consent to AVAILABILITY");
+                .contains("first ACL", "consent to AVAILABILITY is required");
     }
 
     @Test
@@ -124,7 +124,7 @@ class AclEditsTest {
         AccessChanges partly = plan(state, List.of(), List.of(READS, allow("User:shop", ALTER, "shop.*")), consent);
 
         assertThat(misspelt.steps()).hasSize(1);
-        assertThat(misspelt.describe()).contains("there is no ACL", "odrers");
+        assertThat(misspelt.describe()).contains("no such ACL", "odrers");
         assertThat(partly.leftOut()).isEmpty();
     }
 

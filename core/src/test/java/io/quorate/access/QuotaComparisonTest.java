@@ -25,7 +25,7 @@ class QuotaComparisonTest {
     void aFirstQuotaNeedsConsent() {
         AccessReport report = compare(quota("user=<default>", BYTES, 1000));
 
-        assertThat(report.describe()).contains("AVAILABILITY", "clients without a limit would get 1000.0");
+        assertThat(report.describe()).contains("AVAILABILITY", "clients without a quota would get 1000.0");
         assertThat(report.plan(Mode.RECONCILE, Set.of(), Caller.unknown()).steps())
                 .isEmpty();
     }
@@ -56,10 +56,10 @@ class QuotaComparisonTest {
         AccessConsent availability = new AccessConsent("quota of user shop", Risk.AVAILABILITY);
 
         assertThat(report.plan(Mode.RECONCILE, Set.of(owner), Caller.unknown()).describe())
-                .contains("no consent to AVAILABILITY for");
+                .contains("consent to AVAILABILITY is required for");
         assertThat(report.plan(Mode.RECONCILE, Set.of(availability), Caller.unknown())
                         .describe())
-                .contains("no consent to UNKNOWN_OWNER for");
+                .contains("consent to UNKNOWN_OWNER is required for");
         assertThat(report.plan(Mode.RECONCILE, Set.of(owner, availability), Caller.unknown())
                         .steps())
                 .hasSize(1);

@@ -163,7 +163,7 @@ class ClusterBackupTest {
 
         assertThatExceptionOfType(BackupException.class)
                 .isThrownBy(() -> backup.writeTo(occupied))
-                .withMessageStartingWith("Did not write the backup " + occupied)
+                .withMessageStartingWith("Cannot write the backup " + occupied)
                 .satisfies(e -> assertThat(e.file()).isEqualTo(occupied));
         assertThatExceptionOfType(BackupException.class)
                 .isThrownBy(() -> backup.writeTo(directory.resolve("no/such/backup.json")));
@@ -178,12 +178,12 @@ class ClusterBackupTest {
             delimiter = '|',
             quoteCharacter = '`',
             value = {
-                "\"schemaVersion\" : 2  | \"schemaVersion\" : 3    | schemaVersion is 3, and this Quorate knows 2 only",
+                "\"schemaVersion\" : 2  | \"schemaVersion\" : 3    | unsupported schemaVersion 3; this version of Quorate reads only 2",
                 "\"clusterId\" : \"cluster\" | \"clusterId\" : 7  | clusterId is not a text but 7",
                 "2026-11-20T12:00:00Z   | yesterday                | observedAt is not a time but yesterday",
                 "\"kraft.version\" : 1  | \"kraft.version\" : 4294967296 | features.content.kraft.version is not a"
                         + " whole",
-                "\"status\" : \"PARTIAL\" | \"status\" : \"OK\"    | topicConfigs says OK and has 1 gaps",
+                "\"status\" : \"PARTIAL\" | \"status\" : \"OK\"    | topicConfigs has status OK but 1 gap",
                 "\"status\" : \"PARTIAL\" | \"status\" : \"FINE\"  | topicConfigs.status is not OK, PARTIAL,",
                 "\"status\" : \"PARTIAL\" | \"status\" : \"DENIED\" | topicConfigs says DENIED and has content",
                 "\"status\" : \"NOT_AVAILABLE\" | \"status\" : \"OK\" | acls says OK and has no content",
@@ -194,7 +194,7 @@ class ClusterBackupTest {
                 "\"offset\" : 7         | \"offset\" : \"7\"       | offsets.content.[0].offset is not a whole number",
                 "\"partition\" : 0,     | \"topic\" : \"again\",   | the field topic is there twice",
                 "\"partition\" : 1,     | \"partition\" : 0,       | is about orders-0, which was there before",
-                "\"kind\" : \"UNREACHABLE\" | \"kind\" : \"LOST\"  | topicConfigs.gaps.[0].kind is not a kind of gap",
+                "\"kind\" : \"UNREACHABLE\" | \"kind\" : \"LOST\"  | topicConfigs.gaps.[0].kind is not a gap kind",
                 "\"rack\" : \"a\"       | \"rack\" : true         | brokers.content.1.rack is not a text but true",
                 "\"2\" : { }            | \"two\" : { }            | brokers.content.two is not a node id",
                 "\"user\" : null        | \"user\" : 7             | entity.user is not a text but 7",
@@ -210,7 +210,7 @@ class ClusterBackupTest {
 
         assertThatExceptionOfType(BackupException.class)
                 .isThrownBy(() -> ClusterBackup.readFrom(file))
-                .withMessageStartingWith("Did not read the backup " + file)
+                .withMessageStartingWith("Cannot read the backup " + file)
                 .withMessageContaining(where);
     }
 

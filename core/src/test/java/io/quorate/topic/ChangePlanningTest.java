@@ -49,7 +49,7 @@ class ChangePlanningTest {
         assertThat(changes.steps()).isEmpty();
         assertThat(changes.leftOut()).hasSameSizeAs(everything.violations());
         assertThat(changes.describe())
-                .contains("will not touch new: the topic does not exist (mode create-missing would");
+                .contains("will not change new: the topic does not exist (mode create-missing would");
     }
 
     @Test
@@ -87,7 +87,7 @@ class ChangePlanningTest {
 
         assertThat(none.steps())
                 .isEqualTo(everything.plan(Mode.RECONCILE_SAFE, Set.of()).steps());
-        assertThat(none.describe()).contains("there is no consent to DATA_LOSS for this topic");
+        assertThat(none.describe()).contains("consent to DATA_LOSS is required for this topic");
         assertThat(all.steps())
                 .contains(new TopicStep.GrowPartitions("orders", Uuid.ZERO_UUID, 2, 3))
                 .anySatisfy(step -> {
@@ -100,7 +100,7 @@ class ChangePlanningTest {
         assertThat(all.leftOut())
                 .extracting(left -> left.drift().getClass().getSimpleName())
                 .containsExactly("ReplicationFactor");
-        assertThat(all.describe()).contains("will grow topic orders from 2 to 3 partitions");
+        assertThat(all.describe()).contains("will increase topic orders from 2 to 3 partitions");
     }
 
     @Test
@@ -132,7 +132,7 @@ class ChangePlanningTest {
     @Test
     void aTopicWithoutConfigsIsCreatedInFewWords() {
         assertThat(new TopicStep.Create("a", 1, 1, Map.of()).describe())
-                .isEqualTo("create topic a with 1 partitions, replication factor 1");
+                .isEqualTo("create topic a with 1 partition, replication factor 1");
     }
 
     @Test
@@ -149,7 +149,7 @@ class ChangePlanningTest {
                         new TopicStep.ChangeReplicationFactor("a", Uuid.ZERO_UUID, new TreeMap<>(Map.of(1, 1)), 3));
         assertThat(changes.describe())
                 .contains("will change the replication factor of topic a from 1 to 3")
-                .contains("once the replicas are copied");
+                .contains("it is safe only with the new replicas; apply again after the reassignment");
         assertThat(report.plan(Mode.RECONCILE, Set.of(consent)).steps())
                 .hasOnlyElementsOfType(TopicStep.AlterConfigs.class);
     }
@@ -168,7 +168,7 @@ class ChangePlanningTest {
                 TopicPolicy.named("a").replicationFactor(2));
 
         assertThat(safe.plan(Mode.REASSIGN, consent).steps()).hasSize(1);
-        assertThat(safe.plan(Mode.REASSIGN, Set.of()).describe()).contains("there is no consent to DURABILITY");
+        assertThat(safe.plan(Mode.REASSIGN, Set.of()).describe()).contains("consent to DURABILITY is required");
         assertThat(safe.plan(Mode.RECONCILE, consent).steps()).isEmpty();
         assertThat(tight.plan(Mode.REASSIGN, consent).describe())
                 .contains("min.insync.replicas is 2: set it to 1 first");

@@ -106,7 +106,7 @@ class ExistingTopicsTest {
         assertThat(existing.leftOut())
                 .hasSize(3)
                 .anyMatch(text -> text.contains("topic hidden"))
-                .anyMatch(text -> text.contains("different numbers of replicas"))
+                .anyMatch(text -> text.contains("replication factor skipped, because it differs between partitions"))
                 .anyMatch(text -> text.contains("min.insync.replicas=2 with 2 replicas"));
         assertThat(existing.policies().policies())
                 .singleElement()

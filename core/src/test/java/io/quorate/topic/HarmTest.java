@@ -128,7 +128,7 @@ class HarmTest {
 
         assertHarm("replicationFactor: 2", denied, false);
         assertThat(declare("replicationFactor: 2").validate(denied).describe())
-                .contains("not verified", "Describe on the cluster");
+                .contains("not verified", "grant this principal DESCRIBE on the cluster (ACL), or check again when all replicas are in sync");
         assertHarm("replicationFactor: 4", denied, true);
     }
 

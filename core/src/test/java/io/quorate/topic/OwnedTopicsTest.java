@@ -62,7 +62,7 @@ class OwnedTopicsTest {
                         "bank.new RuleBroken",
                         "free TooFewPartitions");
         assertThat(all.concerns("bank.new")).isTrue();
-        assertThatThrownBy(() -> TopicPolicyFile.format(all)).hasMessageContaining("Write each of them by itself");
+        assertThatThrownBy(() -> TopicPolicyFile.format(all)).hasMessageContaining("Cannot write one policy file: the policies were merged from several files whose patterns and rules apply to different names. Write each file separately");
     }
 
     @Test
@@ -115,7 +115,7 @@ class OwnedTopicsTest {
                 .clusterId("y")
                 .build();
 
-        assertThatThrownBy(() -> TopicPolicies.together(List.of(one, other)))
+        assertThatThrownBy(() -> TopicPolicies.merge(List.of(one, other)))
                 .hasMessageContaining("different clusters, [x, y]")
                 .hasMessageContaining("one owns [a.*], and another a.b");
     }

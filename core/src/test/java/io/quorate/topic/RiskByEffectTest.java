@@ -25,7 +25,7 @@ class RiskByEffectTest {
         TopicChanges changes = plan(report, Risk.UNKNOWN_OWNER);
 
         assertThat(changes.steps()).isEmpty();
-        assertThat(changes.describe()).contains("no consent to DATA_LOSS for", "default 604800000 applies");
+        assertThat(changes.describe()).contains("consent to DATA_LOSS is required for", "default 604800000 applies");
         assertThat(changes.explain(report).describe())
                 .contains("default 604800000 applies; the risks are DATA_LOSS and UNKNOWN_OWNER [DATA_LOSS]");
         assertThat(plan(report, Risk.DATA_LOSS).steps()).isEmpty();
@@ -40,7 +40,7 @@ class RiskByEffectTest {
                 .hasSize(1);
         for (Seen seen : List.of(retaining(1000), retaining(1000).brokerConfigs(WEEK, List.of(1, 2)))) {
             assertThat(plan(exact(seen), Risk.UNKNOWN_OWNER).describe())
-                    .contains("no consent to DATA_LOSS", "is unknown", "DESCRIBE_CONFIGS on the cluster");
+                    .contains("consent to DATA_LOSS is required", "is unknown", "DESCRIBE_CONFIGS on the cluster");
         }
     }
 
@@ -171,7 +171,7 @@ class RiskByEffectTest {
         TopicReport alone = tenDays(new Seen().topic(single, inheritsWeek()).brokerConfigs(WEEK, List.of(1, 2)));
 
         assertThat(plan(shared).explain(shared).describe()).contains("[SAFE]", "brokers [3] could not be read");
-        assertThat(plan(alone).describe()).contains("no consent to DATA_LOSS", "count as the worst");
+        assertThat(plan(alone).describe()).contains("consent to DATA_LOSS is required", "could not be read, so the worst case is assumed");
     }
 
     @Test

@@ -4,6 +4,11 @@ package io.quorate.topic;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.Arrays;
+import org.apache.kafka.server.record.BrokerCompressionType;
+import java.lang.reflect.Modifier;
+import java.lang.reflect.Field;
+import java.util.List;
 import java.time.Duration;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Test;
@@ -12,6 +17,34 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class TopicPolicyTest {
+    @Test
+    void toBuilderKeepsEverySetting() throws IllegalAccessException {
+        TopicPolicy full = TopicPolicy.named("orders").partitionsBetween(3, 6).replicationFactor(3).minInSyncReplicas(2)
+                .retention(Duration.ofDays(1)).retentionBytes(1024).cleanupPolicy(CleanupPolicy.DELETE).compression(Compression.ZSTD)
+                .config("segment.ms", "1000").coPartitionedWith("payments").keyed().exact().pinDefaults().id(new Uuid(1, 2)).owner("shop").build();
+        TopicPolicy pattern = TopicPolicy.matching("shop.*").defaultReplicationFactor().retainForever().compacted().build();
+        TopicPolicy empty = TopicPolicy.named("empty").build();
+
+        for (TopicPolicy policy : List.of(full, pattern, empty)) {
+            assertThat(policy.toBuilder().build()).usingRecursiveComparison().isEqualTo(policy);
+        }
+        for (Field field : TopicPolicy.class.getDeclaredFields()) {
+            if (!Modifier.isStatic(field.getModifiers())) {
+                field.setAccessible(true);
+                assertThat(field.get(full)).as("the sample must set %s", field.getName()).isNotEqualTo(field.get(empty));
+            }
+        }
+    }
+
+    @Test
+    void typedSettingsHaveKafkasValues() {
+        assertThat(Arrays.stream(Compression.values()).map(codec -> TopicPolicy.named("a").compression(codec).build().configs().get("compression.type")))
+                .containsExactlyInAnyOrderElementsOf(BrokerCompressionType.names());
+        assertThat(Arrays.stream(CleanupPolicy.values()).map(policy -> TopicPolicy.named("a").cleanupPolicy(policy).build().configs().get("cleanup.policy")))
+                .containsExactly("delete", "compact", "compact,delete");
+        assertThat(TopicPolicy.named("a").compacted().build().configs()).containsEntry("cleanup.policy", "compact");
+    }
+
     @Test
     void everythingThatIsDeclaredIsKept() {
         Uuid id = Uuid.randomUuid();
@@ -101,7 +134,7 @@ class TopicPolicyTest {
 
     @Test
     void whatIsNoRegularExpressionIsRefused() {
-        assertThatThrownBy(() -> TopicPolicy.matching("[a")).hasMessageContaining("no regular expression");
+        assertThatThrownBy(() -> TopicPolicy.matching("[a")).hasMessageContaining("not a regular expression");
     }
 
     @ParameterizedTest
@@ -132,7 +165,7 @@ class TopicPolicyTest {
                         .id(Uuid.randomUuid())
                         .build())
                 .hasMessageContaining("at least 1")
-                .hasMessageContaining("an id belongs to one topic");
+                .hasMessageContaining("a topic id cannot be declared for the pattern");
     }
 
     @Test
@@ -145,7 +178,7 @@ class TopicPolicyTest {
 
     @ParameterizedTest
     @CsvSource({
-        "retention.ms,a week,a whole number",
+        "retention.ms,a week,an integer",
         "min.cleanable.dirty.ratio,half,a number",
         "preallocate,yes,true or false"
     })

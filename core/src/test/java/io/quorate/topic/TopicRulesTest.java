@@ -61,7 +61,7 @@ class TopicRulesTest {
                 .hasSize(1);
         assertThat(check(rules, new Seen().topic("a", 1, Map.of("min.insync.replicas", Seen.set(1))))
                         .describe())
-                .contains("set it to 2 when every ISR is full");
+                .contains("set it to 2 once all replicas are in sync");
     }
 
     @Test
@@ -70,7 +70,7 @@ class TopicRulesTest {
                 TopicRules.builder().noUncleanLeaderElection().build(),
                 new Seen().topic("a", 1, Map.of("unclean.leader.election.enable", Seen.inherited("true"))));
 
-        assertThat(report.describe()).contains("and it is true");
+        assertThat(report.describe()).contains("unclean.leader.election.enable=false, found true");
     }
 
     @Test

@@ -38,7 +38,7 @@ class TopicValidationTest {
 
         assertThat(report.drifts()).isEmpty();
         assertThat(report.isAsDeclared()).isTrue();
-        assertThat(report.describe()).isEqualTo("All of 1 topics of cluster here are as declared.");
+        assertThat(report.describe()).isEqualTo("No differences in 1 topic of cluster here.");
         report.throwIfViolated();
     }
 
@@ -56,7 +56,7 @@ class TopicValidationTest {
         assertThat(only(report, "secret").describe()).contains("DENIED");
         assertThat(only(report, "secret").remedy()).contains("ACL");
         assertThat(only(report, "slow").describe()).contains("UNREACHABLE");
-        assertThat(only(report, "slow").remedy()).contains("can be reached");
+        assertThat(only(report, "slow").remedy()).contains("check that the brokers are running and reachable, then retry");
     }
 
     @ParameterizedTest
@@ -93,7 +93,7 @@ class TopicValidationTest {
         assertThat(sized.isFixableOnline()).isTrue();
         assertThat(sized.remedy()).contains("create it");
         assertThat(unsized.isFixableOnline()).isFalse();
-        assertThat(unsized.remedy()).contains("declare its partitions");
+        assertThat(unsized.remedy()).contains("declare its partition count so that it can be created, or create it manually");
         assertThat(unsized.describe()).contains("its owner is us");
     }
 
@@ -154,7 +154,7 @@ class TopicValidationTest {
                 policy);
 
         assertThat(only(report, name).risk()).isEqualTo(risk);
-        assertThat(only(report, name).describe()).isEqualTo("it has 3 partitions, declared are 4 to 6");
+        assertThat(only(report, name).describe()).isEqualTo("expected 4 to 6 partitions, found 3");
         assertThat(only(report, name).remedy()).isNotBlank();
     }
 
@@ -209,7 +209,7 @@ class TopicValidationTest {
                 "a");
 
         assertThat(drift.risk()).isEqualTo(Risk.DATA_LOSS);
-        assertThat(drift.describe()).isEqualTo("retention.ms is 1000 (DEFAULT), declared is 500");
+        assertThat(drift.describe()).isEqualTo("expected retention.ms=500, found 1000 (DEFAULT)");
         assertThat(drift.remedy()).contains("consent to DATA_LOSS").contains("are deleted");
     }
 
@@ -221,7 +221,7 @@ class TopicValidationTest {
                         TopicPolicy.named("a").config("compression.zstd.level", "3")),
                 "a");
 
-        assertThat(drift.describe()).contains("the brokers know no such config");
+        assertThat(drift.describe()).contains("the brokers do not recognize this config");
         assertThat(only(
                                 report(
                                         new Seen().topic("a", 1, Map.of()).state(),
@@ -258,7 +258,7 @@ class TopicValidationTest {
 
         assertThat(only(report(unasked, TopicPolicy.named("a").config("segment.ms", "1")), "a")
                         .remedy())
-                .contains("read topics");
+                .contains("observe topics, topic configs and brokers before validating");
         assertThat(only(report(partly, TopicPolicy.named("a").config("segment.ms", "1")), "a")
                         .describe())
                 .contains("being created or deleted");
@@ -279,7 +279,7 @@ class TopicValidationTest {
         TopicReport tolerant = report(state, TopicPolicy.named("a"));
         TopicReport exact = report(state, TopicPolicy.named("a").exact());
 
-        assertThat(only(tolerant, "a").describe()).isEqualTo("segment.ms=5 is set on the topic and not declared");
+        assertThat(only(tolerant, "a").describe()).isEqualTo("segment.ms=5 is set on the topic but not declared");
         assertThat(only(tolerant, "a").risk()).isEqualTo(Risk.UNKNOWN_OWNER);
         assertThat(tolerant.isAsDeclared()).isTrue();
         assertThat(tolerant.describe()).contains("remark").contains("0 violations and 1 remarks");
@@ -361,10 +361,10 @@ class TopicValidationTest {
                 .isInstanceOfSatisfying(TopicsViolatedException.class, e -> assertThat(e.report())
                         .isSameAs(report))
                 .hasMessageContaining("3 violations")
-                .hasMessageContaining("IMPOSSIBLE: it has 3 partitions, declared are 2")
+                .hasMessageContaining("IMPOSSIBLE: expected 2 partitions, found 3")
                 .hasMessageContaining("SAFE: segment.ms is 9")
                 .hasMessageContaining("-> set it, for example with mode reconcile-safe")
-                .hasMessageContaining("\nb\n  SAFE: the topic does not exist");
+                .hasMessageContaining("\nb\n  topic does not exist (risk of the fix: SAFE)");
     }
 
     static TopicReport report(ClusterState state, TopicPolicy.Builder... policies) {

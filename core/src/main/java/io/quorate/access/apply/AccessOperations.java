@@ -45,10 +45,10 @@ import org.apache.kafka.common.acl.AclBindingFilter;
  * access.apply(plan).throwIfFailed();
  * }</pre>
  *
- * <p>Reading needs {@code DESCRIBE} on the cluster, changing {@code ALTER}. Without {@code DESCRIBE_CONFIGS} on the cluster, more changes
- * need consent. Passwords need Kafka 2.7, with KRaft 3.5. Every method that calls the cluster throws {@link
- * io.quorate.error.OperationInterruptedException} if the thread is interrupted, and those that plan or apply ACLs throw {@link
- * io.quorate.observe.ClusterObservationException} if no broker answers. Thread-safe.
+ * <p>Reading needs {@code DESCRIBE} on the cluster, changing {@code ALTER}. Without {@code DESCRIBE_CONFIGS} on the
+ * cluster, more changes need consent. Passwords need Kafka 2.7, with KRaft 3.5. Every method that calls the cluster
+ * throws {@link io.quorate.error.OperationInterruptedException} if the thread is interrupted, and those that plan or
+ * apply ACLs throw {@link io.quorate.observe.ClusterObservationException} if no broker responds. Thread-safe.
  */
 public final class AccessOperations {
     private final AdminCalls calls;
@@ -103,7 +103,8 @@ public final class AccessOperations {
     /**
      * Lists ACLs. Changes nothing.
      *
-     * @param filter which; with {@code PatternType.MATCH}, all that apply to a name, also by prefix or wildcard
+     * @param filter selects the ACLs; with {@code PatternType.MATCH}, all that apply to a name, also by prefix or
+     *     wildcard
      * @return the ACLs, sorted by their text
      * @throws KafkaOperationException if they could not be read, for example without an authorizer
      */
@@ -130,8 +131,9 @@ public final class AccessOperations {
     }
 
     /**
-     * Plans to remove exactly these ACLs. Changes nothing. Each needs consent to {@link Risk#UNKNOWN_OWNER} for its principal. If
-     * a principal has none of those that are named for a resource, the plan does not succeed: a name may be misspelt.
+     * Plans to remove exactly these ACLs. Changes nothing. Each needs consent to {@link Risk#UNKNOWN_OWNER} for its
+     * principal. If a principal has none of those that are named for a resource, the plan does not succeed: a name may
+     * be misspelled.
      *
      * @param acls the ACLs; none removes none
      * @param consents the risks that you accept
@@ -142,10 +144,11 @@ public final class AccessOperations {
     }
 
     /**
-     * Plans to remove the ACLs that match a filter now, with the consents of {@link #planRemove(Collection, AccessConsent...)}. Changes
-     * nothing. If none matches, the plan does not succeed: a misspelt filter must not look like a revoked right.
+     * Plans to remove the ACLs that match a filter now, with the consents of {@link #planRemove(Collection,
+     * AccessConsent...)}. Changes nothing. If none matches, the plan does not succeed: a misspelled filter must not
+     * look like revoked access.
      *
-     * @param filter which
+     * @param filter selects the ACLs
      * @param consents the risks that you accept
      * @return the steps, and what is left out and why
      */
@@ -157,7 +160,7 @@ public final class AccessOperations {
         if (matching.isEmpty() && state.access().acls().isComplete()) {
             String remedy = "check the filter";
             AccessDrift none = new AccessDrift(
-                    AccessDrift.Kind.UNDECLARED_RIGHT, "ACLs", "none matches " + filter, remedy, List.of());
+                    AccessDrift.Kind.UNDECLARED_RIGHT, "ACLs", "no ACL matches " + filter, remedy, List.of());
             return new AccessChanges(state.clusterId(), List.of(), List.of(new AccessChanges.LeftOut(none, remedy)));
         }
         return plan(state, List.of(), matching, consents);
@@ -204,15 +207,17 @@ public final class AccessOperations {
     }
 
     /**
-     * Creates or replaces a password. A new one gets 4,096 iterations, Kafka's default; a replaced one keeps its number. Replacing that
-     * of the named caller, or one that brokers {@linkplain #brokersLogInAs may log in with}, needs consent.
+     * Creates or replaces a password. A new one gets 4,096 iterations, Kafka's default; a replaced one keeps its
+     * number. Replacing that of the named caller, or one that brokers {@linkplain #brokersLogInAs may log in with},
+     * needs consent.
      *
      * @param user the name, without {@code User:}
      * @param mechanism the mechanism; each has its own password
      * @param password not empty
      * @param accepted {@link Risk#AVAILABILITY} to consent
-     * @return a success if the controller has stored it and a broker lists the credential; others learn of it a moment later
-     * @throws IllegalArgumentException if the name, the mechanism or the password cannot be right
+     * @return a success if the controller has stored it and a broker lists the credential; others learn of it a moment
+     *     later
+     * @throws IllegalArgumentException if the name, the mechanism or the password is invalid
      */
     public OperationResult setPassword(String user, ScramMechanism mechanism, String password, Risk... accepted) {
         return passwords().set(user, mechanism, Optional.empty(), password, consents(accepted));
@@ -226,7 +231,7 @@ public final class AccessOperations {
      * @param password not empty
      * @param accepted {@link Risk#AVAILABILITY} to consent
      * @return the result
-     * @throws IllegalArgumentException if the name, the credential or the password cannot be right
+     * @throws IllegalArgumentException if the name, the credential or the password is invalid
      */
     public OperationResult setPassword(String user, ScramCredentialInfo credential, String password, Risk... accepted) {
         return passwords()

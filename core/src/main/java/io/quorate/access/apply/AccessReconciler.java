@@ -224,7 +224,7 @@ public final class AccessReconciler {
     private static void requireCluster(AccessChanges changes, String clusterId) {
         if (!clusterId.equals(changes.clusterId())) {
             throw new IllegalArgumentException("Did not change access: the changes were planned for cluster "
-                    + changes.clusterId() + ", and this is cluster " + clusterId + ". Check bootstrap.servers.");
+                    + changes.clusterId() + ", but this is cluster " + clusterId + ". Check bootstrap.servers.");
         }
     }
 

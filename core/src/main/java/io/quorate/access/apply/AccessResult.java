@@ -71,7 +71,7 @@ public record AccessResult(
     @Override
     public String describe() {
         String done = results.isEmpty()
-                ? "No access was changed."
+                ? "No ACLs or quotas were changed."
                 : results.stream().map(AccessStepResult::describe).collect(Collectors.joining("\n"));
         // The report below has each remedy, and the caller knows the mode.
         String held = changes.leftOut().stream()

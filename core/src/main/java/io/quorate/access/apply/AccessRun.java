@@ -51,7 +51,7 @@ final class AccessRun {
         }
         open(step -> true)
                 .forEach(step ->
-                        end(stale(step, "not every right was given, so none was taken; see to that, and plan again")));
+                        end(stale(step, "no ACL was removed, because some could not be created; fix that, and plan again")));
         return changes.steps().stream().map(results::get).toList();
     }
 
@@ -60,7 +60,7 @@ final class AccessRun {
         Optional<Gap> unseen = states.gap(step);
         if (unseen.isPresent()) {
             return unseen.map(gap -> new AccessStepResult(
-                    step, AccessWrites.outcome(gap), "it is not known what is there now: " + gap.describe()));
+                    step, AccessWrites.outcome(gap), "its current state is unknown: " + gap.describe()));
         }
         if (lockOut.steps().contains(step)) {
             return Optional.of(stale(step, lockOut.reason()));
@@ -68,7 +68,7 @@ final class AccessRun {
         if (states.isApplied(step)) {
             return Optional.of(new AccessStepResult(step, Outcome.DONE_BY_ANOTHER, ""));
         }
-        return states.otherValue(step).map(value -> stale(step, "it is " + value + " now; plan again"));
+        return states.otherValue(step).map(value -> stale(step, "its value has changed to " + value + "; plan again"));
     }
 
     private void writeOrRefuse(Predicate<AccessStep> kind) {

@@ -71,11 +71,11 @@ final class Passwords {
         String subject = subject(user, mechanism);
         require(
                 !user.startsWith("User:") && user.equals(user.strip()),
-                "a user name without 'User:' and outer spaces, found '" + user + "'");
+                "a user name without 'User:' or surrounding spaces, found '" + user + "'");
         require(!password.isEmpty(), "a password, found an empty one");
         require(
                 !password.endsWith("\n") && !password.endsWith("\r"),
-                "a password without a line break at its end; strip it if it was read from a file");
+                "a password without a trailing line break; strip it if it was read from a file");
         wanted.ifPresent(number -> require(
                 number >= MIN_ITERATIONS && number <= MAX_ITERATIONS,
                 "from " + MIN_ITERATIONS + " to " + MAX_ITERATIONS + " iterations, found " + number));
@@ -122,7 +122,7 @@ final class Passwords {
         if (!holders.contains(user)) {
             return WriteOutcome.refused(
                     what,
-                    "there is none"
+                    "it does not exist"
                             + NearestName.of(user, holders)
                                     .map(meant -> "; did you mean " + meant + "?")
                                     .orElse(""));
@@ -153,7 +153,7 @@ final class Passwords {
                 return iterations.equals(
                                 Optional.ofNullable(holders(users(), mechanism).get(user)))
                         ? ""
-                        : "they list the earlier state";
+                        : "they still report the previous state";
             } catch (KafkaException e) {
                 return AdminErrors.reason(e);
             }

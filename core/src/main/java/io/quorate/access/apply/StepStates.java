@@ -51,7 +51,7 @@ final class StepStates {
     List<String> unseen(List<AccessStep> done) {
         return done.stream()
                 .filter(step -> gap(step).isPresent() || !isApplied(step))
-                .map(step -> "not seen yet: " + step.describe())
+                .map(step -> "not visible yet: " + step.describe())
                 .toList();
     }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.backup.cutover;
 
+import io.quorate.internal.Text;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
@@ -16,7 +17,7 @@ import org.apache.kafka.common.resource.ResourceType;
 /** Who may do what, and how much of it. What the cluster does not tell is not equal. */
 final class AccessRules {
     private static final String NO_AUTHORIZER =
-            "Ask with a principal that may DESCRIBE the cluster; where neither cluster has an authorizer, accept it with its reason";
+            "Use a principal with DESCRIBE on the cluster; if neither cluster has an authorizer, use acceptUnknown";
 
     private final Cutover cutover;
 
@@ -37,9 +38,9 @@ final class AccessRules {
                     .forEach(acl -> findings.wrong(acl, "only at the source", "Create it at the target"));
             missing(there, expected)
                     .forEach(acl -> findings.wrong(
-                            acl, "only at the target", "Delete it, or leave its principal out with principalsLeftOut"));
+                            acl, "only at the target", "Delete it, or exclude its principal with principalsLeftOut"));
         }
-        return findings.item(compared + " ACLs", cutover.settings().accepted());
+        return findings.item(Text.count(compared, "ACL"), cutover.settings().accepted());
     }
 
     private static Optional<Set<AclBinding>> acls(String side, SeenCluster cluster, Findings findings) {
@@ -107,7 +108,7 @@ final class AccessRules {
             }
         }
         return findings.item(
-                "quotas of " + compared + " entities", cutover.settings().accepted());
+                "quotas of " + Text.count(compared, "entity", "entities"), cutover.settings().accepted());
     }
 
     private static Map<String, String> texts(Map<ClientQuotaEntity, Map<String, Double>> quotas) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.backup.cutover;
 
+import io.quorate.internal.Text;
 import io.quorate.cluster.Observed;
 import java.time.Duration;
 import java.time.Instant;
@@ -40,7 +41,7 @@ final class CommitRule {
             }
         }
         return findings.item(
-                "none of " + compared + " commits is ahead; at most " + longest + " of records are read again",
+                Text.count(compared, "committed offset") + " compared, none is ahead; at most " + Text.duration(longest) + " of records will be reprocessed",
                 cutover.settings().accepted());
     }
 
@@ -57,7 +58,7 @@ final class CommitRule {
             Optional<SeenLog> source = cutover.sourceLog(partition);
             Optional<SeenLog> target = cutover.targetLog(partition);
             if (source.isEmpty() || target.isEmpty()) {
-                findings.unread(subject, "the logs of both sides were not seen");
+                findings.unread(subject, "its log could not be read in both clusters");
                 return;
             }
             Observed<Optional<RecordStamp>> nextHere = next(cutover.source(), partition, source.get(), here);
@@ -79,7 +80,7 @@ final class CommitRule {
             if (cutover.offsetsCountRecords(partition) && leftThere < leftHere) {
                 findings.wrong(
                         subject,
-                        leftHere + " records are left to read at the source, " + leftThere + " at the target",
+                        Text.count(leftHere, "record is", "records are") + " left to read at the source, " + leftThere + " at the target",
                         RESET);
             }
         }
@@ -91,14 +92,14 @@ final class CommitRule {
             if (there.isEmpty()) {
                 findings.wrong(
                         subject,
-                        "nothing is left to read at the target, and "
-                                + here.orElseThrow().describe() + " at the source",
+                        "nothing is left to read at the target, but "
+                                + here.orElseThrow().describe() + " at the source is unread",
                         RESET);
             } else if (cutover.clocksDiffer(partition)) {
                 findings.unread(
                         subject,
-                        "timestamps are of the brokers' clocks (message.timestamp.type)",
-                        "Compare the group's next records by hand, and accept it with its reason");
+                        "timestamps may be set by the brokers (message.timestamp.type is not CreateTime in both clusters)",
+                        "Compare the group's next records manually, then use acceptUnknown");
             } else {
                 byTime(here.or(this::newest), there.get());
             }
@@ -116,23 +117,23 @@ final class CommitRule {
 
         private void byTime(Optional<RecordStamp> here, RecordStamp there) {
             if (here.isEmpty()) {
-                findings.unread(subject, "all is read at the source, and nobody could read its newest record");
+                findings.unread(subject, "the group has no lag at the source, and the newest record could not be read");
                 return;
             }
             Instant from = there.timestamp();
             Instant to = here.get().timestamp();
             Duration again = Duration.between(from, to);
-            Duration budget = cutover.settings().limits().repeatBudget();
+            Duration budget = cutover.settings().repeatBudget();
             if (again.isNegative()) {
                 findings.wrong(
                         subject,
-                        "continues at " + there.describe() + " at the target, behind "
+                        "would skip records: it resumes at " + there.describe() + " at the target, later than "
                                 + here.get().describe() + " at the source",
                         RESET);
             } else if (again.compareTo(budget) > 0) {
                 findings.wrong(
                         subject,
-                        "would read " + again + " of records again, from " + from + ", and may " + budget,
+                        "would reprocess " + Text.duration(again) + " of records, from " + from + "; the budget is " + Text.duration(budget),
                         "Wait for the next checkpoint, lower offset.lag.max, or raise the budget");
             }
             longest = again.compareTo(longest) > 0 ? again : longest;

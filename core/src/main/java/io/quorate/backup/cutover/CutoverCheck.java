@@ -73,8 +73,7 @@ public final class CutoverCheck {
         String from = source.state().clusterId();
         String to = target.state().clusterId();
         if (from.equals(to)) {
-            throw new IllegalArgumentException("Did not compare cluster " + from
-                    + " with itself: give the observation of the source and that of the target");
+            throw new IllegalArgumentException("Cannot compare cluster " + from + " with itself: pass one observation of the source and one of the target");
         }
         Cutover cutover = new Cutover(source, target, settings);
         LogRules logs = new LogRules(cutover);
@@ -221,7 +220,7 @@ public final class CutoverCheck {
          */
         public Builder acceptUnknown(CutoverRule rule, String reason) {
             if (reason.isBlank()) {
-                throw new IllegalArgumentException("Did not accept that " + rule + " is unknown: give the reason");
+                throw new IllegalArgumentException("acceptUnknown(" + rule + ") requires a reason");
             }
             accepted.put(rule, reason);
             return this;
@@ -236,7 +235,7 @@ public final class CutoverCheck {
                     mayDiffer,
                     transactional,
                     principalsLeftOut,
-                    new CutoverSettings.Limits(stableFor, repeatBudget, rollbackAge),
+                    stableFor, repeatBudget, rollbackAge,
                     Map.copyOf(accepted)));
         }
     }

@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.backup.cutover;
 
+import io.quorate.result.Finding;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The result of one rule. */
-public sealed interface CutoverItem {
+public sealed interface CutoverItem extends Finding {
     /** {@return the rule} */
     CutoverRule rule();
 
@@ -30,6 +31,24 @@ public sealed interface CutoverItem {
      * @return a line, and one more for each finding
      */
     String describe();
+
+    @Override
+    default Level level() {
+        if (!isGreen()) {
+            return Level.ERROR;
+        }
+        return findings().isEmpty() ? Level.INFO : Level.WARNING;
+    }
+
+    @Override
+    default String message() {
+        return rule() + ": " + (this instanceof Passed passed ? passed.seen() : findings().stream().map(one -> one.subject() + ": " + one.seen()).collect(Collectors.joining("; ")));
+    }
+
+@Override
+default String remedy() {
+return findings().stream().map(CutoverFinding::remedy).distinct().collect(Collectors.joining(" "));
+}
 
     private static String lines(String first, List<CutoverFinding> findings) {
         return Stream.concat(Stream.of(first), findings.stream().map(one -> "     - " + one.describe()))
@@ -83,7 +102,7 @@ public sealed interface CutoverItem {
 
         @Override
         public String describe() {
-            return lines("FAIL     " + rule.text() + " (else " + rule.consequence() + ")", findings);
+            return lines("FAIL     " + rule.text() + " (risk: " + rule.consequence() + ")", findings);
         }
     }
 
@@ -111,7 +130,7 @@ public sealed interface CutoverItem {
 
         @Override
         public String describe() {
-            return lines("UNKNOWN  " + rule.text() + " (else " + rule.consequence() + ")", findings);
+            return lines("UNKNOWN  " + rule.text() + " (risk: " + rule.consequence() + ")", findings);
         }
     }
 
@@ -141,7 +160,7 @@ public sealed interface CutoverItem {
 
         @Override
         public String describe() {
-            return lines("ACCEPTED " + rule.text() + ", not known: " + reason, findings);
+            return lines("ACCEPTED " + rule.text() + ", unknown: " + reason, findings);
         }
     }
 }

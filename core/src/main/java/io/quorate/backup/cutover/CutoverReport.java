@@ -47,7 +47,7 @@ public record CutoverReport(
         return items.stream()
                 .filter(item -> item.rule() == rule)
                 .findFirst()
-                .orElseThrow(() -> new NoSuchElementException("Nothing was said of " + rule));
+                .orElseThrow(() -> new NoSuchElementException("The report has no item for " + rule));
     }
 
     /**
@@ -65,8 +65,8 @@ public record CutoverReport(
      * @return a heading, and each item
      */
     public String describe() {
-        return "Cut-over from " + sourceClusterId + " to " + targetClusterId + ", seen at " + observedAt + ": "
-                + (isGreen() ? "clients can go over" : "do not go over yet") + "\n"
+        return "Cut-over from " + sourceClusterId + " to " + targetClusterId + ", observed at " + observedAt + ": "
+                + (isGreen() ? "clients can switch to the target" : "do not switch clients yet") + "\n"
                 + items.stream().map(CutoverItem::describe).collect(Collectors.joining("\n"));
     }
 }

@@ -10,7 +10,7 @@ public enum CutoverRule {
     /** Nobody writes to the source any more. */
     PRODUCERS_STOPPED("producers have stopped at the source", Consequence.RECORDS_LOST),
     /** Everything that is in the source is in the target, too. */
-    DRAINED("everything is copied", Consequence.RECORDS_LOST),
+    DRAINED("all records are replicated", Consequence.RECORDS_LOST),
     /** Every topic is there with as many partitions. */
     PARTITIONS_EQUAL("topics have the same partitions", Consequence.RECORDS_LOST),
     /** Topics are configured alike. */
@@ -20,9 +20,9 @@ public enum CutoverRule {
     /** Clients have the same quotas. */
     QUOTAS_EQUAL("quotas are the same", Consequence.BEHAVIOUR_CHANGES),
     /** Every group of the source has commits at the target, and they lie in its logs. */
-    GROUPS_PRESENT("groups have their commits at the target", Consequence.RECORDS_LOST),
+    GROUPS_PRESENT("groups have committed offsets at the target", Consequence.RECORDS_LOST),
     /** No group continues behind a record that it has not read; and not much too early. */
-    COMMITS_NOT_AHEAD("groups skip nothing and repeat little", Consequence.RECORDS_LOST),
+    COMMITS_NOT_AHEAD("groups skip no records and reprocess few", Consequence.RECORDS_LOST),
     /** No group has a member on either side. */
     NO_ACTIVE_MEMBERS("groups have no members", Consequence.RECORDS_LOST),
     /** Producers with {@code acks=all} are served. */

@@ -14,9 +14,7 @@ record CutoverSettings(
         Set<String> mayDiffer,
         Set<String> transactional,
         Set<String> principalsLeftOut,
-        Limits limits,
-        Map<CutoverRule, String> accepted) {
-
-    /** How long, how much, how old. */
-    record Limits(Duration stableFor, Duration repeatBudget, Duration rollbackAge) {}
-}
+        Duration stableFor,
+Duration repeatBudget,
+Duration rollbackAge,
+        Map<CutoverRule, String> accepted) {}

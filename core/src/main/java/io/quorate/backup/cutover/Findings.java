@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /** What a rule finds: what is wrong, and what nobody could read. Both at once, and all of it. */
 final class Findings {
-    private static final String LOOK_AGAIN = "Make it readable and look again";
+    private static final String LOOK_AGAIN = "Fix the cause and check again";
 
     private final CutoverRule rule;
     private final List<CutoverFinding> wrong = new ArrayList<>();

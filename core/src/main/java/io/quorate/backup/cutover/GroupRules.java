@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.backup.cutover;
 
+import io.quorate.internal.Text;
 import io.quorate.backup.ClusterBackup;
 import io.quorate.backup.GroupBackup;
 import io.quorate.cluster.Observed;
@@ -37,15 +38,15 @@ final class GroupRules {
                 if (there == null) {
                     findings.wrong(
                             "group " + id,
-                            "commits in " + commits.size() + " partitions at the source, no such group at the target",
-                            "Check the filter of groups of the mirror, and wait for sync.group.offsets.interval.seconds");
+                            "committed offsets in " + Text.count(commits.size(), "partition") + " at the source, no such group at the target",
+                            "Check MirrorMaker's group filter, and wait for sync.group.offsets.interval.seconds");
                 } else if (there.partitions().value().isPresent()) {
                     commits.forEach((partition, commit) -> present(id, partition, commit, findings));
                 }
             });
         }
         return findings.item(
-                cutover.commits().size() + " groups", cutover.settings().accepted());
+                Text.count(cutover.commits().size(), "group"), cutover.settings().accepted());
     }
 
     /** Share and streams groups keep their place elsewhere, and no mirror translates it. */
@@ -55,8 +56,8 @@ final class GroupRules {
                         .filter(one -> cutover.settings().groups().test(id) && !COMPARED.contains(one.type()))
                         .ifPresent(one -> findings.unread(
                                 "group " + id,
-                                "is of type " + one.type() + ", whose place in the log is not compared",
-                                "Move it by hand, and leave it out with groups"))));
+                                "is of type " + one.type() + ", whose offsets are not compared",
+                                "Migrate it manually, and exclude it with groups(...)"))));
     }
 
     private void present(String id, TopicPartition partition, long commit, Findings findings) {
@@ -66,8 +67,8 @@ final class GroupRules {
         if (there.isEmpty()) {
             findings.wrong(
                     subject,
-                    "commit " + commit + " at the source, none at the target",
-                    "Wait for the next checkpoint; where the partition has no records, commit 0 at the target by hand");
+                    "committed offset " + commit + " at the source, none at the target",
+                    "Wait for the next checkpoint; if the partition has no records, commit offset 0 at the target manually");
         } else {
             within(subject + " at the target", there.get(), cutover.targetLog(partition), findings);
         }
@@ -75,13 +76,13 @@ final class GroupRules {
 
     private static void within(String subject, long commit, Optional<SeenLog> log, Findings findings) {
         if (log.isEmpty()) {
-            findings.unread(subject, "the log was not seen, so nobody knows whether commit " + commit + " is in it");
+            findings.unread(subject, "the log could not be read, so committed offset " + commit + " may be out of range");
         } else if (commit < log.get().start() || commit > log.get().end()) {
             findings.wrong(
                     subject,
-                    "commit " + commit + " is not within the log, which goes from "
+                    "committed offset " + commit + " is outside the log range "
                             + log.get().start() + " to " + log.get().end(),
-                    "Reset the group to an offset within the log, or auto.offset.reset decides");
+                    "Reset the group to an offset within the log; otherwise auto.offset.reset applies");
         }
     }
 
@@ -90,15 +91,15 @@ final class GroupRules {
         int seen = active(
                         "source",
                         cutover.source().members(),
-                        "Stop it, or its commits continue behind the translation",
+                        "Stop its consumers, or its commits will outrun the translated offsets",
                         findings)
                 + active(
                         "target",
                         cutover.target().members(),
-                        "Stop it: the mirror writes no commits into a group with members",
+                        "Stop its consumers: MirrorMaker does not sync offsets to an active group",
                         findings);
         return findings.item(
-                seen + " groups of both clusters", cutover.settings().accepted());
+                Text.count(seen, "group") + " in both clusters", cutover.settings().accepted());
     }
 
     private int active(
@@ -110,7 +111,7 @@ final class GroupRules {
                 .filter(one -> !one.members().isEmpty() && concerns(side, one))
                 .ifPresent(one -> findings.wrong(
                         "group " + id + " at the " + side,
-                        one.members().size() + " members, one is "
+                        Text.count(one.members().size(), "member") + ", including "
                                 + one.members().get(0).clientId() + " on "
                                 + one.members().get(0).host(),
                         remedy)));
@@ -134,12 +135,12 @@ final class GroupRules {
             findings.wrong(
                     "offsets of the source",
                     "no backup was given",
-                    "Export one now: ClusterExport.observe, and writeTo");
+                    "Take one now: quorate.backup().writeTo(file)");
         } else {
             rollback(backup.get(), findings);
         }
         return findings.item(
-                "the commits of " + cutover.commits().size() + " groups are in the backup",
+                "the backup has the committed offsets of " + Text.count(cutover.commits().size(), "group"),
                 cutover.settings().accepted());
     }
 
@@ -147,13 +148,13 @@ final class GroupRules {
         String of = cutover.source().state().clusterId();
         Duration age =
                 Duration.between(backup.observedAt(), cutover.source().state().observedAt());
-        Duration most = cutover.settings().limits().rollbackAge();
+        Duration most = cutover.settings().rollbackAge();
         if (!backup.clusterId().equals(of)) {
             findings.wrong(
-                    "backup", "is of cluster " + backup.clusterId() + ", the source is " + of, "Export the source");
+                    "backup", "belongs to cluster " + backup.clusterId() + ", but the source is " + of, "Take a backup of the source");
         } else if (age.compareTo(most) > 0) {
             findings.wrong(
-                    "backup", "is " + age + " older than the check, more than " + most, "Export the source again");
+                    "backup", "is " + Text.duration(age) + " old; the limit is " + Text.duration(most), "Take a new backup of the source");
         }
         findings.read("groups in the backup", backup.groups()).ifPresent(saved -> cutover.commits()
                 .forEach((id, commits) -> saved(id, commits, saved.get(id), findings)));
@@ -162,7 +163,7 @@ final class GroupRules {
     private static void saved(
             String id, Map<TopicPartition, Long> commits, @Nullable GroupBackup group, Findings findings) {
         if (group == null) {
-            findings.wrong("group " + id, "is not in the backup", "Export the source again");
+            findings.wrong("group " + id, "is not in the backup", "Take a new backup of the source");
             return;
         }
         findings.read("offsets of group " + id + " in the backup", group.commits())
@@ -171,9 +172,9 @@ final class GroupRules {
                     if (kept == null || kept.offset() > commit) {
                         findings.wrong(
                                 "group " + id + " in " + partition,
-                                "commit " + commit + " at the source, "
+                                "committed offset " + commit + " at the source, "
                                         + (kept == null ? "none" : String.valueOf(kept.offset())) + " in the backup",
-                                "Export the source again");
+                                "Take a new backup of the source");
                     }
                 }));
     }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.backup.cutover;
 
+import io.quorate.internal.Text;
 import io.quorate.cluster.Observed;
 import java.util.Optional;
 import org.apache.kafka.common.TopicPartition;
@@ -8,7 +9,7 @@ import org.apache.kafka.common.TopicPartition;
 /** What the ends of the logs say. */
 final class LogRules {
     private static final String TRANSACTIONAL =
-            "Let the mirror finish; if the topic has transactions, name it with transactionalTopics";
+            "Let MirrorMaker catch up; if the topic has transactions, list it in transactionalTopics";
 
     private final Cutover cutover;
 
@@ -19,12 +20,12 @@ final class LogRules {
     CutoverItem producersStopped() {
         Findings findings = new Findings(CutoverRule.PRODUCERS_STOPPED);
         SeenLogs logs = cutover.source().logs();
-        var asked = cutover.settings().limits().stableFor();
+        var asked = cutover.settings().stableFor();
         if (logs.between().compareTo(asked) < 0) {
             findings.unread(
-                    "ends of the source's logs",
-                    "looked at twice within " + logs.between() + ", which proves too little",
-                    "Look for at least " + asked);
+                    "end offsets of the source",
+                    "sampled only " + Text.duration(logs.between()) + " apart, which is too short",
+                    "Sample them at least " + Text.duration(asked) + " apart");
         }
         if (cutover.hasTopics(findings)) {
             findings.read("logs of the source", logs.partitions());
@@ -32,17 +33,16 @@ final class LogRules {
         for (TopicPartition partition : cutover.partitions()) {
             Optional<SeenLog> log = cutover.sourceLog(partition);
             if (log.isEmpty()) {
-                findings.unread(partition.toString(), "its log was not seen at the source");
+                findings.unread(partition.toString(), "its log could not be read at the source");
             } else if (log.get().firstEnd() != log.get().end()) {
                 findings.wrong(
                         partition.toString(),
-                        "its end went from " + log.get().firstEnd() + " to "
-                                + log.get().end() + " within " + logs.between(),
-                        "Stop its producers, or take WRITE from them");
+                        "its end offset moved from " + log.get().firstEnd() + " to " + log.get().end() + " within " + Text.duration(logs.between()),
+                        "Stop its producers, or revoke their WRITE ACL");
             }
         }
         return findings.item(
-                "no end of " + cutover.partitions().size() + " partitions moved within " + logs.between(),
+                "the end offsets of " + Text.count(cutover.partitions().size(), "partition") + " were stable for " + Text.duration(logs.between()),
                 cutover.settings().accepted());
     }
 
@@ -59,15 +59,13 @@ final class LogRules {
             if (source.isEmpty() || target.isEmpty()) {
                 findings.unread(
                         partition.toString(),
-                        "its log was not seen at the " + (source.isEmpty() ? "source" : "target"));
+                        "its log could not be read at the " + (source.isEmpty() ? "source" : "target"));
             } else if (!source.get().isEmpty()) {
                 counted += drained(partition, source.get(), target.get(), findings) ? 1 : 0;
             }
         }
         return findings.item(
-                "the last record of each of " + cutover.partitions().size()
-                        + " partitions is the last one of its copy; records counted too in " + counted
-                        + " (not where a topic is compacted, has transactions, or has lost its beginning at the target)",
+                "last records match in " + Text.count(cutover.partitions().size(), "partition") + "; record counts were also compared in " + counted + " (not for topics that are compacted, transactional, or truncated at the target)",
                 cutover.settings().accepted());
     }
 
@@ -75,7 +73,7 @@ final class LogRules {
     private boolean drained(TopicPartition partition, SeenLog source, SeenLog target, Findings findings) {
         if (target.isEmpty()) {
             findings.wrong(
-                    partition.toString(), "its copy is empty, and the source ends at " + source.end(), TRANSACTIONAL);
+                    partition.toString(), "the target partition is empty, but the source ends at offset " + source.end(), TRANSACTIONAL);
             return false;
         }
         lastRecord(partition, source.last(), target.last(), findings);
@@ -86,7 +84,7 @@ final class LogRules {
         if (target.end() < there) {
             findings.wrong(
                     partition.toString(),
-                    target.end() + " records at the target, " + there + " at the source",
+                    Text.count(target.end(), "record") + " at the target, " + there + " at the source",
                     TRANSACTIONAL);
         }
         return true;
@@ -112,7 +110,7 @@ final class LogRules {
                     partition.toString(),
                     "its last record at the source is " + last.get().describe() + ", at the target "
                             + copy.map(RecordStamp::describe).orElse("there is none"),
-                    "Let the mirror finish, and let nobody write to the target before the check is green");
+                    "Let MirrorMaker catch up, and do not produce to the target until the check passes");
         }
     }
 }

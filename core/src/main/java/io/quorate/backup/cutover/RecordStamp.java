@@ -16,6 +16,6 @@ public record RecordStamp(long offset, Instant timestamp, long checksum) {
     }
 
     String describe() {
-        return "offset " + offset + " of " + timestamp;
+        return "offset " + offset + " with timestamp " + timestamp;
     }
 }

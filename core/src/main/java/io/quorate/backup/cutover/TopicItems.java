@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.backup.cutover;
 
+import io.quorate.internal.Text;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.ConfigValue;
@@ -32,22 +33,21 @@ final class TopicItems {
                 if (copy.isEmpty()) {
                     findings.wrong(
                             "topic " + topic.name(),
-                            "no topic " + name + " was seen at the target",
-                            "Check the filter of topics of the mirror, and that " + name + " may be described");
+                            "topic " + name + " was not found at the target",
+                            "Check MirrorMaker's topic filter, and that the principal may describe " + name);
                 } else if (copy.get().partitionCount() != topic.partitionCount()) {
                     findings.wrong(
                             "topic " + topic.name(),
-                            topic.partitionCount() + " partitions at the source, "
+                            Text.count(topic.partitionCount(), "partition") + " at the source, "
                                     + copy.get().partitionCount() + " at the target",
                             topic.partitionCount() > copy.get().partitionCount()
-                                    ? "Let the mirror add partitions (refresh.topics.interval.seconds)"
-                                    : "Partitions cannot be taken away: mirror " + topic.name()
-                                            + " into a new topic, or keys change their partition");
+                                    ? "Let MirrorMaker add partitions (refresh.topics.interval.seconds)"
+                                    : "Partitions cannot be removed: mirror " + topic.name() + " into a new topic, or keys will map to different partitions");
                 }
             }
         }
         return findings.item(
-                cutover.topics().size() + " topics with " + cutover.partitions().size() + " partitions",
+                Text.count(cutover.topics().size(), "topic") + " with " + Text.count(cutover.partitions().size(), "partition"),
                 cutover.settings().accepted());
     }
 
@@ -65,7 +65,7 @@ final class TopicItems {
                     if (here == null || there == null) {
                         findings.unread(
                                 "topic " + topic.name(),
-                                "its configs were not seen at the " + (here == null ? "source" : "target"));
+                                "its configs could not be read at the " + (here == null ? "source" : "target"));
                     } else {
                         compare(topic.name(), here, there, findings);
                     }
@@ -73,8 +73,7 @@ final class TopicItems {
             }
         }
         return findings.item(
-                "all that is set on " + cutover.topics().size() + " topics, and what they inherit of "
-                        + CutoverCheck.COMPARED_CONFIGS.size() + " keys; not compared: "
+                "all overrides of " + Text.count(cutover.topics().size(), "topic") + ", and the effective values of " + CutoverCheck.COMPARED_CONFIGS.size() + " keys; not compared: "
                         + new TreeSet<>(cutover.settings().mayDiffer()),
                 cutover.settings().accepted());
     }
@@ -96,7 +95,7 @@ final class TopicItems {
                         "topic " + topic,
                         key + " is " + mine.orElse("not set") + " at the source and " + other.orElse("not set")
                                 + " at the target",
-                        "Set " + key + " on " + cutover.targetName(topic) + ", or name it with configsThatMayDiffer");
+                        "Set " + key + " on " + cutover.targetName(topic) + ", or list it in configsThatMayDiffer");
             }
         }
     }
@@ -123,7 +122,7 @@ final class TopicItems {
         int seen = minIsr("source", cutover.source().state(), findings)
                 + minIsr("target", cutover.target().state(), findings);
         return findings.item(
-                seen + " topics of both clusters, internal ones too",
+                Text.count(seen, "topic") + " in both clusters, including internal topics",
                 cutover.settings().accepted());
     }
 
@@ -137,7 +136,7 @@ final class TopicItems {
         for (Topic topic : topics.values()) {
             OptionalInt minIsr = state.minInSyncReplicas(topic.name());
             if (minIsr.isEmpty()) {
-                findings.unread("topic " + topic.name(), "its min.insync.replicas was not seen at the " + side);
+                findings.unread("topic " + topic.name(), "its min.insync.replicas could not be read at the " + side);
             } else {
                 topic.partitions().stream()
                         .filter(one -> one.isOffline() || one.isUnderMinIsr(minIsr.getAsInt()))
@@ -145,7 +144,7 @@ final class TopicItems {
                                 topic.name() + "-" + one.index() + " at the " + side,
                                 "leader " + one.leader() + ", ISR " + one.isr() + " of replicas " + one.replicas()
                                         + ", min.insync.replicas=" + minIsr.getAsInt(),
-                                "Bring its brokers back"));
+                                "Restart its offline brokers, or wait for its replicas to catch up"));
             }
         }
         return topics.size();

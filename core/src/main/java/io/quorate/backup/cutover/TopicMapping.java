@@ -51,7 +51,7 @@ public sealed interface TopicMapping {
          */
         public Prefixed {
             if (prefix.isBlank() || prefix.equals(".")) {
-                throw new IllegalArgumentException("Copies need a prefix, not \"" + prefix + "\"; or sameNames()");
+                throw new IllegalArgumentException("Invalid topic prefix \"" + prefix + "\"; use sameNames() if topics are not renamed");
             }
         }
 

@@ -32,21 +32,21 @@ import java.util.function.Function;
 import org.apache.kafka.clients.admin.Admin;
 
 /**
- * Restores a backup to a cluster, the same or another one. The plan is the dry run: look at it, then apply it.
+ * Restores a backup to the same or another cluster. The plan is the dry run: review it, then apply it.
  *
  * <pre>{@code
  * ClusterRestore restore = ClusterRestore.using(admin);
  * RestorePlan plan = restore.plan(ClusterBackup.readFrom(file), RestoreOptions.defaults());
  * LOGGER.info(plan.describe());
- * restore.apply(plan).throwIfIncomplete();
+ * restore.apply(plan).throwIfFailed();
  * }</pre>
  *
- * <p>A restore creates and sets what is missing. It never deletes, shrinks or lowers anything, and a second one changes nothing.
- * Before the first write, the brokers check each creation, config and quota ({@code validateOnly}); if they refuse one, nothing
- * is written. Records are not in a backup, nor are passwords of SCRAM users.
+ * <p>A restore creates and sets what is missing. It never deletes, shrinks or lowers anything, and a second one changes
+ * nothing. Before the first write, the brokers check each creation, config and quota ({@code validateOnly}); if they
+ * refuse one, nothing is written. Records are not in a backup, nor are passwords of SCRAM users.
  *
- * <p>Kafka 2.3 is needed to set configs of what exists (KIP-339), 2.6 for quotas (KIP-546), 2.8 to give groups their commits back
- * exactly, which goes by topic ids (KIP-516). Thread-safe. The caller owns {@code Admin} and closes it.
+ * <p>Requires Kafka 2.3 to alter configs (KIP-339), 2.6 for quotas (KIP-546), and 2.8 to restore exact offsets, which
+ * relies on topic ids (KIP-516). Thread-safe. The caller owns {@code Admin} and closes it.
  */
 public final class ClusterRestore {
     private final AdminCalls calls;
@@ -61,7 +61,7 @@ public final class ClusterRestore {
     }
 
     /**
-     * Returns one with default settings.
+     * Returns a restore with default settings.
      *
      * @param admin a client of the target; the caller closes it
      * @return the restore
@@ -81,12 +81,12 @@ public final class ClusterRestore {
     }
 
     /**
-     * Looks at the target and plans. Changes nothing.
+     * Reads the target and plans the restore. Changes nothing.
      *
-     * @param backup what should be restored
+     * @param backup the backup to restore
      * @param options what the restore may do
-     * @return what would be done, and what not and why
-     * @throws io.quorate.observe.ClusterObservationException if no broker answers
+     * @return the steps, including those that are refused and why
+     * @throws io.quorate.observe.ClusterObservationException if no broker responds
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
     public RestorePlan plan(ClusterBackup backup, RestoreOptions options) {
@@ -94,13 +94,13 @@ public final class ClusterRestore {
     }
 
     /**
-     * Applies a plan, unless the target has changed since it was made, or the brokers refuse a step when they are asked first: then
-     * nothing is written. A step that fails later does not hold up the others, except that an ALLOW ACL waits
-     * for the DENY ACLs that restrict it.
+     * Applies a plan. Nothing is written if the target has changed since planning, or if the brokers reject a step
+     * during validation. A step that fails later does not block the others, except that an ALLOW ACL waits for the DENY
+     * ACLs that restrict it.
      *
      * @param plan the plan
-     * @return what became of each step
-     * @throws io.quorate.observe.ClusterObservationException if no broker answers
+     * @return the result of each step
+     * @throws io.quorate.observe.ClusterObservationException if no broker responds
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted; what was written stays
      */
     public RestoreResult apply(RestorePlan plan) {
@@ -145,7 +145,10 @@ public final class ClusterRestore {
         return failed;
     }
 
-    /** A broker may have gone since the plan was made, so what costs eligible leader replicas is found out right before. */
+    /**
+     * A broker may have failed since planning, so the impact on eligible leader replicas is checked just before the
+     * write.
+     */
     private Map<RestoreStep, Gap> elrLosses(List<RestoreStep> steps) {
         Map<RestoreStep, Gap> losses = new HashMap<>();
         List<RestoreStep.SetConfigs> sets = steps.stream()
@@ -204,11 +207,11 @@ public final class ClusterRestore {
         }
 
         /**
-         * Sets the deadline of each single call. If not set, 30 s.
+         * Sets the timeout of each call. Default: 30 s.
          *
-         * @param timeout more than zero
+         * @param timeout must be positive
          * @return this builder
-         * @throws IllegalArgumentException if it is not more than zero
+         * @throws IllegalArgumentException if it is not
          */
         public Builder callTimeout(Duration timeout) {
             this.callTimeout = Durations.positive("callTimeout", timeout);
@@ -216,7 +219,7 @@ public final class ClusterRestore {
         }
 
         /**
-         * Sets the clock. If not set, the system's.
+         * Sets the clock. Default: the system clock.
          *
          * @param clock the clock
          * @return this builder

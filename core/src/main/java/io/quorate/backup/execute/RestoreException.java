@@ -11,10 +11,10 @@ public final class RestoreException extends KafkaOperationException {
 
     RestoreException(RestoreResult result) {
         super(
-                "Did not restore all that was planned to cluster "
+                "Could not fully restore the backup to cluster "
                         + result.plan().targetId() + ":\n"
                         + result.describe()
-                        + "Make a new plan, look at it, and apply it: what is done stays done.",
+                        + "Plan again, review the plan, and apply it. Completed steps are not rolled back.",
                 null);
         this.result = result;
     }

@@ -56,7 +56,7 @@ public record RestoreResult(RestorePlan plan, List<StepResult> steps, List<Strin
     public String describe() {
         StringBuilder text = new StringBuilder();
         outdated.forEach(reason ->
-                text.append("the plan does not fit any more: ").append(reason).append('\n'));
+                text.append("the plan is stale: ").append(reason).append('\n'));
         steps.forEach(step -> text.append(step.describe()).append('\n'));
         for (RestoreStep.Outcome left : List.of(RestoreStep.Outcome.REFUSED, RestoreStep.Outcome.NOT_POSSIBLE)) {
             plan.steps(left).forEach(step -> text.append(step.describe()).append('\n'));

@@ -68,7 +68,7 @@ public sealed interface StepResult extends OperationResult {
     record NotTried(RestoreStep step) implements StepResult {
         @Override
         public String describe() {
-            return "not tried: " + step.describe();
+            return "not attempted: " + step.describe();
         }
     }
 }

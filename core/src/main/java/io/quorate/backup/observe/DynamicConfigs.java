@@ -42,7 +42,7 @@ final class DynamicConfigs {
                 .map(nodeId -> new Gap(
                         ConfigScope.BROKER.subject(String.valueOf(nodeId)),
                         Gap.Kind.UNREACHABLE,
-                        "only the broker itself tells them, and it is fenced"))
+                        "the broker is fenced, and only it can report them"))
                 .toList();
         return read(ConfigScope.BROKER, names, offline);
     }

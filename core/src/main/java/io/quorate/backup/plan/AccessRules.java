@@ -72,9 +72,8 @@ final class AccessRules {
             if (change == LimitChange.LOWERED) {
                 steps.refuse(
                         item(quota, Optional.of(key)),
-                        "it is " + there + ", the backup has " + limit + "; clients that are within it now would be"
-                                + " throttled",
-                        "lower it by hand if that is meant");
+                        "it is " + there + ", but the backup has " + limit + "; clients that are within the current quota would be throttled",
+                        "lower it manually if that is intended");
             } else if (change != LimitChange.SAME) {
                 set.put(key, limit);
                 if (there != null) {
@@ -108,7 +107,7 @@ final class AccessRules {
                     } else if (steps.isAbsent(item, target.scramUsers())) {
                         steps.notPossible(
                                 item,
-                                "nobody has its password or keys; give it a password with quorate.access().setPassword(...)");
+                                "backups contain no credentials; set a password with quorate.access().setPassword(...)");
                     }
                 })));
     }

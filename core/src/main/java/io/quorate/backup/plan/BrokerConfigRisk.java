@@ -33,7 +33,7 @@ final class BrokerConfigRisk {
         }
         boolean higher = known.isPresent() && isLower(value, known.get()) && !key.equals(MIN_ISR);
         return DECIDES_ABOUT_RECORDS.matcher(key).matches() && !higher
-                ? Optional.of("it decides for topics that are there which records are kept and accepted")
+                ? Optional.of("it determines which records existing topics retain and accept")
                 : Optional.empty();
     }
 

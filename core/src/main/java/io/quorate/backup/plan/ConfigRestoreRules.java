@@ -60,7 +60,7 @@ final class ConfigRestoreRules {
         for (String key : saved.redacted()) {
             steps.notPossible(
                     item(scope, name, Optional.of(key)),
-                    "sensitive values are in no backup; set it by hand" + (isSet(there, key) ? ", if it differs" : ""));
+                    "backups contain no sensitive values; set it manually" + (isSet(there, key) ? ", if it differs" : ""));
         }
         if (there != null || steps.isAbsent(item(scope, name, Optional.empty()), all)) {
             values(scope, name, saved, there == null ? ConfigBackup.NONE : there, steps);
@@ -83,8 +83,8 @@ final class ConfigRestoreRules {
         if (!sameCluster) {
             steps.refuse(
                     item,
-                    "they are of a broker of cluster " + backup.clusterId() + ": " + saved.values(),
-                    "set them by hand on the broker that they fit");
+                    "they belong to a broker of cluster " + backup.clusterId() + ": " + saved.values(),
+                    "set them manually on the corresponding broker");
             return false;
         }
         if (target.state().onlineBrokers().stream().map(String::valueOf).noneMatch(name::equals)) {
@@ -103,10 +103,10 @@ final class ConfigRestoreRules {
                     String key = entry.getKey();
                     String value = entry.getValue();
                     String now = there.values().get(key);
-                    String both = (now == null ? "it is not set" : "it is " + now) + ", the backup has " + value + ": ";
+                    String both = (now == null ? "it is not set" : "it is " + now) + ", but the backup has " + value + ": ";
                     Optional<String> elr = ElrImpact.objection(target.state(), scope.resource(name), Set.of(key));
                     if (elr.isPresent()) {
-                        steps.refuse(item(scope, name, Optional.of(key)), both + elr.get(), "plan again then");
+                        steps.refuse(item(scope, name, Optional.of(key)), both + elr.get(), "then plan again");
                         return;
                     }
                     Optional<String> objection = objection(scope, name, key, value, Optional.ofNullable(now));
@@ -114,7 +114,7 @@ final class ConfigRestoreRules {
                         steps.refuse(
                                 item(scope, name, Optional.of(key)),
                                 both + objection.get(),
-                                "set it by hand if that is meant");
+                                "set it manually if that is intended");
                         return;
                     }
                     set.put(key, value);
@@ -158,24 +158,24 @@ final class ConfigRestoreRules {
         ConfigSet effective = target.state().topicConfigs().orElse(Map.of()).get(name);
         Optional<String> seen = effective == null ? Optional.empty() : effective.value(key);
         if (seen.isEmpty()) {
-            return Optional.of("the current value is not known");
+            return Optional.of("the current value is unknown");
         }
         if (ConfigRisk.isSame(key, seen.get(), value)) {
             return Optional.empty();
         }
         if (key.equals("cleanup.policy")) {
             return Optional.of(
-                    "from " + seen.get() + ", that may delete records that are kept today, or end compaction");
+                    "changing it from " + seen.get() + " may delete records that are currently retained, or end compaction");
         }
         if (key.equals("remote.storage.enable")
                 && effective != null
                 && effective.value("cleanup.policy").filter(String::isBlank).isPresent()) {
-            return Optional.of("with an empty cleanup.policy, tiered storage decides whether records expire");
+            return Optional.of("with an empty cleanup.policy, tiered storage determines whether records expire");
         }
         // Judged as if every limit applied, because only this config is compared again when the plan is applied.
         ConfigRisk risk = ConfigRisk.of(topic, key, seen.get(), value);
         return risk.risk() == Risk.SAFE || risk.risk() == Risk.NONE
                 ? Optional.empty()
-                : Optional.of("from " + seen.get() + ", that " + risk.risk().cost() + ": " + risk.reason());
+                : Optional.of("changing it from " + seen.get() + " " + risk.risk().cost() + ": " + risk.reason());
     }
 }

@@ -20,9 +20,7 @@ final class IdentityRules {
         } else {
             steps.notPossible(
                     ID,
-                    "the backup is of " + backup.clusterId() + ", this is "
-                            + target.cluster().clusterId()
-                            + ": offsets mean nothing here, and configs of single brokers belong to others");
+                    "the backup is from cluster " + backup.clusterId() + ", but this is " + target.cluster().clusterId() + ": its offsets and per-broker configs do not apply here");
         }
         var saved = steps.saved(RestoreSection.CLUSTER, backup.features());
         if (saved.isEmpty()) {
@@ -37,8 +35,8 @@ final class IdentityRules {
                     } else {
                         steps.refuse(
                                 item,
-                                "the backup has level " + level + ", the target " + now,
-                                "upgrade the nodes and finalize the feature first; what needs it may be refused");
+                                "the backup has level " + level + ", but the target has " + now,
+                                "upgrade the nodes and finalize the feature first; steps that depend on it may be rejected");
                     }
                 }));
     }

@@ -53,7 +53,7 @@ final class OffsetRules {
                 if (there != null && isShare(there) != isShare(group)) {
                     steps.refuse(
                             item,
-                            "it is of type " + there.typeName() + " there, and of type " + group.typeName()
+                            "it is of type " + there.typeName() + " at the target, but of type " + group.typeName()
                                     + " in the backup",
                             "delete it (GroupChanges) if it is not needed, and plan again");
                 } else if (there != null || steps.isAbsent(item, ofItsType)) {
@@ -87,8 +87,8 @@ final class OffsetRules {
         Map<TopicPartition, CommittedOffset> now = Map.of();
         if (there.isPresent()) {
             if (!there.get().offsets().isComplete()) {
-                String unseen = Steps.unseen(there.get().offsets().gaps().get(0));
-                steps.refuse(item(id, Optional.empty()), "where it is could not be read: " + unseen, "plan again");
+                String unseen = there.get().offsets().gaps().get(0).describe();
+                steps.refuse(item(id, Optional.empty()), "its committed offsets could not be read: " + unseen, "plan again");
                 return;
             }
             now = there.get().commits().orElse(Map.of());
@@ -108,8 +108,7 @@ final class OffsetRules {
                 if (current != null && current.offset() > at.commit().offset()) {
                     steps.refuse(
                             item(id, Optional.of(partition)),
-                            "it has read on to " + current.offset() + ", beyond "
-                                    + at.commit().offset() + " of the backup",
+                            "its committed offset " + current.offset() + " is ahead of offset " + at.commit().offset() + " in the backup",
                             "reset it (GroupChanges) if it should read these records again");
                 } else {
                     commits.put(partition, at.commit());
@@ -131,9 +130,9 @@ final class OffsetRules {
                 new ArrayList<>(saved.withoutCommit(backup.topics().orElse(Map.of())));
         there.ifPresent(seen -> none.removeAll(seen.offsets().orElse(Map.of()).keySet()));
         if (!none.isEmpty()) {
-            steps.keep(Phrases.group(id) + " without a commit in "
+            steps.keep(Phrases.group(id) + " without a committed offset in "
                     + none.stream().map(TopicPartition::toString).collect(Collectors.joining(", "))
-                    + ", as in the backup: it begins there where auto.offset.reset of its clients says");
+                    + ", as in the backup: auto.offset.reset of its consumers applies there");
         }
     }
 
@@ -147,7 +146,7 @@ final class OffsetRules {
         } else if (phase != GroupPhase.EMPTY && phase != GroupPhase.DEAD) {
             steps.refuse(
                     commit.item(),
-                    "it is " + phase + ", and its members would not notice, or commit over it: " + commit.detail(),
+                    "the group is " + phase + ", and its active members would ignore or overwrite the offsets: " + commit.detail(),
                     "stop its members, and plan again");
         } else {
             steps.add(commit);
@@ -164,14 +163,14 @@ final class OffsetRules {
         Topic topic = target.state().topics().orElse(Map.of()).get(partition.topic());
         if (topic == null || partition.partition() >= topic.partitionCount()) {
             return new Not(
-                    "there is no such partition",
+                    "the partition does not exist",
                     "restore the topic and its records first, and then the offsets by timestamp");
         }
         Observed<LogRange> log = target.logs().get(partition);
         if (log == null || log.value().isEmpty()) {
             return new Not(
                     "its log could not be read"
-                            + (log == null ? "" : ": " + Steps.unseen(log.gaps().get(0))),
+                            + (log == null ? "" : ": " + log.gaps().get(0).describe()),
                     "plan again when it has a leader");
         }
         LogRange range = log.value().get();
@@ -184,14 +183,13 @@ final class OffsetRules {
     }
 
     private static Not another(Topic topic, long offset) {
-        String timestamp = "when it has the same records, restore by timestamp (OffsetRestore.BY_TIMESTAMP)";
+        String timestamp = "once it has the same records, restore by timestamp (OffsetRestore.BY_TIMESTAMP)";
         return topic.id().equals(Uuid.ZERO_UUID)
                 ? new Not(
-                        "its brokers give topics no ids (those of 2.8 and later do), so nobody knows whether offset "
-                                + offset + " means the same record",
+                        "the cluster reports no topic ids (Kafka 2.8 added them), so offset " + offset + " may refer to a different record",
                         timestamp + ", or reset it (GroupChanges) to the backup if you know that it is the same topic")
                 : new Not(
-                        "it is another topic than that of the backup, so offset " + offset + " means nothing in it",
+                        "it is a different topic than in the backup, so offset " + offset + " does not apply",
                         timestamp);
     }
 
@@ -205,21 +203,21 @@ final class OffsetRules {
 
     private Wanted byTime(TopicPartition partition, OffsetBackup saved, LogRange range) {
         if (saved.recordTime().isEmpty()) {
-            return new Not("the backup has no time for it", "reset it (GroupChanges) to where it should continue");
+            return new Not("the backup has no timestamp for this offset", "reset the group (GroupChanges) to where it should resume");
         }
         Observed<Long> found = target.byTime()
                 .get(new PartitionTime(partition, saved.recordTime().get()));
         if (found == null || found.value().isEmpty()) {
             return new Not(
-                    "the offset by time could not be read"
+                    "the offset for the timestamp could not be read"
                             + (found == null
                                     ? ""
-                                    : ": " + Steps.unseen(found.gaps().get(0))),
+                                    : ": " + found.gaps().get(0).describe()),
                     "plan again");
         }
         if (found.value().get() < 0) {
             return new Not(
-                    "no record is as young as " + saved.recordTime().get(),
+                    "no record has a timestamp at or after " + saved.recordTime().get(),
                     "restore its records first; or reset it (GroupChanges) to latest, if all of them have been read");
         }
         // Leader epochs are those of another log.
@@ -231,8 +229,8 @@ final class OffsetRules {
         return range.contains(commit.offset())
                 ? new At(commit)
                 : new Not(
-                        "offset " + commit.offset() + " is not in its log, which has " + range.start() + " to "
+                        "offset " + commit.offset() + " is outside the log range " + range.start() + " to "
                                 + range.end(),
-                        "reset it (GroupChanges) to where it should continue");
+                        "reset the group (GroupChanges) to where it should resume");
     }
 }

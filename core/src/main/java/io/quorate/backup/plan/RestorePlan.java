@@ -68,14 +68,14 @@ public record RestorePlan(
     public List<String> outdatedBy(RestorePlan now) {
         List<String> differences = new ArrayList<>();
         if (!now.targetId.equals(targetId)) {
-            differences.add("the cluster was " + targetId + " and is " + now.targetId);
+            differences.add("the plan is for cluster " + targetId + ", but this is cluster " + now.targetId);
         }
         Map<RestoreItem, RestoreStep> fresh = new HashMap<>();
         now.steps.forEach(step -> fresh.put(step.item(), step));
         for (RestoreStep step : writes()) {
             RestoreStep again = fresh.get(step.item());
             if (again == null) {
-                differences.add("planned to " + step.describe() + "; there is nothing to do about it now");
+                differences.add("planned to " + step.describe() + "; it is no longer in the plan");
             } else if (!again.equals(step) && again.outcome() != Outcome.SAME) {
                 differences.add("planned to " + step.describe() + "; now it would be " + again.describe());
             }
@@ -86,7 +86,7 @@ public record RestorePlan(
             boolean unplanned = !planned.containsKey(step.item()) && step.outcome() != Outcome.SAME;
             // What other groups are refused for changes all the time, and nothing is written for them.
             if (unplanned && (step.isWrite() || step.section() != RestoreSection.OFFSETS || isOfPlannedCommit(step))) {
-                differences.add("not planned, and now: " + step.describe());
+                differences.add("new since the plan was made: " + step.describe());
             }
         }
         return differences;
@@ -116,7 +116,7 @@ public record RestorePlan(
         String sums = Arrays.stream(Outcome.values())
                 .map(outcome -> steps(outcome).size() + " " + outcome.word())
                 .collect(Collectors.joining(", "));
-        text.append("  in all: ").append(sums);
+        text.append("  total: ").append(sums);
         return text.append('\n').toString();
     }
 

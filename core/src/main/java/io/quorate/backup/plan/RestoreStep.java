@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.backup.plan;
 
+import io.quorate.result.Finding;
+import io.quorate.internal.Text;
 import io.quorate.backup.ConfigScope;
 import io.quorate.backup.QuotaBackup;
 import io.quorate.group.CommittedOffset;
@@ -71,7 +73,7 @@ public sealed interface RestoreStep {
 
     /** {@return one line for people} */
     default String describe() {
-        return outcome().word() + " " + subject() + (detail().isEmpty() ? "" : ": " + detail());
+        return outcome().word() + (isWrite() ? " " : ": ") + subject() + (detail().isEmpty() ? "" : ": " + detail());
     }
 
     /**
@@ -118,7 +120,7 @@ public sealed interface RestoreStep {
 
         @Override
         public String detail() {
-            return replicas.size() + " partitions, "
+            return Text.count(replicas.size(), "partition") + ", "
                     + (placement == Placement.AS_IN_BACKUP
                             ? "replicas " + replicas
                             : "replication factor " + replicationFactor())
@@ -146,7 +148,7 @@ public sealed interface RestoreStep {
 
         @Override
         public String detail() {
-            return "partitions " + from + " -> " + to + "; keys go to other partitions from then on";
+            return "partitions " + from + " -> " + to + "; keys will map to different partitions";
         }
     }
 
@@ -336,7 +338,7 @@ public sealed interface RestoreStep {
      * @param reason why not, with what was seen
      * @param remedy what somebody can do about it
      */
-    record Refused(RestoreItem item, String reason, String remedy) implements RestoreStep {
+    record Refused(RestoreItem item, String reason, String remedy) implements RestoreStep, Finding {
         /**
          * Knows it by its text.
          *
@@ -358,6 +360,16 @@ public sealed interface RestoreStep {
         public String detail() {
             return reason + "; " + remedy;
         }
+
+@Override
+public Level level() {
+return Level.ERROR;
+}
+
+@Override
+public String message() {
+return subject() + ": " + reason;
+}
     }
 
     /**
@@ -366,7 +378,7 @@ public sealed interface RestoreStep {
      * @param item what it is about
      * @param reason why not
      */
-    record NotPossible(RestoreItem item, String reason) implements RestoreStep {
+    record NotPossible(RestoreItem item, String reason) implements RestoreStep, Finding {
         /**
          * Knows it by its text.
          *
@@ -387,5 +399,20 @@ public sealed interface RestoreStep {
         public String detail() {
             return reason;
         }
+
+@Override
+public Level level() {
+return Level.WARNING;
+}
+
+@Override
+public String message() {
+return subject() + ": " + reason;
+}
+
+@Override
+public String remedy() {
+return "";
+}
     }
 }

@@ -10,7 +10,7 @@ import java.util.Optional;
 
 /** Collects what is decided. */
 final class Steps {
-    private static final String SEE = "see that the principal of the restore can read it, and plan again";
+    private static final String SEE = "make sure that the principal can read it, and plan again";
 
     private final List<RestoreStep> steps = new ArrayList<>();
     private final List<String> kept = new ArrayList<>();
@@ -55,16 +55,16 @@ final class Steps {
         if (seen.value().isEmpty()) {
             Gap gap = seen.gaps().get(0);
             String all = section.name().toLowerCase(Locale.ROOT);
-            refuse(new RestoreItem.Other(section, all), unseen(gap), remedy(gap));
+            refuse(new RestoreItem.Other(section, all), gap.describe(), remedy(gap));
         }
         return seen.value();
     }
 
     private static String remedy(Gap gap) {
         if (gap.needsNewerClient()) {
-            return "restore with a newer kafka-clients, or leave the section out";
+            return "restore with a newer kafka-clients, or exclude the section";
         }
-        return gap.kind() == Gap.Kind.UNSUPPORTED ? "switch it on in the target, or leave the section out" : SEE;
+        return gap.kind() == Gap.Kind.UNSUPPORTED ? "enable it at the target, or exclude the section" : SEE;
     }
 
     /** Something is not among what was seen: is it not there, or could it just not be seen? */
@@ -72,12 +72,8 @@ final class Steps {
         if (seen.isComplete()) {
             return true;
         }
-        refuse(item, "not seen, and not all was seen: " + unseen(seen.gaps().get(0)), SEE);
+        refuse(item, "it may exist, because the target could be read only in part: " + seen.gaps().get(0).describe(), SEE);
         return false;
-    }
-
-    static String unseen(Gap gap) {
-        return gap.describe();
     }
 
     List<RestoreStep> steps() {

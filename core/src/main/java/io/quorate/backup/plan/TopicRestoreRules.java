@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.backup.plan;
 
+import io.quorate.internal.Text;
 import io.quorate.backup.ClusterBackup;
 import io.quorate.backup.ConfigBackup;
 import io.quorate.backup.ConfigScope;
@@ -66,8 +67,8 @@ final class TopicRestoreRules {
         if (configs == null) {
             steps.refuse(
                     item,
-                    "its configs are not in the backup, and with others records might be deleted",
-                    "create it by hand as it has to be");
+                    "its configs are not in the backup, and the defaults might delete records",
+                    "create it manually with the right configs");
         } else if (factors.contains(0)) {
             steps.refuse(
                     item,
@@ -76,18 +77,18 @@ final class TopicRestoreRules {
         } else if (options.placement() == Placement.AS_IN_BACKUP && !missing.isEmpty()) {
             steps.refuse(
                     item,
-                    "it had replicas on " + missing + ", and online are " + new TreeSet<>(online),
+                    "it had replicas on brokers " + missing + ", but the online brokers are " + new TreeSet<>(online),
                     "start these brokers, or let the brokers choose (Placement.BROKERS_CHOOSE)");
         } else if (factors.stream().anyMatch(factor -> factor > online.size())) {
             steps.refuse(
                     item,
-                    "its replication factor is " + factors + ", and " + online.size() + " brokers are online",
-                    "start more brokers; or create it with fewer replicas and raise the factor when they are there");
+                    "its replication factor is " + Text.and(factors) + ", but only " + Text.count(online.size(), "broker is", "brokers are") + " online",
+                    "start more brokers, or create it with fewer replicas and raise the replication factor later");
         } else if (factors.size() != 1) {
             steps.refuse(
                     item,
                     "its partitions have different replication factors: " + factors,
-                    "Kafka creates none like that: create it by hand with the lowest, and raise it by reassignment");
+                    "Kafka cannot create such a topic: create it manually with the lowest, and add replicas by reassignment");
         } else {
             steps.add(new RestoreStep.CreateTopic(name, topic.replicas(), options.placement(), configs.values()));
         }
@@ -105,13 +106,12 @@ final class TopicRestoreRules {
         } else if (wanted > now) {
             steps.refuse(
                     item,
-                    "it has " + now + " partitions, the backup " + wanted
-                            + "; keys would go to other partitions from then on",
-                    "allow it (addPartitions) if no reader depends on the order of keys");
+                    "expected " + Text.count(wanted, "partition") + ", found " + now + "; adding partitions maps keys to different partitions",
+                    "allow it (addPartitions) if no consumer depends on the order of keys");
         } else if (wanted < now) {
             steps.refuse(
                     item,
-                    "it has " + now + " partitions, the backup " + wanted + "; Kafka cannot take partitions away",
+                    "expected " + Text.count(wanted, "partition") + ", found " + now + "; Kafka cannot remove partitions",
                     "keep it, or delete it with its records and plan again");
         } else {
             steps.same(item);
@@ -130,8 +130,7 @@ final class TopicRestoreRules {
             int first = thinner.get(0);
             steps.refuse(
                     new RestoreItem.Other(SECTION, item.subject() + " replicas"),
-                    "partitions " + thinner + " have fewer replicas than in the backup (partition " + first + " "
-                            + there.targetReplicationFactor(first) + " instead of "
+                    "fewer replicas than in the backup in " + Text.named("partition", thinner) + " (partition " + first + " has " + there.targetReplicationFactor(first) + " instead of "
                             + topic.replicas().get(first).size() + ")",
                     "raise the replication factor by reassignment");
         }

@@ -47,7 +47,7 @@ final class DefaultsReader {
             preview = preview(topic, Create.CLUSTER_DEFAULT);
         }
         if (preview.hasTooFewBrokers() && preview(topic, 1).hasTooFewBrokers()) {
-            throw new NotEnoughReplicasException("The controller knows no active broker.");
+            throw new NotEnoughReplicasException("The controller reports no active broker.");
         }
         int brokers = brokers(topic);
         OptionalInt factor = preview.hasTooFewBrokers() ? OptionalInt.of(brokers + 1) : preview.replicationFactor();

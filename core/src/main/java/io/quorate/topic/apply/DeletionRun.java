@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.topic.apply;
 
+import io.quorate.internal.Text;
 import io.quorate.cluster.Observed;
 import io.quorate.group.GroupChanges;
 import io.quorate.group.ResetPlan;
@@ -61,7 +62,7 @@ final class DeletionRun {
                             ? ""
                             : "\n  The records are deleted; plan the same offsets again to move the group."));
         }
-        plan.groups().gaps().forEach(gap -> lines.add("More groups may be affected; not seen: " + gap.describe()));
+        plan.groups().gaps().forEach(gap -> lines.add("More groups may be affected; could not read " + gap.describe()));
         return new WriteOutcome(!failed, lines.isEmpty() ? "No records to delete." : String.join("\n", lines));
     }
 
@@ -84,7 +85,7 @@ final class DeletionRun {
             KafkaException error = failures.get(cut.partition());
             if (start >= cut.before() && error == null) {
                 reached.put(cut.partition(), start);
-                lines.add(cut.partition() + " starts at " + start + ": deleted " + cut.deleted() + " offsets");
+                lines.add(cut.partition() + " starts at " + start + ": deleted " + Text.count(cut.deleted(), "offset"));
             } else if (start >= cut.before() && error != null && AdminErrors.isTransient(error)) {
                 failed = true;
                 lines.add(cut.partition() + " starts at " + start

@@ -29,7 +29,7 @@ final class OffsetJsonFile {
                 TopicPartition partition = new TopicPartition(
                         entry.get("topic").text(), entry.get("partition").integer());
                 if (offsets.put(partition, entry.get("offset").number()) != null) {
-                    throw new IllegalArgumentException(partition + " is there twice");
+                    throw new IllegalArgumentException(partition + " is listed twice");
                 }
             }
             return offsets;
@@ -48,7 +48,7 @@ final class OffsetJsonFile {
 
     private static IllegalArgumentException wrong(Path file, String why, Exception cause) {
         return new IllegalArgumentException(
-                "Did not read " + file + ": " + why
+                "Cannot read " + file + ": " + why
                         + ". Expected {\"version\":1,\"partitions\":[{\"topic\":\"orders\",\"partition\":0,\"offset\":60}]}.",
                 cause);
     }

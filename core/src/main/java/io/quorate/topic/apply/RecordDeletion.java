@@ -116,7 +116,7 @@ public final class RecordDeletion {
         plan.requiredConsents().stream()
                 .filter(consent -> !consents.contains(consent))
                 .forEach(consent ->
-                        problems.add("topic " + consent.topic() + " loses records; consent with new TopicConsent(\""
+                        problems.add("topic " + consent.topic() + " would lose records; consent with new TopicConsent(\""
                                 + consent.topic() + "\", Risk.DATA_LOSS)"));
         if (!problems.isEmpty()) {
             return DeletionRun.refused(problems);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.topic.apply;
 
+import io.quorate.internal.Text;
 import io.quorate.cluster.Observed;
 import io.quorate.internal.JsonObject;
 import io.quorate.internal.JsonText;
@@ -16,14 +17,12 @@ import org.apache.kafka.common.Uuid;
 
 /** What a deletion of records will do, or why it is refused. Nothing has been changed yet. Immutable. */
 public final class RecordDeletionPlan {
-    private final Origin origin;
+    private final String clusterId;
+private final Map<String, Uuid> topicIds;
     private final List<Cut> cuts;
     private final Observed<List<AffectedGroup>> groups;
     private final List<String> problems;
     private final boolean movesGroups;
-
-    /** Offsets mean nothing in another cluster, or in another topic of the same name. */
-    record Origin(String clusterId, Map<String, Uuid> topicIds) {}
 
     /**
      * What is deleted from one partition. Counts are of offsets, not records: compaction and transactions leave holes.
@@ -54,12 +53,13 @@ public final class RecordDeletionPlan {
             String groupId, TopicPartition partition, OptionalLong commit, long unread, boolean needsMove) {}
 
     RecordDeletionPlan(
-            Origin origin,
+            String clusterId, Map<String, Uuid> topicIds,
             List<Cut> cuts,
             Observed<List<AffectedGroup>> groups,
             List<String> problems,
             boolean movesGroups) {
-        this.origin = origin;
+        this.clusterId = clusterId;
+this.topicIds = topicIds;
         this.cuts = List.copyOf(cuts);
         this.groups = groups;
         this.problems = List.copyOf(problems);
@@ -97,7 +97,7 @@ public final class RecordDeletionPlan {
      * @return the plan
      */
     public RecordDeletionPlan movingGroups() {
-        return new RecordDeletionPlan(origin, cuts, groups, problems, true);
+        return new RecordDeletionPlan(clusterId, topicIds, cuts, groups, problems, true);
     }
 
     /** {@return whether it moves the affected groups to the new start} */
@@ -105,9 +105,13 @@ public final class RecordDeletionPlan {
         return movesGroups;
     }
 
-    Origin origin() {
-        return origin;
-    }
+    String clusterId() {
+return clusterId;
+}
+
+Map<String, Uuid> topicIds() {
+return topicIds;
+}
 
     Map<TopicPartition, Long> offsets() {
         return cuts.stream().collect(Collectors.toMap(Cut::partition, Cut::before));
@@ -118,10 +122,9 @@ public final class RecordDeletionPlan {
         List<String> lines = new ArrayList<>();
         problems.forEach(problem -> lines.add("refused: " + problem));
         cuts.forEach(cut -> lines.add(cut.partition() + ": before " + cut.before() + " (log " + cut.logStart() + " to "
-                + cut.logEnd() + "), deletes " + cut.deleted() + " offsets"));
+                + cut.logEnd() + "), deletes " + Text.count(cut.deleted(), "offset")));
         List<AffectedGroup> affected = groups.orElse(List.of());
-        affected.forEach(group -> lines.add("group " + group.groupId() + " loses " + group.unread()
-                + " unread offsets of "
+        affected.forEach(group -> lines.add("group " + group.groupId() + " loses " + Text.count(group.unread(), "unread offset") + " of "
                 + group.partition()
                 + (group.commit().isPresent() ? " (commit " + group.commit().getAsLong() + ")" : " (no commit)")
                 + (movesGroups && group.needsMove() ? ", and is moved to the new start" : "")));
@@ -129,7 +132,7 @@ public final class RecordDeletionPlan {
             lines.add("note: with auto.offset.reset=latest, these groups also skip the records that are kept;"
                     + " movingGroups() moves them to the new start");
         }
-        groups.gaps().forEach(gap -> lines.add("note: more groups may be affected; not seen: " + gap.describe()));
+        groups.gaps().forEach(gap -> lines.add("note: more groups may be affected; could not read " + gap.describe()));
         requiredConsents().forEach(consent -> lines.add("needs consent to DATA_LOSS for topic " + consent.topic()));
         return lines.isEmpty() ? "No records to delete.\n" : "Delete records\n  " + String.join("\n  ", lines) + "\n";
     }
@@ -143,7 +146,7 @@ public final class RecordDeletionPlan {
      * @return an object; later releases may add fields
      */
     public String toJson() {
-        return JsonText.lines(JsonObject.of("clusterId", origin.clusterId())
+        return JsonText.lines(JsonObject.of("clusterId", clusterId)
                 .put("problems", problems)
                 .put(
                         "cuts",

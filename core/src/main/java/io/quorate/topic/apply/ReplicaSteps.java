@@ -25,7 +25,7 @@ final class ReplicaSteps {
     private static final String MISSING =
             "io.quorate:quorate-reassignment is not on the class path; add it to your dependencies";
     private static final String NOT_AT_START =
-            "start-up copies no replicas, unless the reconciler is built with reassignWithin; apply does";
+            "the start-up check reassigns replicas only if the reconciler is built with reassignWithin; use apply instead";
 
     private final Function<Map<String, Integer>, TopicReassigner.Request> requests;
     private final Duration within;
@@ -138,7 +138,7 @@ final class ReplicaSteps {
                 return running;
             }
             throw new IllegalStateException(
-                    "Replicas of other topics are being reassigned: apply again when that has ended");
+                    "Replicas of other topics are being reassigned; apply again when that has finished");
         }
         TopicReassignment begun =
                 engine().orElseThrow(() -> new IllegalStateException(MISSING)).start(requests.apply(wanted));

@@ -1,27 +1,30 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.topic.apply;
 
-/** Receives the progress of topics that are checked in the background. What it throws is logged and changes nothing. */
+/**
+ * Receives the progress of a start-up check that runs in the background. Exceptions from a listener are logged and
+ * ignored.
+ */
 public interface StartUpListener {
     /**
-     * An attempt has failed and there will be another.
+     * Called when an attempt has failed.
      *
-     * @param attempt how many there were, from 1
+     * @param attempt its number, from 1
      * @param reason why it failed
      */
     void failed(int attempt, String reason);
 
     /**
-     * There will be no further attempt.
+     * Called after the last attempt.
      *
-     * @param result what was found, done and left
+     * @param result the changes made and the remaining drifts
      */
     void ended(ReconcileResult result);
 
     /**
-     * There will be no further attempt, and none has ever got an answer.
+     * Called when the check ends without a result, for example because no broker ever responded.
      *
-     * @param cause why
+     * @param cause the reason
      */
     void gaveUp(RuntimeException cause);
 }

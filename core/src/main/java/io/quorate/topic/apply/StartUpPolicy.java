@@ -4,7 +4,7 @@ package io.quorate.topic.apply;
 import java.time.Duration;
 import java.util.Objects;
 
-/** What an application does when it starts and the cluster does not answer, or a topic does not exist yet. */
+/** How a start-up check handles an unreachable cluster, or a topic that does not exist yet. */
 public sealed interface StartUpPolicy {
     /**
      * Tries once.
@@ -16,21 +16,20 @@ public sealed interface StartUpPolicy {
     }
 
     /**
-     * Tries again and again while that may help, with growing pauses and jitter so that many applications do not come at
-     * once.
+     * Retries while that may help, with exponential backoff and jitter.
      *
-     * @param timeout for how long
+     * @param timeout the time limit
      * @return the policy
-     * @throws IllegalArgumentException if it is not more than zero
+     * @throws IllegalArgumentException if the timeout is not positive
      */
     static StartUpPolicy waitUpTo(Duration timeout) {
         return new WaitUpTo(timeout);
     }
 
     /**
-     * Lets the application continue at once, and tries again and again in the background, for a day at most.
+     * Returns immediately, and retries in the background for up to a day.
      *
-     * @param listener told of each attempt, on the background thread
+     * @param listener notified of each attempt, on the background thread
      * @return the policy
      */
     static StartUpPolicy continueAndRetry(StartUpListener listener) {
@@ -41,35 +40,35 @@ public sealed interface StartUpPolicy {
     record FailFast() implements StartUpPolicy {}
 
     /**
-     * Waits.
+     * Retries until a timeout.
      *
-     * @param timeout for how long
+     * @param timeout the time limit
      */
     record WaitUpTo(Duration timeout) implements StartUpPolicy {
         /**
-         * Checks the time.
+         * Validates the timeout.
          *
-         * @param timeout more than zero
+         * @param timeout must be positive
          * @throws IllegalArgumentException if it is not
          */
         public WaitUpTo {
             if (timeout.isNegative() || timeout.isZero()) {
                 throw new IllegalArgumentException(
-                        "waitUpTo needs more than zero, not " + timeout + "; use failFast()");
+                        "waitUpTo requires a positive timeout, not " + timeout + "; use failFast()");
             }
         }
     }
 
     /**
-     * Continues and retries.
+     * Retries in the background.
      *
-     * @param listener told of each attempt
+     * @param listener notified of each attempt
      */
     record ContinueAndRetry(StartUpListener listener) implements StartUpPolicy {
         /**
          * Checks the listener.
          *
-         * @param listener told of each attempt
+         * @param listener notified of each attempt
          */
         public ContinueAndRetry {
             Objects.requireNonNull(listener, "listener");

@@ -45,7 +45,7 @@ public final class StartUpResult implements OperationResult {
     }
 
     /**
-     * Judges the result of a check that ran in the background.
+     * Evaluates the result of a check that ran in the background.
      *
      * @param policies what was checked
      * @param result what a {@link StartUpListener} received
@@ -56,7 +56,7 @@ public final class StartUpResult implements OperationResult {
     }
 
     /**
-     * Judges the same findings by another rule.
+     * Re-evaluates the same findings with a different rule.
      *
      * @param fails selects the violations among all differences; {@code drift -> true} is strict
      * @return the new verdict
@@ -80,7 +80,7 @@ public final class StartUpResult implements OperationResult {
         return details;
     }
 
-    /** {@return whether there is more to say than that the topics are as declared} */
+    /** {@return whether there are warnings, failed changes or other notes} */
     public boolean hasWarnings() {
         return !warnings.isEmpty() || !notes().isEmpty();
     }
@@ -114,7 +114,7 @@ public final class StartUpResult implements OperationResult {
         if (hasWarnings()) {
             return "Kafka topics were checked, with warnings" + cluster + findings();
         }
-        return "Kafka topics are as declared (" + details.after().comparedTopics() + ")"
+        return "Kafka topics are as declared (" + details.after().comparedTopics() + " checked)"
                 + steps(true).map(step -> "\n" + step).collect(Collectors.joining());
     }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.topic.apply;
 
+import io.quorate.internal.Text;
 import io.quorate.availability.ElrImpact;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.ConfigSet;
@@ -55,7 +56,7 @@ final class TopicChangeRun {
         this.now = read(changes.steps());
         if (!now.clusterId().equals(changes.clusterId())) {
             throw new IllegalArgumentException("Did not change topics: the changes were planned for cluster "
-                    + changes.clusterId() + ", and this is cluster " + now.clusterId() + ". Check bootstrap.servers.");
+                    + changes.clusterId() + ", but this is cluster " + now.clusterId() + ". Check bootstrap.servers.");
         }
     }
 
@@ -197,21 +198,20 @@ final class TopicChangeRun {
             return Optional.empty();
         }
         if (topic.isEmpty()) {
-            return Optional.of("the topic is not seen any more");
+            return Optional.of("the topic no longer exists or is not visible");
         }
         if (step instanceof TopicStep.GrowPartitions growth) {
             return growth.id().equals(topic.get().id())
                             && growth.from() == topic.get().partitionCount()
                     ? (needsNoCompaction(step) ? premises.compaction(step.topic()) : Optional.empty())
-                    : Optional.of("the topic has id " + topic.get().id() + " and "
-                            + topic.get().partitionCount() + " partitions now; plan again");
+                    : Optional.of("the topic now has id " + topic.get().id() + " and " + Text.count(topic.get().partitionCount(), "partition") + "; plan again");
         }
         Uuid planned = step instanceof TopicStep.ChangeReplicationFactor replicas
                 ? replicas.id()
                 : ((TopicStep.AlterConfigs) step).id();
         if (!planned.equals(topic.get().id())) {
             return Optional.of(
-                    "the topic was created again, its id is " + topic.get().id() + " now; plan again");
+                    "the topic was recreated with id " + topic.get().id() + "; plan again");
         }
         return step instanceof TopicStep.AlterConfigs alteration
                 ? premises.changed(alteration, topic.get())

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.topic.apply;
 
+import io.quorate.internal.Text;
 import io.quorate.availability.ElrImpact;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.ConfigSet;
@@ -58,7 +59,7 @@ final class TopicEdits {
                 case OUTCOME_UNKNOWN ->
                     throw new TopicOperationException(
                             "Topic " + name + " may or may not have been created: " + AdminErrors.reason(e)
-                                    + " Read it before you try again.",
+                                    + " Check whether it exists before you retry.",
                             e);
                 default -> throw TopicLookup.failed("create topic " + name, e);
             };
@@ -87,20 +88,18 @@ final class TopicEdits {
         }
         if (!seen.isMet()) {
             throw new TopicOperationException(
-                    "Created topic " + name + ", but did not see it with a leader for each partition within "
-                            + calls.callTimeout() + ". Check the health of the cluster.",
+                    "Created topic " + name + ", but not all of its partitions had a leader within " + Text.duration(calls.callTimeout()) + ". Check the health of the cluster.",
                     null);
         }
         return seen.last().orElseThrow();
     }
 
     void addPartitions(String topic, int from, int to) {
-        refuseInternal("add partitions to", topic, "Kafka finds its state by the partition count, and would lose it");
+        refuseInternal("add partitions to", topic, "Kafka locates its state by the partition count, and would lose it");
         Topic seen = existing("add partitions to", topic);
         if (seen.partitionCount() != from) {
             throw new TopicOperationException(
-                    "Did not add partitions to topic " + topic + ": it has " + seen.partitionCount() + ", not " + from
-                            + ". Read it again before you decide.",
+                    "Did not add partitions to topic " + topic + ": expected " + Text.count(from, "partition") + ", found " + seen.partitionCount() + ". Check the topic before you retry.",
                     null);
         }
         PartitionGrowth.objection(seen, calls.replicas().ongoing(List.of(seen))).ifPresent(reason -> {
@@ -117,7 +116,7 @@ final class TopicEdits {
     }
 
     void delete(String topic, Uuid id) {
-        refuseInternal("delete", topic, "the state of every client would be lost with it");
+        refuseInternal("delete", topic, "the state of every client would be lost");
         Topic seen = existing("delete", topic);
         if (seen.id().equals(Uuid.ZERO_UUID)) {
             throw new TopicOperationException(
@@ -127,8 +126,7 @@ final class TopicEdits {
         }
         if (!seen.id().equals(id)) {
             throw new TopicOperationException(
-                    "Did not delete topic " + topic + ": its id is " + seen.id() + ", not " + id
-                            + ". It is another topic of the same name; look at it before you delete it.",
+                    "Did not delete topic " + topic + ": expected topic id " + id + ", found " + seen.id() + ". It is a different topic with the same name; check it before you delete it.",
                     null);
         }
         write(

@@ -28,13 +28,13 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 
 /**
- * Operations on single topics: list, read, create, set configs, add partitions, delete. To keep a set of topics as declared, use
- * {@link TopicReconciler}.
+ * Operations on single topics: list, read, create, set configs, add partitions, delete. To keep a set of topics as
+ * declared, use {@link TopicReconciler}.
  *
- * <p>Topics that are returned know the targets of their reassignments if the principal has DESCRIBE on the cluster.
+ * <p>Returned topics include the targets of their reassignments if the principal has DESCRIBE on the cluster.
  *
- * <p>Kafka's internal topics, such as {@code __consumer_offsets}, are never created, deleted or given more partitions, and a
- * {@code cleanup.policy} or retention that would lose their state is refused.
+ * <p>Kafka's internal topics, such as {@code __consumer_offsets}, are never created, deleted or given more partitions,
+ * and a {@code cleanup.policy} or retention that would lose their state is refused.
  *
  * <p>Thread-safe. The caller owns {@code Admin} and closes it.
  */
@@ -50,7 +50,7 @@ public final class TopicOperations {
     }
 
     /**
-     * Returns the operations, with a deadline of 10 s for each call.
+     * Returns the operations, with a timeout of 10 s for each call.
      *
      * @param admin a client of the cluster; the caller closes it
      * @return the operations
@@ -60,10 +60,10 @@ public final class TopicOperations {
     }
 
     /**
-     * Returns the operations with another deadline.
+     * Returns the operations with a custom timeout.
      *
      * @param admin a client of the cluster; the caller closes it
-     * @param callTimeout the deadline of each call, more than zero
+     * @param callTimeout the timeout of each call; must be positive
      * @return the operations
      */
     public static TopicOperations using(Admin admin, Duration callTimeout) {
@@ -71,11 +71,11 @@ public final class TopicOperations {
     }
 
     /**
-     * Lists the topics that this principal may describe, Kafka's own too. Changes nothing.
+     * Lists the topics that this principal may describe, including internal topics. Changes nothing.
      *
      * @return by name, in alphabetical order
      * @throws TopicOperationException if one of them could not be read
-     * @throws io.quorate.observe.ClusterObservationException if no broker answers
+     * @throws io.quorate.observe.ClusterObservationException if no broker responds
      */
     public SortedMap<String, Topic> list() {
         ClusterState state = lookup.observer(Set.of(), true).observe();
@@ -88,9 +88,9 @@ public final class TopicOperations {
      *
      * @param topic its name
      * @return the topic; empty if it does not exist
-     * @throws TopicOperationException if that could not be found out, for example because it is denied
-     * @throws io.quorate.observe.ClusterObservationException if no broker answers
-     * @deprecated use {@link #observe}, which does the same: elsewhere {@code describe} is text for people
+     * @throws TopicOperationException if it could not be described, for example without an ACL
+     * @throws io.quorate.observe.ClusterObservationException if no broker responds
+     * @deprecated use {@link #observe}, which does the same: elsewhere {@code describe} is human-readable text
      */
     @Deprecated
     public Optional<Topic> describe(String topic) {
@@ -102,20 +102,20 @@ public final class TopicOperations {
      *
      * @param topic its name
      * @return the topic; empty if it does not exist
-     * @throws TopicOperationException if that could not be found out, for example because it is denied
-     * @throws io.quorate.observe.ClusterObservationException if no broker answers
+     * @throws TopicOperationException if it could not be described, for example without an ACL
+     * @throws io.quorate.observe.ClusterObservationException if no broker responds
      */
     public Optional<Topic> observe(String topic) {
         return lookup.withTargets(lookup.read(topic)).topic(topic);
     }
 
     /**
-     * Reads one topic, and returns it as a table for people. Changes nothing.
+     * Reads one topic, and returns it as a human-readable table. Changes nothing.
      *
      * @param topic its name
      * @return its id and the configs that are set on it, and a row for each partition with leader, replicas and ISR
      * @throws TopicOperationException if it does not exist or could not be read
-     * @throws io.quorate.observe.ClusterObservationException if no broker answers
+     * @throws io.quorate.observe.ClusterObservationException if no broker responds
      */
     public String describeTable(String topic) {
         ClusterState state = lookup.withTargets(lookup.read(topic));
@@ -123,28 +123,29 @@ public final class TopicOperations {
     }
 
     /**
-     * Creates a topic with the brokers' {@code num.partitions} and {@code default.replication.factor}, as {@link #create(NewTopic)} does.
+     * Creates a topic with the brokers' {@code num.partitions} and {@code default.replication.factor}, as {@link
+     * #create(NewTopic)} does.
      *
      * @param topic its name
-     * @return the topic, as it was read back
-     * @throws TopicOperationException if it exists, or the brokers refuse
+     * @return the topic, read back from the cluster
+     * @throws TopicOperationException if it exists, or the brokers reject it
      */
     public Topic create(String topic) {
         return create(new NewTopic(topic, Optional.empty(), Optional.empty()));
     }
 
     /**
-     * Creates a topic exactly as given, and waits up to the call timeout until each partition has a leader. Needs CREATE and DESCRIBE
-     * on it.
+     * Creates a topic exactly as given, and waits up to the call timeout until each partition has a leader. Needs
+     * CREATE and DESCRIBE on it.
      *
      * @param topic its name, its counts or its replica assignment, and its configs
-     * @return the topic, as it was read back
-     * @throws TopicOperationException if it exists, the brokers refuse, or it could not be read back
+     * @return the topic, read back from the cluster
+     * @throws TopicOperationException if it exists, the brokers reject it, or it could not be read back
      */
     public Topic create(NewTopic topic) {
         return edits.create(topic)
                 .orElseThrow(() -> new TopicOperationException(
-                        "Did not create topic " + topic.name() + ": it exists. Use createIfMissing to accept that.",
+                        "Did not create topic " + topic.name() + ": it already exists. Use createIfMissing to accept an existing topic.",
                         null));
     }
 
@@ -153,19 +154,20 @@ public final class TopicOperations {
      *
      * @param topic its name, its counts or its replica assignment, and its configs
      * @return whether it was created
-     * @throws TopicOperationException if the brokers refuse, or it could not be read back
+     * @throws TopicOperationException if the brokers reject it, or it could not be read back
      */
     public boolean createIfMissing(NewTopic topic) {
         return edits.create(topic).isPresent();
     }
 
     /**
-     * Reads the configs of a topic that are set on it or on its brokers, or decide about safety and retention. Changes nothing.
+     * Reads the configs of a topic that are set on it or on its brokers, or affect durability and retention. Changes
+     * nothing.
      *
      * @param topic its name
-     * @return the configs with where each comes from
+     * @return the configs with their sources
      * @throws TopicOperationException if they could not be read
-     * @throws io.quorate.observe.ClusterObservationException if no broker answers
+     * @throws io.quorate.observe.ClusterObservationException if no broker responds
      */
     public ConfigSet configs(String topic) {
         ClusterState state = ShownConfigs.observe(calls, topic);
@@ -176,28 +178,30 @@ public final class TopicOperations {
     }
 
     /**
-     * Adds partitions. Keys go to other partitions from then on, and partitions are never taken away again.
+     * Adds partitions. Keys then map to different partitions, and this cannot be rolled back.
      *
-     * <p>Refuses while a reassignment could give the new partitions a wrong replication factor: Kafka copies the length of an existing
-     * replica list, which then holds old and new replicas. Without DESCRIBE on the cluster, a reassignment is ruled out by a partition
-     * with as many replicas, all in sync. Kafka offers no way to exclude one that starts between the check and the write.
+     * <p>Refuses while a reassignment could give the new partitions a wrong replication factor: Kafka copies the length
+     * of an existing replica list, which then holds old and new replicas. Without DESCRIBE on the cluster, a
+     * reassignment is ruled out by a partition with as many replicas, all in sync. Kafka offers no way to exclude one
+     * that starts between the check and the write.
      *
      * @param topic its name
-     * @param from how many it has, so that two who add at once do not add twice
-     * @param to how many it will have
-     * @throws TopicOperationException if it has another number, a reassignment interferes, or the brokers refuse
+     * @param from the current count, which guards against concurrent changes
+     * @param to the new count
+     * @throws TopicOperationException if the current count differs, a reassignment interferes, or the brokers reject
+     *     the change
      */
     public void addPartitions(String topic, int from, int to) {
         edits.addPartitions(topic, from, to);
     }
 
     /**
-     * Sets configs of a topic, all or none. Refuses {@code min.insync.replicas} while an ISR is not full and the cluster keeps
-     * eligible leader replicas ({@link ElrImpact}).
+     * Sets configs of a topic, atomically. Refuses {@code min.insync.replicas} while an ISR is not full and the cluster
+     * keeps eligible leader replicas ({@link ElrImpact}).
      *
      * @param topic its name
      * @param values by key
-     * @throws TopicOperationException if the brokers refuse, or that cost eligible leader replicas
+     * @throws TopicOperationException if the brokers reject it, or the change would discard eligible leader replicas
      */
     public void setConfigs(String topic, Map<String, String> values) {
         edits.alter(
@@ -209,12 +213,12 @@ public final class TopicOperations {
     }
 
     /**
-     * Removes configs from a topic, all or none: the brokers' defaults hold then. Refuses {@code min.insync.replicas} as {@link
-     * #setConfigs} does.
+     * Removes configs from a topic, atomically, so that the broker defaults apply. Refuses {@code min.insync.replicas}
+     * as {@link #setConfigs} does.
      *
      * @param topic its name
-     * @param keys which
-     * @throws TopicOperationException if the brokers refuse
+     * @param keys the configs to remove
+     * @throws TopicOperationException if the brokers reject it
      */
     public void removeConfigs(String topic, Set<String> keys) {
         edits.alter(
@@ -225,13 +229,13 @@ public final class TopicOperations {
     }
 
     /**
-     * Deletes a topic with all its records, for good. The id makes sure that it is the one that was meant: the brokers
-     * delete by id, so a topic of the same name that was created meanwhile stays. Needs Kafka 3.1.
+     * Permanently deletes a topic and its records. It is deleted by id, so a recreated topic of the same name is safe.
+     * Requires Kafka 3.1.
      *
      * @param topic its name
      * @param id its id
-     * @throws TopicOperationException if the topic has another id or does not exist, or the brokers refuse; nothing is
-     *     deleted then
+     * @throws TopicOperationException if the topic has a different id or does not exist, or the brokers reject the
+     *     request; nothing is deleted then
      */
     public void delete(String topic, Uuid id) {
         edits.delete(topic, id);
@@ -255,10 +259,10 @@ public final class TopicOperations {
     }
 
     /**
-     * Finds where each partition begins. Changes nothing.
+     * Reads the log start offsets. Changes nothing.
      *
      * @param topic its name
-     * @return by partition, the offset of the first record that is still there
+     * @return by partition, the offset of the first record that is retained
      * @throws TopicOperationException if one of them could not be read
      */
     public SortedMap<Integer, Long> earliestOffsets(String topic) {
@@ -266,7 +270,7 @@ public final class TopicOperations {
     }
 
     /**
-     * Finds where each partition ends. Changes nothing.
+     * Reads the log end offsets. Changes nothing.
      *
      * @param topic its name
      * @return by partition, the offset that the next record gets
@@ -292,7 +296,7 @@ public final class TopicOperations {
      * Asks some partitions for an offset; the others need not be online. Changes nothing.
      *
      * @param topic its name
-     * @param partitions which; an empty set selects none
+     * @param partitions the partitions; an empty set selects none
      * @param spec which offset
      * @return by partition; one that has no such offset is left out
      * @throws TopicOperationException if one of them does not exist or could not be read
@@ -313,22 +317,24 @@ public final class TopicOperations {
     }
 
     /**
-     * Adds up what each topic takes on the brokers' disks, all replicas included. Needs DESCRIBE on the cluster. Changes nothing.
+     * Returns the disk usage of each topic, all replicas included. Needs DESCRIBE on the cluster. Changes nothing.
      *
-     * @return bytes by topic, in alphabetical order; partial if a broker or a log dir is offline, and then sums may be too low
-     * @throws io.quorate.observe.ClusterObservationException if no broker answers
+     * @return bytes by topic, in alphabetical order; partial if a broker or a log dir is offline, and then sums may be
+     *     too low
+     * @throws io.quorate.observe.ClusterObservationException if no broker responds
      */
     public Observed<Map<String, Long>> sizes() {
         return TopicSurvey.sizes(lookup.all(Section.LOG_DIRS));
     }
 
     /**
-     * Finds partitions as the filters of {@code kafka-topics.sh --describe} do, among the topics that this principal may describe.
-     * Changes nothing.
+     * Finds partitions as the filters of {@code kafka-topics.sh --describe} do, among the topics that this principal
+     * may describe. Changes nothing.
      *
      * @param condition the filter
-     * @return the partitions, in order; partial if topics are hidden, or their configs or reassignments could not be read
-     * @throws io.quorate.observe.ClusterObservationException if no broker answers
+     * @return the partitions, in order; partial if topics are hidden, or their configs or reassignments could not be
+     *     read
+     * @throws io.quorate.observe.ClusterObservationException if no broker responds
      */
     public Observed<List<TopicPartition>> partitions(PartitionCondition condition) {
         return TopicSurvey.partitions(

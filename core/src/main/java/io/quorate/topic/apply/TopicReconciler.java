@@ -35,16 +35,16 @@ import org.slf4j.LoggerFactory;
  * }</pre>
  *
  * <ol>
- *   <li>It reads the topics, those with a policy by name: absent, denied and unreachable are three different answers.
- *   <li>It plans steps by {@link Mode} and consent. Nothing is ever deleted or created again.
- *   <li>Each step is refused if the topic is no longer what it was planned from. Brokers accept or reject each topic separately.
- *   <li>It waits until each topic can be written to: a leader, and in-sync replicas as {@code min.insync.replicas} wants.
- *   <li>In mode {@link Mode#REASSIGN}, it has replicas copied.
- *   <li>It reads again, and reports what is left.
+ *   <li>Describes the declared topics by name, which distinguishes missing, denied and unreachable topics.
+ *   <li>Plans steps according to the {@link Mode} and the consents. No topic is ever deleted or recreated.
+ *   <li>Refuses a step if its topic has changed since planning. Brokers accept or reject each topic separately.
+ *   <li>Waits until each changed partition has a leader and at least {@code min.insync.replicas} in-sync replicas.
+ *   <li>In mode {@link Mode#REASSIGN}, reassigns replicas.
+ *   <li>Reads the topics again, and reports the remaining drift.
  * </ol>
  *
- * <p>Any number of applications may do it at once: who comes second looks again. Run on Kafka 4.3.1 and 3.9.2;
- * {@code incrementalAlterConfigs} needs 2.3. Thread-safe. The caller owns {@code Admin} and closes it.
+ * <p>Any number of applications may reconcile concurrently. Tested with Kafka 4.3.1 and 3.9.2; changing configs
+ * requires 2.3. Thread-safe. The caller owns {@code Admin} and closes it.
  */
 public final class TopicReconciler {
     private final Admin admin;
@@ -86,11 +86,11 @@ public final class TopicReconciler {
     }
 
     /**
-     * Reads the topics and compares them with what is declared. Changes nothing in the cluster.
+     * Reads the topics and compares them with the policies. Changes nothing in the cluster.
      *
-     * @param policies what is declared
-     * @return every drift at once
-     * @throws io.quorate.observe.ClusterObservationException if no broker answers
+     * @param policies the declared topics
+     * @return all differences
+     * @throws io.quorate.observe.ClusterObservationException if no broker responds
      * @throws IllegalArgumentException if the policies are for another cluster
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
@@ -99,14 +99,14 @@ public final class TopicReconciler {
     }
 
     /**
-     * Reads the topics and plans what {@link #apply(TopicPolicies, Mode, TopicConsent...)} would do. Changes nothing in the
-     * cluster.
+     * Reads the topics and plans what {@link #apply(TopicPolicies, Mode, TopicConsent...)} would do. Changes nothing in
+     * the cluster.
      *
-     * @param policies what is declared
-     * @param mode how much may be changed
-     * @param consents the risks that somebody takes, topic by topic
-     * @return the changes, to be shown to somebody and given to {@link #apply(TopicChanges)}
-     * @throws io.quorate.observe.ClusterObservationException if no broker answers
+     * @param policies the declared topics
+     * @param mode the allowed changes
+     * @param consents the accepted risks, by topic
+     * @return the changes, to review and pass to {@link #apply(TopicChanges)}
+     * @throws io.quorate.observe.ClusterObservationException if no broker responds
      * @throws IllegalArgumentException if the policies are for another cluster
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
@@ -115,11 +115,11 @@ public final class TopicReconciler {
     }
 
     /**
-     * Plans from what was read before, and leaves out what brokers would reject. Changes nothing in the cluster.
+     * Plans from an earlier report, and omits steps that brokers would reject. Changes nothing in the cluster.
      *
      * @param report what {@link #observe} returned
-     * @param mode how much may be changed
-     * @param consents the risks that somebody takes, topic by topic
+     * @param mode the allowed changes
+     * @param consents the accepted risks, by topic
      * @return the changes; {@link TopicChanges#explain(TopicReport)} says why each is made
      */
     public TopicChanges plan(TopicReport report, Mode mode, TopicConsent... consents) {
@@ -127,12 +127,13 @@ public final class TopicReconciler {
     }
 
     /**
-     * Explains what {@link #plan(TopicReport, Mode, TopicConsent...)} plans, and says which steps brokers have not validated.
+     * Explains what {@link #plan(TopicReport, Mode, TopicConsent...)} plans, and says which steps brokers have not
+     * validated.
      *
      * @param report what {@link #observe} returned
-     * @param mode how much may be changed
-     * @param consents the risks that somebody takes, topic by topic
-     * @return the plan for people and for pipelines
+     * @param mode the allowed changes
+     * @param consents the accepted risks, by topic
+     * @return the plan, with text, JSON and an exit code
      */
     public PlanReport check(TopicReport report, Mode mode, TopicConsent... consents) {
         return validated(report, mode, Set.of(consents)).explain();
@@ -144,15 +145,15 @@ public final class TopicReconciler {
     }
 
     /**
-     * Reads the topics, changes what may be changed, and reads again. Blocks until the changed topics can be used, at most
-     * as long as {@link Builder#usableWithin} says. Copies of replicas ({@link Mode#REASSIGN}) continue after it, unless {@link
-     * Builder#reassignWithin} is set: {@link #reassignment()} has them, and {@code Admin} must stay open.
+     * Reads the topics, applies the allowed changes, and reads them again. Blocks until the changed topics are usable,
+     * for at most {@link Builder#usableWithin}. Unless {@link Builder#reassignWithin} is set, a reassignment ({@link
+     * Mode#REASSIGN}) continues after the call: follow it with {@link #reassignment()}, and keep {@code Admin} open.
      *
-     * @param policies what is declared
-     * @param mode how much may be changed
-     * @param consents the risks that somebody takes, topic by topic
-     * @return what was found, done and left
-     * @throws io.quorate.observe.ClusterObservationException if no broker answers
+     * @param policies the declared topics
+     * @param mode the allowed changes
+     * @param consents the accepted risks, by topic
+     * @return the changes made and the remaining drifts
+     * @throws io.quorate.observe.ClusterObservationException if no broker responds
      * @throws IllegalArgumentException if the policies are for another cluster
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
@@ -161,20 +162,20 @@ public final class TopicReconciler {
     }
 
     /**
-     * Returns the replicas that {@link Mode#REASSIGN} has begun to copy or to drop: wait for them, see how far they are, cancel.
+     * Returns the reassignment that {@link Mode#REASSIGN} started, to await, monitor or cancel it.
      *
-     * @return what this reconciler has begun last, ended or not; empty if nothing
+     * @return the latest reassignment of this reconciler, running or finished; empty if there was none
      */
     public Optional<TopicReassignment> reassignment() {
         return replicas.running();
     }
 
     /**
-     * Makes changes that were planned before, perhaps by somebody else and looked at by a person.
+     * Applies changes that were planned earlier.
      *
-     * @param changes what was planned
-     * @return what became of each step, in their order; a step whose topic is no longer what it was planned from is refused
-     * @throws io.quorate.observe.ClusterObservationException if no broker answers
+     * @param changes the plan
+     * @return the result of each step, in order; a step is refused if its topic has changed since planning
+     * @throws io.quorate.observe.ClusterObservationException if no broker responds
      * @throws IllegalArgumentException if they were planned for another cluster
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
@@ -222,7 +223,7 @@ public final class TopicReconciler {
      * Like {@link #require(TopicPolicies, Duration)}, and changes what the mode allows without a consent.
      *
      * @param policies what the application needs
-     * @param mode how much may be changed
+     * @param mode the allowed changes
      * @param timeout the limit for the whole check
      * @return the result, which may have warnings
      */
@@ -235,12 +236,12 @@ public final class TopicReconciler {
     }
 
     /**
-     * Checks the topics of an application that is starting, and changes what the mode allows. It reads only what is declared, so a
-     * producer's or consumer's ACLs are enough. Transient errors are retried within the timeout. To get past a frozen broker, the
-     * client needs a {@code request.timeout.ms} of about a sixth of it.
+     * Checks the topics of an application that is starting, and changes what the mode allows. It reads only what is
+     * declared, so a producer's or consumer's ACLs are enough. Transient errors are retried within the timeout. To get
+     * past a frozen broker, the client needs a {@code request.timeout.ms} of about a sixth of it.
      *
      * @param policies what the application needs
-     * @param mode how much may be changed
+     * @param mode the allowed changes
      * @param timeout the limit for the whole check, apart from {@link Builder#reassignWithin}
      * @param consents the accepted risks, topic by topic
      * @return the result, to be checked by the caller
@@ -260,7 +261,8 @@ public final class TopicReconciler {
     }
 
     /**
-     * Looks for mistakes around the topics that an application uses without declaring them. Changes nothing in the cluster.
+     * Checks for mistakes around the topics that an application uses without declaring them. Changes nothing in the
+     * cluster.
      *
      * @param usage what the application uses
      * @param timeout the limit for all calls together
@@ -278,16 +280,17 @@ public final class TopicReconciler {
     }
 
     /**
-     * Applies policies when an application starts, and deals with a cluster that cannot be reached as the start-up policy
-     * says. Its result is strict; {@link #require} tolerates harmless differences. Replicas are copied only if {@link Builder#reassignWithin} is set: else an application would wait for hours.
+     * Applies policies at application start-up, and handles an unreachable cluster according to the start-up policy.
+     * The result is strict, whereas {@link #require} tolerates harmless differences. Replicas are reassigned only if
+     * {@link Builder#reassignWithin} is set, because that can take hours.
      *
-     * @param policies what is declared
-     * @param mode how much may be changed
+     * @param policies the declared topics
+     * @param mode the allowed changes
      * @param startUp what to do while the cluster cannot be reached
-     * @param consents the risks that somebody takes, topic by topic
-     * @return a handle: completed already unless the policy continues in the background
-     * @throws io.quorate.observe.ClusterObservationException if no broker answers and the policy is to fail, or
-     *     the time is over
+     * @param consents the accepted risks, by topic
+     * @return a handle: already completed unless the policy continues in the background
+     * @throws io.quorate.observe.ClusterObservationException if no broker responds and the policy is to fail, or the
+     *     timeout expires
      * @throws IllegalArgumentException if the policies are for another cluster
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
@@ -322,9 +325,9 @@ public final class TopicReconciler {
         }
 
         /**
-         * Sets the deadline of each single call. If not set, 10 s: longer than a leader election.
+         * Sets the timeout of each call. Default: 10 s, which outlasts a leader election.
          *
-         * @param timeout more than zero
+         * @param timeout must be positive
          * @return this builder
          */
         public Builder callTimeout(Duration timeout) {
@@ -333,8 +336,8 @@ public final class TopicReconciler {
         }
 
         /**
-         * Sets how long to wait until changed topics can be used. If not set, 30 s: as long as Kafka's clients wait for an
-         * answer ({@code request.timeout.ms}).
+         * Sets how long to wait for changed topics to become usable. Default: 30 s, like a client's {@code
+         * request.timeout.ms}.
          *
          * @param timeout zero does not wait
          * @return this builder
@@ -345,8 +348,8 @@ public final class TopicReconciler {
         }
 
         /**
-         * Sets how long to wait until replicas are copied, which {@link Mode#REASSIGN} begins. What is not done by then continues. If
-         * not set, {@code apply} does not wait, and {@code start} begins none.
+         * Sets how long to wait for a reassignment in {@link Mode#REASSIGN}; it continues after the timeout. By default
+         * {@code apply} does not wait, and start-up checks do not reassign.
          *
          * @param timeout zero does not wait
          * @return this builder
@@ -357,10 +360,11 @@ public final class TopicReconciler {
         }
 
         /**
-         * Sets how much each broker may send, and how much receive, when replicas are copied. If not set, there is no throttle. If the process is
-         * killed it stays on the brokers: a journal helps ({@code TopicReplicas}), or {@code ThrottleJanitor} removes it.
+         * Sets the replication throttle of each broker for reassignments. Default: none. If the process is killed, the
+         * throttle stays on the brokers: resume with a journal ({@code TopicReplicas}), or remove it with {@code
+         * ThrottleJanitor}.
          *
-         * @param rate in bytes per second; must be more than producers write to these topics
+         * @param rate in bytes per second; must exceed the produce rate of these topics
          * @return this builder
          */
         public Builder reassignmentThrottle(long rate) {
@@ -369,7 +373,8 @@ public final class TopicReconciler {
         }
 
         /**
-         * Sets what copies replicas. If not set, that of {@code io.quorate:quorate-reassignment}, if it is on the class path.
+         * Sets the reassignment engine. Default: that of {@code io.quorate:quorate-reassignment}, if it is on the class
+         * path.
          *
          * @param engine for example one that keeps a journal
          * @return this builder

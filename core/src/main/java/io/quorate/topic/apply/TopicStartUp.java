@@ -17,9 +17,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The check of topics when an application starts: finished, or still going on in the background.
+ * A start-up check of topics, either finished or running in the background.
  *
- * <p>Thread-safe. Closing it ends the attempts in the background; what was changed stays changed.
+ * <p>Thread-safe. Closing it stops the background attempts; changes are not rolled back.
  */
 public final class TopicStartUp implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(TopicStartUp.class);
@@ -56,22 +56,14 @@ public final class TopicStartUp implements AutoCloseable {
         return startUp;
     }
 
-    /**
-     * Returns the result, if there is one yet.
-     *
-     * @return what was found, done and left; empty while it is still being tried, and if it was given up
-     */
+    /** {@return the result; empty while the check is running, or if it failed with an exception} */
     public Optional<ReconcileResult> result() {
         return completion.isDone() && !completion.isCompletedExceptionally()
                 ? Optional.of(completion.join())
                 : Optional.empty();
     }
 
-    /**
-     * Returns what completes when there will be no further attempt.
-     *
-     * @return the result, or why it was given up
-     */
+    /** {@return a stage that completes after the last attempt, with the result or the failure} */
     public CompletionStage<ReconcileResult> completion() {
         return completion.minimalCompletionStage();
     }
@@ -84,7 +76,7 @@ public final class TopicStartUp implements AutoCloseable {
         }
     }
 
-    /** Told of attempts that failed. */
+    /** Notified of failed attempts. */
     private interface Failures {
         void failed(int attempts, String reason);
     }
@@ -144,7 +136,7 @@ public final class TopicStartUp implements AutoCloseable {
         try {
             call.run();
         } catch (RuntimeException e) {
-            LOG.warn("A listener of topics at start-up failed; that changes nothing", e);
+            LOG.warn("Ignoring an exception from the start-up listener", e);
         }
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.topic.apply;
 
+import io.quorate.internal.Text;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.ConfigValue;
@@ -46,7 +47,7 @@ final class TopicSurvey {
                 .map(String::valueOf)
                 .collect(Collectors.joining(" or "));
         ConfigSet configs = state.topicConfigs().orElse(Map.of()).getOrDefault(topic.name(), new ConfigSet(Map.of()));
-        return "topic " + topic.name() + ": id " + topic.id() + ", " + topic.partitionCount() + " partitions"
+        return "topic " + topic.name() + ": id " + topic.id() + ", " + Text.count(topic.partitionCount(), "partition")
                 + (topic.replicaGap().isPresent() ? "" : ", replication factor " + factors) + "\n"
                 + configs.values().entrySet().stream()
                         .filter(config -> config.getValue().source() == ConfigValue.Source.DYNAMIC_TOPIC)
@@ -60,7 +61,7 @@ final class TopicSurvey {
                                 state.reassignments().gaps(),
                                 topic.replicaGap().stream().toList())
                         .flatMap(List::stream)
-                        .map(gap -> "Not seen: " + gap.describe() + "\n")
+                        .map(gap -> "Could not read " + gap.describe() + "\n")
                         .collect(Collectors.joining());
     }
 

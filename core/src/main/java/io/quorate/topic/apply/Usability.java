@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.topic.apply;
 
+import io.quorate.internal.Text;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.ConfigValue;
@@ -22,7 +23,7 @@ final class Usability {
         String name = result.step().topic();
         Optional<Topic> topic = state.topic(name);
         if (topic.isEmpty()) {
-            return Optional.of("topic " + name + " is not seen"
+            return Optional.of("topic " + name + " is not visible yet"
                     + state.topics().gaps().stream()
                             .filter(gap -> gap.subject().equals(Gap.topicSubject(name)))
                             .map(gap -> ", " + gap.describe())
@@ -33,7 +34,7 @@ final class Usability {
                 && !areConfigsWithheld(state, name)) {
             // The broker that was asked for the configs is not the one that knows the topic, and has not heard of it
             // yet.
-            return Optional.of("the configs of topic " + name + " are not seen");
+            return Optional.of("the configs of topic " + name + " are not visible yet");
         }
         return unseen(state, topic.get(), result.step()).or(() -> unusable(state, topic.get()));
     }
@@ -47,13 +48,13 @@ final class Usability {
 
     private static Optional<String> unseen(ClusterState state, Topic topic, TopicStep step) {
         if (step instanceof TopicStep.GrowPartitions growth && topic.partitionCount() < growth.to()) {
-            return Optional.of("topic " + topic.name() + " has " + topic.partitionCount() + " partitions still");
+            return Optional.of("topic " + topic.name() + " still has " + Text.count(topic.partitionCount(), "partition"));
         }
         if (step instanceof TopicStep.ChangeReplicationFactor change) {
             return IntStream.range(0, topic.partitionCount())
                     .filter(index -> topic.replicationFactor(index) != change.to())
                     .mapToObj(index ->
-                            topic.topicPartition(index) + " has " + topic.replicationFactor(index) + " replicas still")
+                            topic.topicPartition(index) + " still has " + Text.count(topic.replicationFactor(index), "replica"))
                     .findFirst();
         }
         if (step instanceof TopicStep.AlterConfigs alteration) {
@@ -67,7 +68,7 @@ final class Usability {
                     .or(() -> alteration.removed().stream()
                             .filter(key -> isSetOnTopic(seen.get(key)))
                             .findFirst())
-                    .map(key -> key + " of topic " + topic.name() + " is not seen to be changed");
+                    .map(key -> key + " of topic " + topic.name() + " does not show the change yet");
         }
         return Optional.empty();
     }
@@ -93,7 +94,7 @@ final class Usability {
                         partition.isOffline() || (!partition.replicas().isEmpty() && partition.isUnderMinIsr(minIsr)))
                 .map(partition -> topic.topicPartition(partition.index()) + " has "
                         + (partition.isOffline() ? "no leader" : "leader " + partition.leader()) + " and ISR "
-                        + partition.isr() + " of " + partition.replicas())
+                        + partition.isr() + " with replicas " + partition.replicas())
                 .findFirst();
     }
 }

@@ -76,18 +76,18 @@ record UsageRules(TopicUsage usage, ClusterState state) {
     private Optional<String> lessDurable(Topic retry, Topic main) {
         List<String> less = new ArrayList<>();
         if (factor(retry) < factor(main)) {
-            less.add("replication factor " + factor(retry) + " against " + factor(main));
+            less.add("replication factor " + factor(retry) + " instead of " + factor(main));
         }
         int minIsr = state.minInSyncReplicas(retry.name()).orElse(Integer.MAX_VALUE);
         int ofMain = state.minInSyncReplicas(main.name()).orElse(0);
         if (minIsr < ofMain) {
-            less.add(ReplicaChoice.MIN_ISR + " " + minIsr + " against " + ofMain);
+            less.add(ReplicaChoice.MIN_ISR + " " + minIsr + " instead of " + ofMain);
         }
         return less.isEmpty()
                 ? Optional.empty()
                 : Optional.of("Topic " + retry.name() + " is less durable than its main topic " + main.name() + " ("
                         + String.join(", ", less)
-                        + "), so a record that failed is the easiest to lose. Give both the same values.");
+                        + "), so failed records are the most likely to be lost. Give both topics the same values.");
     }
 
     private int factor(Topic topic) {
@@ -114,7 +114,7 @@ record UsageRules(TopicUsage usage, ClusterState state) {
                         ? "one replica (the cluster's default)"
                         : "the cluster's default replication factor, which was not verified and may be one replica";
         return Optional.of("Streams application " + application + " gives its internal topics " + cause
-                + ", so its state would be lost with one disk. Set replication.factor="
+                + ", so one disk failure would lose its state. Set replication.factor="
                 + Math.min(ReplicaChoice.REPLICAS, brokers) + ".");
     }
 

@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
 final class ValidatedPlan {
     private static final String MUTATION_RATE = "controller_mutation_rate";
     private static final String SAMPLED =
-            "brokers validated only its configs and replication factor, to spare a possible mutation quota";
+            "brokers validated only its configs and replication factor, to avoid using up a possible mutation quota";
 
     private final AdminCalls calls;
     private final TopicReport report;
@@ -122,7 +122,7 @@ final class ValidatedPlan {
     TopicChanges changes() {
         unconfirmed.entrySet().stream().findFirst().ifPresent(first -> LoggerFactory.getLogger(TopicReconciler.class)
                 .warn(
-                        "Brokers have not confirmed {} planned steps. For topic {}: {}",
+                        "Brokers did not validate all planned steps (unvalidated: {}). For topic {}: {}",
                         unconfirmed.size(),
                         first.getKey().topic(),
                         first.getValue()));

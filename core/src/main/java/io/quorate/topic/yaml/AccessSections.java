@@ -239,7 +239,7 @@ final class AccessSections {
     private void known(Map<String, Declared> entries, Set<String> known, String what) {
         entries.forEach((key, value) -> {
             if (!known.contains(key) && !key.startsWith("x-")) {
-                values.problem(value, what + " has no '" + key + "'; it has " + known);
+                values.problem(value, what + " has unknown key '" + key + "'; expected one of " + known);
             }
         });
     }

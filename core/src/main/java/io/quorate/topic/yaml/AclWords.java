@@ -75,7 +75,7 @@ final class AclWords {
         Declared operations = allowed != null ? allowed : denied;
         AclPermissionType permission = allowed != null ? AclPermissionType.ALLOW : AclPermissionType.DENY;
         if (operations != null && operations.items().filter(List::isEmpty).isPresent()) {
-            values.problem(operations, "an ACL with no operation has no effect; name some, write ALL, or remove it");
+            values.problem(operations, "an ACL with no operation has no effect; list operations, write ALL, or remove it");
         }
         List<AclBinding> acls = new ArrayList<>();
         for (Declared word :
@@ -85,7 +85,7 @@ final class AclWords {
             if (operation.isUnknown() || operation == AclOperation.ANY) {
                 values.problem(
                         word,
-                        "an operation is one of Kafka's, for example READ or ALTER_CONFIGS, not '"
+                        "expected an ACL operation such as READ or ALTER_CONFIGS, found '"
                                 + word.text().orElse("") + "'; write several as [READ, WRITE]");
             } else {
                 if (denied != null) {

@@ -42,14 +42,14 @@ final class Claims {
                     .filter(theirs -> ours.names().overlap(theirs.names()).isPresent())
                     .forEach(theirs ->
                             problems.add(ours.place() + ": owns " + ours.names().names() + ", and " + theirs.place()
-                                    + " owns " + theirs.names().names() + "; a name has one owner"));
+                                    + " owns " + theirs.names().names() + "; a name can have only one owner"));
         }
         foreign(other, problems);
         other.foreign(this, problems);
         single.forEach((what, place) -> {
             String twin = other.single.get(what);
             if (twin != null) {
-                problems.add(place + ": " + what + " is declared at " + twin + ", too; keep one");
+                problems.add(place + ": " + what + " is also declared at " + twin + "; keep one");
             }
         });
         return problems;
@@ -59,8 +59,7 @@ final class Claims {
         for (Owned theirs : owner.owned) {
             said.stream()
                     .filter(ours -> ours.isOwnedBy().test(theirs.names()))
-                    .forEach(ours -> problems.add(ours.place() + ": " + ours.what() + " is about what " + theirs.place()
-                            + " owns " + theirs.names().names() + "; declare it there"));
+                    .forEach(ours -> problems.add(ours.place() + ": " + ours.what() + " belongs to " + theirs.names().names() + ", which " + theirs.place() + " owns; declare it there"));
         }
     }
 }

@@ -71,7 +71,7 @@ public final class ClusterPolicyFile {
      * @throws IllegalStateException if {@code snakeyaml-engine} is not on the class path
      */
     public static String format(ClusterPolicy policy) {
-        OptionalJar.SNAKEYAML_ENGINE.require("Did not write what is declared");
+        OptionalJar.SNAKEYAML_ENGINE.require("Cannot write the policy file");
         return PolicyWriter.write(policy);
     }
 
@@ -87,7 +87,7 @@ public final class ClusterPolicyFile {
         try {
             Files.writeString(file, format(policy));
         } catch (IOException e) {
-            throw new UncheckedIOException("Did not write " + file, e);
+            throw new UncheckedIOException("Cannot write " + file, e);
         }
     }
 }

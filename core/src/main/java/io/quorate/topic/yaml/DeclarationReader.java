@@ -55,7 +55,7 @@ final class DeclarationReader {
                 problem(member.key(), "a key of " + what + " must be text");
             } else if (!known.isEmpty() && !known.contains(key.get())) {
                 if (!key.get().startsWith("x-")) {
-                    problem(member.key(), what + " has no '" + key.get() + "'; it has " + new TreeSet<>(known));
+                    problem(member.key(), what + " has unknown key '" + key.get() + "'; expected one of " + new TreeSet<>(known));
                 }
             } else if (entries.putIfAbsent(key.get(), member.value()) != null) {
                 problem(member.key(), what + " has '" + key.get() + "' twice; keep one");
@@ -67,7 +67,7 @@ final class DeclarationReader {
     Optional<String> text(Declared value, String what) {
         Optional<String> text = value.text();
         if (text.isEmpty()) {
-            problem(value, what + " must be one value");
+            problem(value, what + " must be a single value");
         }
         return text;
     }
@@ -84,7 +84,7 @@ final class DeclarationReader {
         try {
             return text.isPresent() ? OptionalInt.of(Integer.parseInt(text.get())) : OptionalInt.empty();
         } catch (NumberFormatException e) {
-            problem(value, what + " must be a whole number, not '" + text.orElse("") + "'");
+            problem(value, what + " must be an integer, not '" + text.orElse("") + "'");
             return OptionalInt.empty();
         }
     }
@@ -107,7 +107,7 @@ final class DeclarationReader {
         try {
             return text.map(Durations::parse);
         } catch (DateTimeParseException | ArithmeticException e) {
-            problem(value, what + " must be a time like 7d, 12h, 30m or PT36H, not '" + text.orElse("") + "'");
+            problem(value, what + " must be a duration such as 7d, 12h, 30m or PT36H, not '" + text.orElse("") + "'");
             return Optional.empty();
         }
     }

@@ -144,7 +144,7 @@ final class Imports {
         if (topics.isEmpty() && values.problems().isEmpty()) {
             values.problem(
                     document,
-                    "found no KafkaTopic of Strimzi and no kafka-topics --create command; " + OtherTools.EXPORT);
+                    "found no Strimzi KafkaTopic and no kafka-topics --create command; " + OtherTools.EXPORT);
         }
         return document;
     }
@@ -219,7 +219,7 @@ final class Imports {
     private void embedded(Declared value) {
         String found = value.text().orElse("");
         if (EMBEDDED.matcher(found).find() && found.contains("kafka.strimzi.io/")) {
-            values.problem(value, "this text has a KafkaTopic inside; move it to a YAML document of its own");
+            values.problem(value, "this string contains a KafkaTopic; move it to its own YAML document");
         } else if (found.startsWith("KAFKA_CREATE_TOPICS")) {
             values.problem(value, "the topics of KAFKA_CREATE_TOPICS are not read; " + OtherTools.EXPORT);
         }

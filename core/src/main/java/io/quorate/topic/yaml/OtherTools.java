@@ -20,7 +20,7 @@ final class OtherTools {
     private OtherTools() {}
 
     static String refusal(String tool) {
-        return "this looks like a file of " + tool + ", which Quorate does not read; " + EXPORT;
+        return "this looks like a " + tool + " file, which Quorate does not read; " + EXPORT;
     }
 
     /** The line at which a text shows that it is Terraform's. */
@@ -53,7 +53,7 @@ final class OtherTools {
         return values(document, "topics").findAny().isPresent()
                         && values(document, "topics")
                                 .allMatch(topic -> topic.at("replication").isPresent())
-                ? Optional.of("kafka-gitops (in a policy file, 'replication' is 'replicationFactor')")
+                ? Optional.of("kafka-gitops (a policy file has 'replicationFactor' instead of 'replication')")
                 : Optional.empty();
     }
 

@@ -160,7 +160,7 @@ final class PolicyReader {
     private boolean isFirst(String key, Declared value) {
         Declared first = once.putIfAbsent(key, value);
         if (first != null) {
-            values.problem(value, "'" + key + "' is declared in " + first.place() + " already; keep one");
+            values.problem(value, "'" + key + "' is already declared in " + first.place() + "; keep one");
         }
         return first == null;
     }

@@ -64,9 +64,8 @@ final class PolicyWriter {
     }
 
     private static Map<String, Object> root(TopicPolicies policies) {
-        if (policies.isOfSeveralOwners()) {
-            throw new IllegalArgumentException("Did not write what is declared: it was read from several files, whose"
-                    + " patterns and rules are about different names. Write each of them by itself.");
+        if (policies.hasMultipleOwners()) {
+            throw new IllegalArgumentException("Cannot write one policy file: the policies were merged from several files whose patterns and rules apply to different names. Write each file separately.");
         }
         Map<String, Object> root = new LinkedHashMap<>();
         policies.clusterId().ifPresent(id -> root.put("clusterId", id));

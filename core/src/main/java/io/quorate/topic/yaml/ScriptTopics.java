@@ -69,7 +69,7 @@ final class ScriptTopics {
         } else if (depth > DEEPEST) {
             needsShell(script, "scripts are nested more than " + DEEPEST + " deep");
         } else if (!follow(script) && CHANGES.matcher(script.text()).find()) {
-            problem(script, "the script with this line has a quote or a substitution that is not closed");
+            problem(script, "the script at this line has an unclosed quote or substitution");
         }
         depth--;
     }
@@ -197,7 +197,7 @@ final class ScriptTopics {
                         "kafka-topics --delete may remove a topic that was created above; remove one of the commands");
             }
         } else if (!expansions.isEmpty()) {
-            needsShell(at, "it has " + String.join(", ", expansions));
+            needsShell(at, "it contains " + String.join(", ", expansions));
         } else if (command.has("create")) {
             create(at, before, command);
         } else if (command.others().stream().anyMatch(word -> word.contains("--create"))) {

@@ -26,7 +26,7 @@ final class SeveralFiles {
 
     static ClusterPolicy together(List<Part> parts) {
         if (parts.isEmpty()) {
-            throw new IllegalArgumentException("Did not read what is declared: no file was named. Name one or more.");
+            throw new IllegalArgumentException("Cannot read policies: no file was given.");
         }
         if (parts.size() == 1) {
             return parts.get(0).policy();
@@ -62,7 +62,7 @@ final class SeveralFiles {
                 owned.addAll(some.owned().names());
             }
             return new ClusterPolicy(
-                    TopicPolicies.together(parts.stream().map(Part::topics).toList()),
+                    TopicPolicies.merge(parts.stream().map(Part::topics).toList()),
                     access.owned(new Ownership(owned)).build());
         } catch (IllegalArgumentException e) {
             throw new TopicPolicyFileException(sources, List.of(sources + ": " + e.getMessage()), e);
@@ -77,7 +77,6 @@ final class SeveralFiles {
         Optional<T> value = first.flatMap(get);
         parts.stream()
                 .filter(part -> get.apply(part).isPresent() && !get.apply(part).equals(value))
-                .forEach(part -> problems.add(part.source() + ": has other " + what + " than "
-                        + first.map(Part::source).orElse("") + "; keep them in one file"));
+                .forEach(part -> problems.add(part.source() + ": its value of " + what + " differs from that in " + first.map(Part::source).orElse("") + "; keep it in one file"));
     }
 }

@@ -94,7 +94,7 @@ public final class TopicPolicyFile {
     }
 
     static SeveralFiles.Part parseAll(String text, String name) {
-        OptionalJar.SNAKEYAML_ENGINE.require("Did not read " + name);
+        OptionalJar.SNAKEYAML_ENGINE.require("Cannot read " + name);
         DeclarationReader values = new DeclarationReader();
         return PolicyReader.readAll(name, text, Imports.documents(text, name, LARGEST, values), values);
     }
@@ -107,7 +107,7 @@ public final class TopicPolicyFile {
      * @throws IllegalStateException if {@code snakeyaml-engine} is not on the class path
      */
     public static String format(TopicPolicies policies) {
-        OptionalJar.SNAKEYAML_ENGINE.require("Did not write policies of topics");
+        OptionalJar.SNAKEYAML_ENGINE.require("Cannot write topic policies");
         return PolicyWriter.write(policies);
     }
 
@@ -123,7 +123,7 @@ public final class TopicPolicyFile {
         try {
             Files.writeString(file, format(policies));
         } catch (IOException e) {
-            throw new UncheckedIOException("Did not write " + file, e);
+            throw new UncheckedIOException("Cannot write " + file, e);
         }
     }
 }

@@ -14,7 +14,7 @@ public final class TopicPolicyFileException extends KafkaOperationException {
     private final ArrayList<String> problems;
 
     TopicPolicyFileException(String file, List<String> problems, @Nullable Throwable cause) {
-        super("Did not read policies from " + file + ":\n" + String.join("\n", problems), cause);
+        super("Cannot read policies from " + file + ":\n" + String.join("\n", problems), cause);
         this.problems = new ArrayList<>(problems);
     }
 

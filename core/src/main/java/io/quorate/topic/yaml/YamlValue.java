@@ -19,7 +19,7 @@ record YamlValue(String file, YamlNode node) implements Declared {
         List<YamlValue> documents = documents(text, name);
         if (documents.isEmpty()) {
             throw new TopicPolicyFileException(
-                    name, List.of(name + ":1: is empty; it needs 'topics' or 'rules'"), null);
+                    name, List.of(name + ":1: the file is empty; it needs 'topics' or 'rules'"), null);
         }
         return documents;
     }

@@ -60,7 +60,7 @@ class WithoutAclsIT {
                     .satisfies(drift -> assertThat(drift.kind()).isEqualTo(AccessDrift.Kind.FIRST_ACL))
                     .extracting(AccessDrift::remedy)
                     .asString()
-                    .contains("the first one for literal topic orders", "locks out everybody");
+                    .contains("the first one for literal topic orders", "which may lock out all other principals (allow.everyone.if.no.acl.found)");
 
             AccessResult result =
                     access.apply(policy, Mode.RECONCILE, Set.of(new AccessConsent("User:shop", Risk.AVAILABILITY)));

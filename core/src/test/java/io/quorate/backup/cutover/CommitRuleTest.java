@@ -68,7 +68,7 @@ class CommitRuleTest {
         Move move = new Move().target(side -> side.groups(group("billing", ORDERS, 100)));
 
         assertThat(move.item(CutoverRule.COMMITS_NOT_AHEAD).describe())
-                .contains("nothing is left to read at the target, and offset 190");
+                .contains("nothing is left to read at the target, but offset 190");
     }
 
     @Test
@@ -81,7 +81,7 @@ class CommitRuleTest {
         assertThat(expired.item(CutoverRule.COMMITS_NOT_AHEAD).describe()).contains("at most PT11S");
         assertThat(neither.item(CutoverRule.COMMITS_NOT_AHEAD).describe())
                 .startsWith("UNKNOWN")
-                .contains("nobody could read its newest record");
+                .contains("the group has no lag at the source, and the newest record could not be read");
     }
 
     @Test

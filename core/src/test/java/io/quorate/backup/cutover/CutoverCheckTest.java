@@ -22,7 +22,7 @@ class CutoverCheckTest {
         CutoverReport report = new Move().check();
 
         assertThat(report.describe())
-                .contains("clients can go over")
+                .contains("clients can switch to the target")
                 .contains("records counted too in 1")
                 .contains("none of 1 commits is ahead; at most PT2S of records are read again");
         assertThat(report.isGreen()).isTrue();
@@ -43,7 +43,7 @@ class CutoverCheckTest {
 
         assertThat(report.items()).noneMatch(CutoverItem::isGreen);
         assertThat(report.obstacles()).hasSize(CutoverRule.values().length);
-        assertThat(report.describe()).contains("do not go over yet").contains("UNKNOWN  everything is copied");
+        assertThat(report.describe()).contains("do not switch clients yet").contains("UNKNOWN  all records are replicated");
     }
 
     @Test

@@ -29,7 +29,7 @@ class GroupRulesTest {
 
         assertThat(move.item(CutoverRule.GROUPS_PRESENT).describe())
                 .startsWith("FAIL")
-                .contains("group billing: commits in 1 partitions at the source, no such group");
+                .contains("group billing: commits in 1 partition at the source, no such group");
         assertThat(move.check(Move.builder().groups(id -> !id.equals("billing")))
                         .item(CutoverRule.GROUPS_PRESENT))
                 .isInstanceOf(CutoverItem.Passed.class);
@@ -54,9 +54,9 @@ class GroupRulesTest {
         Move atEnd = new Move().target(side -> side.groups(group("billing", ORDERS, 100)));
 
         assertThat(beyond.item(CutoverRule.GROUPS_PRESENT).describe())
-                .contains("at the target: commit 101 is not within the log, which goes from 0 to 100");
+                .contains("at the target: committed offset 101 is outside the log range 0 to 100");
         assertThat(before.item(CutoverRule.GROUPS_PRESENT).describe())
-                .contains("at the source: commit 99 is not within the log, which goes from 100 to 200");
+                .contains("at the source: committed offset 99 is outside the log range 100 to 200");
         assertThat(atEnd.item(CutoverRule.GROUPS_PRESENT)).isInstanceOf(CutoverItem.Passed.class);
     }
 
@@ -93,7 +93,7 @@ class GroupRulesTest {
         Move target = new Move().target(side -> side.members(Observed.present(Map.of("billing", active("billing")))));
 
         assertThat(source.item(CutoverRule.NO_ACTIVE_MEMBERS).describe())
-                .contains("group billing at the source: 1 members, one is app-1 on /10.0.0.7");
+                .contains("group billing at the source: 1 member, including app-1 on /10.0.0.7");
         assertThat(target.item(CutoverRule.NO_ACTIVE_MEMBERS).describe()).contains("group billing at the target");
     }
 
@@ -147,7 +147,7 @@ class GroupRulesTest {
                         .rollback(Optional.of(other))
                         .item(CutoverRule.ROLLBACK_SAVED)
                         .describe())
-                .contains("is of cluster another, the source is source-id");
+                .contains("belongs to cluster another, but the source is source-id");
         Move stale = new Move().rollback(Optional.of(old));
         assertThat(stale.item(CutoverRule.ROLLBACK_SAVED).describe()).contains("PT11M older");
         assertThat(stale.check(Move.builder().rollbackAge(Duration.ofMinutes(11)))

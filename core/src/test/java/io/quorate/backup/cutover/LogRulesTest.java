@@ -42,7 +42,7 @@ class LogRulesTest {
 
         Move source = new Move().source(side -> side.logs(none));
         assertThat(source.item(CutoverRule.PRODUCERS_STOPPED).describe()).startsWith("UNKNOWN");
-        assertThat(source.item(CutoverRule.DRAINED).describe()).contains("not seen at the source");
+        assertThat(source.item(CutoverRule.DRAINED).describe()).contains("its log could not be read at the source");
         assertThat(source.item(CutoverRule.COMMITS_NOT_AHEAD).describe()).startsWith("UNKNOWN");
         Move target = new Move().target(side -> side.logs(none));
         assertThat(target.item(CutoverRule.DRAINED).describe()).contains("not seen at the target");
@@ -106,7 +106,7 @@ class LogRulesTest {
         SeenLog nothing = new SeenLog(0, 0, 0, Observed.present(Optional.empty()));
 
         Move lost = new Move().target(side -> side.logs(logs(ORDERS, nothing)));
-        assertThat(lost.item(CutoverRule.DRAINED).describe()).contains("its copy is empty");
+        assertThat(lost.item(CutoverRule.DRAINED).describe()).contains("the target partition is empty, but the source ends at offset");
         Move expired = new Move()
                 .source(side -> side.logs(logs(ORDERS, empty)))
                 .target(side -> side.logs(logs(ORDERS, nothing)));

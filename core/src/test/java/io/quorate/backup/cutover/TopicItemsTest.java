@@ -34,7 +34,7 @@ class TopicItemsTest {
     void morePartitionsAtTheTargetSendKeysElsewhere() {
         Move move = new Move().targetState(state -> state.topics(topics(topic("orders", FIRST, SECOND))));
 
-        assertThat(move.item(CutoverRule.PARTITIONS_EQUAL).describe()).contains("keys change their partition");
+        assertThat(move.item(CutoverRule.PARTITIONS_EQUAL).describe()).contains("into a new topic, or keys will map to different partitions");
     }
 
     @Test
@@ -90,7 +90,7 @@ class TopicItemsTest {
                         .item(CutoverRule.CONFIGS_EQUAL)
                         .describe())
                 .startsWith("UNKNOWN")
-                .contains("not seen at the source");
+                .contains("could not be read at the source");
         assertThat(new Move()
                         .targetState(state -> state.topicConfigs(none))
                         .item(CutoverRule.CONFIGS_EQUAL)

@@ -40,7 +40,7 @@ class OffsetRulesTest {
         assertThat(refusals(plan(RestoreOptions.defaults())))
                 .singleElement()
                 .asString()
-                .contains("it is another topic than that of the backup, so offset 6 means nothing in it");
+                .contains("it is a different topic than in the backup, so offset 6 does not apply");
     }
 
     @Test
@@ -71,14 +71,14 @@ class OffsetRulesTest {
                         "billing", Map.of(ORDERS_0, new CommittedOffset(1, Optional.empty(), "m")), Map.of()));
 
         target.topics.put("orders", SimulatedTopic.of(List.of(List.of(1))));
-        assertThat(refusals(plan(byTime))).singleElement().asString().contains("no record is as young as");
+        assertThat(refusals(plan(byTime))).singleElement().asString().contains("no record has a timestamp at or after");
         source.topics.put(
                 "orders",
                 new SimulatedTopic(
                         Objects.requireNonNull(source.topics.get("orders")).id(),
                         List.of(List.of(1)),
                         List.of(new SimulatedCluster.Log(6, List.of()))));
-        assertThat(refusals(plan(byTime))).singleElement().asString().contains("the backup has no time for it");
+        assertThat(refusals(plan(byTime))).singleElement().asString().contains("the backup has no timestamp for this offset");
     }
 
     @Test
@@ -92,7 +92,7 @@ class OffsetRulesTest {
         assertThat(refusals(target.plan(backup, RestoreOptions.defaults())))
                 .singleElement()
                 .asString()
-                .contains("offset 6 is not in its log, which has 7 to 8");
+                .contains("offset 6 is outside the log range 7 to 8");
 
         RestoreTarget seen = target.target(backup);
         RestoreTarget unread = new RestoreTarget(
@@ -117,7 +117,7 @@ class OffsetRulesTest {
         target.groups.put("billing in depth", Objects.requireNonNull(target.groups.remove("billing")));
 
         assertThat(plan(RestoreOptions.defaults()).describe())
-                .contains("refused group billing in depth in orders-0: it has read on to 8");
+                .contains("refused: group billing in depth in orders-0: it has read on to 8");
         assertThat(plan.outdatedBy(plan(RestoreOptions.defaults()))).isEmpty();
     }
 
@@ -129,7 +129,7 @@ class OffsetRulesTest {
         assertThat(refusals(plan(RestoreOptions.defaults())))
                 .singleElement()
                 .asString()
-                .contains("it is Stable, and its members would not notice, or commit over it: orders-0 5 -> 6");
+                .contains("the group is Stable, and its active members would ignore or overwrite the offsets: orders-0 5 -> 6");
 
         target.standing(GroupPhase.EMPTY, 5);
         assertThat(plan(RestoreOptions.defaults()).steps(Outcome.CHANGE)).hasSize(1);
@@ -138,7 +138,7 @@ class OffsetRulesTest {
         assertThat(refusals(plan(RestoreOptions.defaults())))
                 .singleElement()
                 .asString()
-                .contains("it has read on to 7, beyond 6 of the backup");
+                .contains("its committed offset 7 is ahead of offset 6 in the backup");
     }
 
     private RestorePlan plan(RestoreOptions options) {

@@ -47,7 +47,7 @@ class RestorePlannerTest {
         });
         assertThat(plan.describe())
                 .contains("create topic orders: 2 partitions, replication factor 3, {retention.ms=1000}")
-                .contains("in all: 1 create, 0 change, 2 same, 0 refused, 0 not possible");
+                .contains("total: 1 create, 0 change, 2 same, 0 refused, 0 not possible");
     }
 
     @Test
@@ -62,7 +62,7 @@ class RestorePlannerTest {
         assertThat(refusals(small.plan(source.backup(), placed())))
                 .singleElement()
                 .asString()
-                .contains("it had replicas on [3], and online are [1, 2]");
+                .contains("it had replicas on brokers [3], but the online brokers are [1, 2]");
     }
 
     @Test
@@ -96,7 +96,7 @@ class RestorePlannerTest {
         assertThat(plan.writes()).isEmpty();
         assertThat(refusals(plan)).singleElement().asString().contains("its configs are not in the backup");
         assertThat(describe(plan, Outcome.NOT_POSSIBLE))
-                .containsExactly("not possible things: not in the backup: DENIED (not you)");
+                .containsExactly("not possible: things: not in the backup: DENIED (not you)");
     }
 
     @Test
@@ -142,7 +142,7 @@ class RestorePlannerTest {
         assertThat(refusals(plan))
                 .singleElement()
                 .asString()
-                .contains("configs of topic orders retention.ms: it is 2000, the backup has 1000")
+                .contains("configs of topic orders retention.ms: it is 2000, but the backup has 1000")
                 .contains("may delete records");
         assertThat(plan.writes())
                 .containsExactly(new RestoreStep.SetConfigs(
@@ -168,7 +168,7 @@ class RestorePlannerTest {
         assertThat(refusals(plan(RestoreOptions.defaults())))
                 .singleElement()
                 .asString()
-                .contains("the current value is not known");
+                .contains("the current value is unknown");
     }
 
     @Test
@@ -200,7 +200,7 @@ class RestorePlannerTest {
         assertThat(refusals(plan(RestoreOptions.defaults())))
                 .singleElement()
                 .asString()
-                .contains("it is not set, the backup has 1000: it decides for topics that are there");
+                .contains("it is not set, but the backup has 1000: it decides for topics that are there");
     }
 
     @Test
@@ -209,9 +209,9 @@ class RestorePlannerTest {
 
         assertThat(plan(RestoreOptions.defaults()).writes()).hasSize(1);
         assertThat(refusals(new SimulatedCluster("one", 2).plan(source.backup(), RestoreOptions.defaults())))
-                .containsExactly("refused configs of broker 3: the broker is not online; start it, and plan again");
+                .containsExactly("refused: configs of broker 3: the broker is not online; start it, and plan again");
         RestorePlan elsewhere = new SimulatedCluster("two", 3).plan(source.backup(), RestoreOptions.defaults());
-        assertThat(refusals(elsewhere)).singleElement().asString().contains("they are of a broker of cluster one");
+        assertThat(refusals(elsewhere)).singleElement().asString().contains("they belong to a broker of cluster one");
         assertThat(describe(elsewhere, Outcome.NOT_POSSIBLE))
                 .singleElement()
                 .asString()
@@ -267,8 +267,8 @@ class RestorePlannerTest {
 
         assertThat(plan.writes()).isEmpty();
         assertThat(refusals(plan))
-                .anySatisfy(text -> assertThat(text).contains("refused topics: things: DENIED"))
-                .anySatisfy(text -> assertThat(text).contains("refused acls").contains("switch it on in the target"));
+                .anySatisfy(text -> assertThat(text).contains("refused: topics: things: DENIED"))
+                .anySatisfy(text -> assertThat(text).contains("refused: acls").contains("enable it at the target, or exclude the section"));
     }
 
     @Test
@@ -290,7 +290,7 @@ class RestorePlannerTest {
 
         assertThat(plan.writes()).isEmpty();
         assertThat(refusals(plan)).hasSize(2).allSatisfy(text -> assertThat(text)
-                .contains("not seen, and not all was seen"));
+                .contains("it may exist, because the target could be read only in part"));
     }
 
     @Test
@@ -302,7 +302,7 @@ class RestorePlannerTest {
         assertThat(refusals(target.plan(newer, RestoreOptions.defaults())))
                 .singleElement()
                 .asString()
-                .contains("feature metadata.version: the backup has level 31, the target 30; upgrade the nodes");
+                .contains("feature metadata.version: the backup has level 31, but the target has 30; upgrade the nodes");
     }
 
     @Test
@@ -333,12 +333,12 @@ class RestorePlannerTest {
                 .asString()
                 .contains("planned to create topic orders", "now it would be refused topic orders");
         assertThat(plan.outdatedBy(new SimulatedCluster("two", 3).plan(source.backup(), RestoreOptions.defaults())))
-                .anySatisfy(text -> assertThat(text).contains("the cluster was one and is two"));
+                .anySatisfy(text -> assertThat(text).contains("the plan is for cluster one, but this is cluster two"));
         RestorePlan nothing = plan(RestoreOptions.builder()
                 .sections(Set.of(RestoreSection.CLUSTER))
                 .build());
-        assertThat(plan.outdatedBy(nothing)).singleElement().asString().contains("nothing to do about it now");
-        assertThat(nothing.outdatedBy(plan)).singleElement().asString().contains("not planned, and now: create topic");
+        assertThat(plan.outdatedBy(nothing)).singleElement().asString().contains("it is no longer in the plan");
+        assertThat(nothing.outdatedBy(plan)).singleElement().asString().contains("new since the plan was made: create topic");
     }
 
     private RestorePlan plan(RestoreOptions options) {

@@ -127,7 +127,7 @@ public final class PoliciesOnBrokers {
 
         assertThat(changes.topics().steps()).singleElement().satisfies(step -> assertThat(step.describe())
                 .isEqualTo("topic kept.hour: remove retention.ms (3600000 -> 604800000)"));
-        assertThat(changes.describe()).contains("no consent to DATA_LOSS", "default 604800000 applies");
+        assertThat(changes.describe()).contains("consent to DATA_LOSS is required", "default 604800000 applies");
         try (Admin reader = readerOf("kept.")) {
             assertThat(Quorate.using(reader)
                             .policy()

@@ -33,8 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class DeletionRulesTest {
     private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
     private static final List<Cut> CUTS = List.of(new Cut(ORDERS, 60, 10, 100));
-    private static final RecordDeletionPlan.Origin ORIGIN =
-            new RecordDeletionPlan.Origin("a", Map.of("orders", new Uuid(1, 1)));
+    private static final Map<String, Uuid> IDS = Map.of("orders", new Uuid(1, 1));
 
     @ParameterizedTest(name = "{0} group at {1} with a lag of {2} loses {3}")
     @CsvSource({
@@ -55,26 +54,26 @@ class DeletionRulesTest {
 
     @Test
     void aPlanHoldsWhileGroupsOnlyAdvance() {
-        RecordDeletionPlan plan = plan(ORIGIN, affected(GroupType.CLASSIC, 20, 80));
+        RecordDeletionPlan plan = plan("a", IDS, affected(GroupType.CLASSIC, 20, 80));
 
-        assertThat(DeletionRules.since(plan, plan(ORIGIN, affected(GroupType.CLASSIC, 30, 70))))
+        assertThat(DeletionRules.since(plan, plan("a", IDS, affected(GroupType.CLASSIC, 30, 70))))
                 .isEmpty();
-        assertThat(DeletionRules.since(plan, plan(ORIGIN, affected(GroupType.CLASSIC, 19, 81))))
+        assertThat(DeletionRules.since(plan, plan("a", IDS, affected(GroupType.CLASSIC, 19, 81))))
                 .singleElement()
                 .asString()
                 .contains("would lose 41");
-        assertThat(DeletionRules.since(plan, plan(ORIGIN, Observed.unavailable(Clusters.gap("groups")))))
+        assertThat(DeletionRules.since(plan, plan("a", IDS, Observed.unavailable(Clusters.gap("groups")))))
                 .singleElement()
                 .asString()
                 .contains("could not check the groups");
         assertThat(DeletionRules.since(
-                        plan, plan(new RecordDeletionPlan.Origin("b", ORIGIN.topicIds()), plan.groups())))
+                        plan, plan("b", IDS, plan.groups())))
                 .singleElement()
                 .asString()
                 .contains("this is cluster b");
         assertThat(DeletionRules.since(
                         plan,
-                        plan(new RecordDeletionPlan.Origin("a", Map.of("orders", new Uuid(2, 2))), plan.groups())))
+                        plan("a", Map.of("orders", new Uuid(2, 2)), plan.groups())))
                 .singleElement()
                 .asString()
                 .contains("recreated");
@@ -83,7 +82,7 @@ class DeletionRulesTest {
     @Test
     void aPlanSaysWhenGroupsCannotBeSeen() {
         RecordDeletionPlan plan =
-                plan(ORIGIN, DeletionRules.affected(CUTS, Observed.unavailable(Clusters.gap("groups"))));
+                plan("a", IDS, DeletionRules.affected(CUTS, Observed.unavailable(Clusters.gap("groups"))));
 
         assertThat(plan.describe()).contains("more groups may be affected", "UNREACHABLE");
         assertThat(plan.toJson()).contains("\"kind\": \"UNREACHABLE\"", "\"deleted\": 50");
@@ -108,8 +107,8 @@ class DeletionRulesTest {
                 .hasMessageContaining("a.json");
     }
 
-    private static RecordDeletionPlan plan(RecordDeletionPlan.Origin origin, Observed<List<AffectedGroup>> groups) {
-        return new RecordDeletionPlan(origin, CUTS, groups, List.of(), false);
+    private static RecordDeletionPlan plan(String clusterId, Map<String, Uuid> topicIds, Observed<List<AffectedGroup>> groups) {
+        return new RecordDeletionPlan(clusterId, topicIds, CUTS, groups, List.of(), false);
     }
 
     private static Observed<List<AffectedGroup>> affected(GroupType type, long commit, long lag) {

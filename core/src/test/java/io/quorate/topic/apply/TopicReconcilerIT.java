@@ -119,7 +119,7 @@ class TopicReconcilerIT {
         // Else the next plan may be made from what a broker that lags tells, and refused as stale.
         live.awaitEverywhere(state -> segmentMs(state, "drift.orders").equals(Optional.of("800000"))
                 ? List.of()
-                : List.of("segment.ms is not seen to be changed"));
+                : List.of("segment.ms does not show the change yet"));
         ReconcileResult all = reconciler.apply(
                 policies,
                 Mode.RECONCILE,
@@ -203,7 +203,7 @@ class TopicReconcilerIT {
         assertThat(results).extracting(StepResult::outcome).containsExactly(StepResult.Outcome.DONE_BY_ANOTHER);
         assertThat(reconciler.observe(policies).violations())
                 .extracting(TopicDrift::describe)
-                .containsExactly("it has 1 partitions, declared are 3");
+                .containsExactly("expected 3 partitions, found 1");
     }
 
     @Test

@@ -107,7 +107,7 @@ class ClusterPolicyFileTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "'access: [{user: shop, reads: [a]}]'|f:1: an entry of access has no 'reads'",
+                "'access: [{user: shop, reads: [a]}]'|f:1: an entry of access has unknown key 'reads'",
                 "'access: [{read: [a]}]'|f:1: an entry of access needs either 'user' or 'principal'",
                 "'access: [{principal: shop, read: [a]}]'|f:1: a principal has a type and a name",
                 "'access: [{user: shop, streams: a*}]'|f:1: streams needs one id",
@@ -118,7 +118,7 @@ class ClusterPolicyFileTest {
                 "'quotas: [{user: shop}]'|f:1: an entry of quotas needs one of",
                 "'quotas: [{user: shop, producerByteRate: fast}]'|f:1: producerByteRate must be a number",
                 "'users: {shop: PLAIN}'|f:1: user shop: a mechanism is SCRAM-SHA-256",
-                "'acess: []'|f:1: the file has no 'acess'",
+                "'acess: []'|f:1: the file has unknown key 'acess'",
             })
     void errorsNameTheLine(String yaml, String message) {
         assertThatThrownBy(() -> ClusterPolicyFile.parse(yaml, "f"))

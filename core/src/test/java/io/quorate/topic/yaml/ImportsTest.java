@@ -83,7 +83,7 @@ class ImportsTest {
 
     @Test
     void manifestsWithoutATopicAreRefused() {
-        assertThat(problems("kind: Kafka", "f.yaml")).singleElement().asString().contains("found no KafkaTopic");
+        assertThat(problems("kind: Kafka", "f.yaml")).singleElement().asString().contains("found no Strimzi KafkaTopic and no kafka-topics --create command");
     }
 
     @Test
@@ -184,7 +184,7 @@ class ImportsTest {
         assertThat(problems("echo it's\n" + CREATE, "f.sh"))
                 .singleElement()
                 .asString()
-                .contains("not closed");
+                .contains("the script at this line has an unclosed quote or substitution");
         assertThat(problems(CREATE + " ".repeat(3 << 20), "f.sh"))
                 .singleElement()
                 .asString()

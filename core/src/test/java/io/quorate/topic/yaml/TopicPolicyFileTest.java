@@ -125,16 +125,16 @@ class TopicPolicyFileTest {
                         """, "topics.yaml"))
                 .isInstanceOfSatisfying(TopicPolicyFileException.class, e -> assertThat(e.problems())
                         .satisfiesExactly(
-                                p -> assertThat(p).startsWith("topics.yaml:3: a topic has no 'partitons'; it has ["),
+                                p -> assertThat(p).startsWith("topics.yaml:3: a topic has unknown key 'partitons'; expected one of ["),
                                 p -> assertThat(p).startsWith("topics.yaml:4: partitions must be a number like 12"),
                                 p -> assertThat(p)
-                                        .startsWith("topics.yaml:5: replicationFactor must be a whole number"),
+                                        .startsWith("topics.yaml:5: replicationFactor must be an integer"),
                                 p -> assertThat(p)
                                         .startsWith("topics.yaml:6: keyed must be true or false, not 'maybe'"),
                                 p -> assertThat(p).startsWith("topics.yaml:7: retention must be a time like 7d"),
                                 p -> assertThat(p)
                                         .contains("topics.yaml:9: ")
-                                        .contains("segment.ms must be a whole number"),
+                                        .contains("segment.ms must be an integer"),
                                 p -> assertThat(p)
                                         .contains("topics.yaml:10: a topic needs either 'name' or 'matching'"),
                                 p -> assertThat(p).contains("topics.yaml:11: ").contains("bad name"),
@@ -165,7 +165,7 @@ class TopicPolicyFileTest {
     void whatCannotBeUsedIsAClearError(String text) {
         assertThatThrownBy(() -> TopicPolicyFile.parse(text, "f"))
                 .isInstanceOf(TopicPolicyFileException.class)
-                .hasMessageStartingWith("Did not read policies from f:\nf:");
+                .hasMessageStartingWith("Cannot read policies from f:\nf:");
     }
 
     @Test
@@ -304,9 +304,9 @@ class TopicPolicyFileTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "topics: [{name: a}]@---@topics:@- name: a|f:4: topic a is declared in f:1 already; keep one",
-                "topics: [{name: a.b},@ {name: a_b}]|f:2: topic a_b is declared in f:1 already, as a.b, which differs",
-                "rules: highly-available@---@rules: {}|f:3: 'rules' is declared in f:1 already; keep one",
+                "topics: [{name: a}]@---@topics:@- name: a|f:4: topic a is already declared in f:1; keep one",
+                "topics: [{name: a.b},@ {name: a_b}]|f:2: topic a_b is already declared in f:1, as a.b, which differs",
+                "rules: highly-available@---@rules: {}|f:3: 'rules' is already declared in f:1; keep one",
                 "rules: highly-available@topics:@- name: a@- {name: b, replicationFactor: 2}|f:4: b declares replication factor 2",
                 "topics:@- name: a@  b: [|f:3: no YAML:",
                 "topics:@- name: a@  <<: 3|f:3: a topic has no '<<'",

@@ -56,12 +56,11 @@ class TopicPolicySettingsTest {
                 .isInstanceOfSatisfying(TopicPolicyFileException.class, e -> assertThat(e.problems())
                         .satisfiesExactly(
                                 p -> assertThat(p)
-                                        .startsWith("shop.topics.orders.partitons: a topic has no 'partitons'; it has"),
+                                        .startsWith("shop.topics.orders.partitons: a topic has unknown key 'partitons'; it has"),
                                 p -> assertThat(p)
-                                        .isEqualTo("shop.topics.orders.replicationFactor: replicationFactor must be a"
-                                                + " whole number, not 'three'"),
+                                        .isEqualTo("shop.topics.orders.replicationFactor: replicationFactor must be an integer, not 'three'"),
                                 p -> assertThat(p).startsWith("shop.topics.orders.configs.segment.ms: "),
-                                p -> assertThat(p).isEqualTo("shop.topics.orders.owner: owner must be one value")));
+                                p -> assertThat(p).isEqualTo("shop.topics.orders.owner: owner must be a single value")));
     }
 
     private static TopicPolicies read(Map<String, ?> settings) {

@@ -1,0 +1,30 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.internal;
+
+import java.util.List;
+
+/** The wording that the reports on topics and on access share. */
+public final class DriftText {
+    private DriftText() {}
+
+    /** {@code 2 violations and 1 remark}, omitting a count of zero. */
+    public static String counts(int violations, int remarks) {
+        if (remarks == 0) {
+            return Text.count(violations, "violation");
+        }
+        return (violations == 0 ? "" : Text.count(violations, "violation") + " and ") + Text.count(remarks, "remark");
+    }
+
+    /** The lines of a violation. The risks are those of the fix, under the names that a consent needs. */
+    public static String violation(String text, List<? extends Enum<?>> risks, String remedy) {
+        String label = risks.get(0).name().equals("IMPOSSIBLE")
+                ? "IMPOSSIBLE to fix automatically"
+                : Text.plural(risks.size(), "risk", "risks") + " of the fix: " + Text.and(risks);
+        return "\n  " + text + " (" + label + ")\n    -> " + remedy;
+    }
+
+    /** The lines of a remark. */
+    public static String remark(String text, String remedy) {
+        return "\n  remark: " + text + "\n    -> " + remedy;
+    }
+}

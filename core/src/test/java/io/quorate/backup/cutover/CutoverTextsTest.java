@@ -1,0 +1,32 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.backup.cutover;
+
+import static io.quorate.architecture.Golden.assertGolden;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.Optional;
+import io.quorate.result.Finding.Level;
+import org.junit.jupiter.api.Test;
+
+/** The texts of a cut-over check, as users see them. */
+class CutoverTextsTest {
+    private final CutoverReport blocked = new Move()
+            .source(side -> side.acls(Move.notRead()).quotas(Move.notRead()))
+            .rollback(Optional.empty())
+            .check(Move.builder().acceptUnknown(CutoverRule.ACLS_EQUAL, "neither cluster has an authorizer"));
+
+    @Test
+    void reports() {
+        assertGolden("cutover-ready", new Move().check().describe());
+        assertGolden("cutover-blocked", blocked.describe());
+    }
+
+    @Test
+    void exactlyTheObstaclesAreErrors() {
+        assertThat(blocked.items()).filteredOn(item -> item.level() == Level.ERROR).hasSize(2).isEqualTo(blocked.obstacles());
+        assertThat(blocked.item(CutoverRule.ACLS_EQUAL).level()).isEqualTo(Level.WARNING);
+        assertThat(blocked.item(CutoverRule.DRAINED).level()).isEqualTo(Level.INFO);
+        assertThat(blocked.item(CutoverRule.ROLLBACK_SAVED).message()).isEqualTo("ROLLBACK_SAVED: offsets of the source: no backup was given");
+        assertThat(blocked.item(CutoverRule.ROLLBACK_SAVED).remedy()).startsWith("Take one now");
+    }
+}

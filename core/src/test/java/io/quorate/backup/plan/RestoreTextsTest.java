@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.backup.plan;
+
+import static io.quorate.architecture.Golden.assertGolden;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.backup.execute.RestoreResult;
+import io.quorate.backup.plan.SimulatedCluster.SimulatedTopic;
+import io.quorate.result.Finding;
+import java.util.List;
+import io.quorate.result.Finding.Level;
+import org.junit.jupiter.api.Test;
+
+/** The texts of a restore, as users see them. */
+class RestoreTextsTest {
+    private final RestorePlan plan = plan();
+
+    @Test
+    void describesAPlan() {
+        assertGolden("restore-plan", plan.describe());
+    }
+
+    @Test
+    void exactlyTheFindingsThatFailARestoreAreErrors() {
+        List<RestoreStep> findings = plan.steps().stream().filter(Finding.class::isInstance).toList();
+
+        assertThat(findings).extracting(step -> ((Finding) step).level()).contains(Level.ERROR, Level.WARNING);
+        for (RestoreStep step : findings) {
+            RestorePlan one = new RestorePlan(plan.backup(), plan.targetId(), plan.options(), List.of(step), List.of());
+            assertThat(((Finding) step).level() == Level.ERROR).isEqualTo(!new RestoreResult(one, List.of(), List.of()).isSuccess());
+        }
+    }
+
+    private static RestorePlan plan() {
+        SimulatedCluster source = new SimulatedCluster("old", 3);
+        source.topics.put("audit", SimulatedTopic.of(List.of(List.of(1, 2))));
+        source.topics.put("orders", SimulatedTopic.of(List.of(List.of(1, 2), List.of(2, 1))));
+        source.topics.put("payments", SimulatedTopic.of(List.of(List.of(1, 2, 3))));
+        SimulatedCluster target = new SimulatedCluster("new", 2);
+        target.topics.put("orders", SimulatedTopic.of(List.of(List.of(1))));
+        target.topics.put("other", SimulatedTopic.of(List.of(List.of(1))));
+        return target.plan(source.backup(), RestoreOptions.defaults());
+    }
+}
