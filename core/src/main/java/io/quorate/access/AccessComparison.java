@@ -61,7 +61,7 @@ final class AccessComparison {
         return switch (gap.kind()) {
             case DENIED -> "use a principal with DESCRIBE and DESCRIBE_CONFIGS on the cluster";
             case UNSUPPORTED ->
-                "enable it on the brokers (ACLs require authorizer.class.name), or remove it from the policy";
+                "enable it on the brokers (ACLs require authorizer.class.name)," + " or remove it from the policy";
             default -> "retry when the brokers respond";
         };
     }

@@ -19,7 +19,8 @@ public record AccessConsent(String subject, Risk risk) {
      */
     public AccessConsent {
         if (risk != Risk.AVAILABILITY && risk != Risk.UNKNOWN_OWNER) {
-            throw new IllegalArgumentException("Cannot consent to " + risk + " for " + subject + ": access changes have only the risks AVAILABILITY and UNKNOWN_OWNER.");
+            throw new IllegalArgumentException("Cannot consent to " + risk + " for " + subject
+                    + ": access changes have only the risks AVAILABILITY and UNKNOWN_OWNER.");
         }
     }
 }

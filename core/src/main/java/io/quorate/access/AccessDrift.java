@@ -14,7 +14,8 @@ import java.util.List;
  * @param remedy what to do about it
  * @param steps what would remove it; none if nothing here can
  */
-public record AccessDrift(Kind kind, String subject, String seen, String remedy, List<AccessStep> steps) implements Finding {
+public record AccessDrift(Kind kind, String subject, String seen, String remedy, List<AccessStep> steps)
+        implements Finding {
     /**
      * The kinds of differences.
      *
@@ -98,13 +99,13 @@ public record AccessDrift(Kind kind, String subject, String seen, String remedy,
         return seen;
     }
 
-@Override
-public Level level() {
-return isViolation() ? Level.ERROR : kind == Kind.UNDECLARED_USER ? Level.WARNING : Level.INFO;
-}
+    @Override
+    public Level level() {
+        return isViolation() ? Level.ERROR : kind == Kind.UNDECLARED_USER ? Level.WARNING : Level.INFO;
+    }
 
-@Override
-public String message() {
-return subject + ": " + seen;
-}
+    @Override
+    public String message() {
+        return subject + ": " + seen;
+    }
 }

@@ -191,8 +191,8 @@ public final class AccessGrant {
         public Builder acl(ResourcePattern pattern, AccessControlEntry entry) {
             AclBinding acl = new AclBinding(pattern, entry);
             if (acl.isUnknown() || !entry.principal().equals(principal)) {
-                throw new IllegalArgumentException(
-                        "'" + AclText.of(acl) + "' is not a valid ACL for " + principal + ": it must name this principal and have no UNKNOWN part");
+                throw new IllegalArgumentException("'" + AclText.of(acl) + "' is not a valid ACL for " + principal
+                        + ": it must name this principal and have no UNKNOWN part");
             }
             if (pattern.name().isEmpty()) {
                 throw new IllegalArgumentException(

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.access;
 
-import io.quorate.internal.DriftText;
 import io.quorate.backup.AccessBackup;
+import io.quorate.internal.DriftText;
 import io.quorate.topic.Mode;
 import java.util.List;
 import java.util.Map;
@@ -61,12 +61,16 @@ public record AccessReport(AccessState state, List<AccessDrift> drifts) {
         Map<String, List<AccessDrift>> bySubject =
                 drifts.stream().collect(Collectors.groupingBy(AccessDrift::subject, TreeMap::new, Collectors.toList()));
         int violations = violations().size();
-        StringBuilder text = new StringBuilder(DriftText.counts(violations, drifts.size() - violations) + " in the ACLs, quotas and users of cluster " + state.clusterId());
+        StringBuilder text = new StringBuilder(DriftText.counts(violations, drifts.size() - violations)
+                + " in the ACLs, quotas and users of cluster " + state.clusterId());
         bySubject.forEach((subject, ofSubject) -> {
             text.append("\n").append(subject);
             for (AccessDrift drift : ofSubject) {
-text.append(drift.isViolation() ? DriftText.violation(drift.describe(), drift.risks(), drift.remedy()) : DriftText.remark(drift.describe(), drift.remedy()));
-}
+                text.append(
+                        drift.isViolation()
+                                ? DriftText.violation(drift.describe(), drift.risks(), drift.remedy())
+                                : DriftText.remark(drift.describe(), drift.remedy()));
+            }
         });
         return text.toString();
     }

@@ -166,7 +166,9 @@ public enum AccessRole {
         boolean isId = this == STREAMS || this == CONNECT;
         if ((isId && name.endsWith("*")) || (isClusterWide() && !name.equals("*"))) {
             throw new IllegalArgumentException(word
-                    + (isId ? " needs one id, not '" + name + "'" : " applies to the entire cluster and takes no names"));
+                    + (isId
+                            ? " needs one id, not '" + name + "'"
+                            : " applies to the entire cluster and takes no names"));
         }
         Needs needs = new Needs(principal, host, new ArrayList<>());
         add(needs, name);

@@ -99,7 +99,8 @@ final class AclComparison {
                                 + (mayBeOpen
                                                 && !withoutAcl(List.of(acl), ofAnybody)
                                                         .isEmpty()
-                                        ? ", and as the resource's first ACL it may lock out all other principals (allow.everyone.if.no.acl.found)"
+                                        ? ", and as the resource's first ACL it may lock out all"
+                                                + " other principals (allow.everyone.if.no.acl.found)"
                                         : ""),
                         List.of(new AccessStep.CreateAcl(acl))));
             }
@@ -119,7 +120,8 @@ final class AclComparison {
                     grant.principal(),
                     "missing ACLs for '" + what + "': " + operations(missing),
                     isFirst
-                            ? "grant it with consent: this would be the first ACL on " + firstOn + ", which may lock out all other principals (allow.everyone.if.no.acl.found)"
+                            ? "grant it with consent: this would be the first ACL on " + firstOn
+                                    + ", which may lock out all other principals (allow.everyone.if.no.acl.found)"
                             : "grant it",
                     missing.stream().<AccessStep>map(AccessStep.CreateAcl::new).toList()));
         }
@@ -166,7 +168,9 @@ final class AclComparison {
                     restricted
                             .map(
                                     allow ->
-                                            "it is not removed, because it restricts an ALLOW ACL that this policy does not own: " + AclText.of(allow) + "; declare the DENY ACL to keep it, or declare the access that it denies to remove it")
+                                            "it is not removed, because it restricts an ALLOW ACL that this policy does not own: "
+                                                    + AclText.of(allow)
+                                                    + "; declare the DENY ACL to keep it, or declare the access that it denies to remove it")
                             .orElseGet(() -> "declare it, or remove it with consent" + opened(acl)),
                     restricted.isPresent() ? List.of() : List.of(new AccessStep.RemoveAcl(acl))));
         } else if (victim != null && ranges.mayIgnore(acl)) {
@@ -191,7 +195,8 @@ final class AclComparison {
     /** The last ACL of something is what keeps everybody else out, where brokers are open without one. */
     private String opened(AclBinding acl) {
         return mayBeOpen && withoutAcl(List.of(acl), ofAnybodyAfter).length() > 0
-                ? "; it is the last ACL on " + AclText.describe(acl.pattern()) + ", which may then be open to all principals, so that resource needs its own consent"
+                ? "; it is the last ACL on " + AclText.describe(acl.pattern())
+                        + ", which may then be open to all principals, so that resource needs its own consent"
                 : "";
     }
 

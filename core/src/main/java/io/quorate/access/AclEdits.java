@@ -92,7 +92,8 @@ final class AclEdits {
                 acl.entry().principal(),
                 "to be added: " + AclText.of(acl)
                         + (isFirst
-                                ? ", which as the resource's first ACL may lock out all other principals: allow.everyone.if.no.acl.found is set, or could not be read (DESCRIBE_CONFIGS on the cluster)"
+                                ? ", which as the resource's first ACL may lock out all other principals: allow.everyone.if.no.acl.found"
+                                        + " is set, or could not be read (DESCRIBE_CONFIGS on the cluster)"
                                 : ""),
                 "add it",
                 List.of(new AccessStep.CreateAcl(acl)));

@@ -107,7 +107,8 @@ final class AclGuard {
             return Optional.empty();
         }
         return Optional.of("it would now be the first ACL on " + AclText.describe(acl.pattern())
-                + ", which may lock out all other principals (allow.everyone.if.no.acl.found); consent to " + consent.risk() + " is required for " + consent.subject());
+                + ", which may lock out all other principals (allow.everyone.if.no.acl.found); consent to "
+                + consent.risk() + " is required for " + consent.subject());
     }
 
     private static Optional<String> opens(ResourcePattern pattern, Open brokers) {

@@ -103,7 +103,8 @@ public record ExistingAccess(AccessPolicy policy, List<String> leftOut) {
 
     private static void quota(QuotaBackup quota, AccessPolicy.Builder policy, List<String> leftOut) {
         if (quota.entity().isEmpty() || !ENTITIES.containsAll(quota.entity().keySet())) {
-            leftOut.add(quota.subject() + ": a policy file supports quotas only for users, client ids and IP addresses");
+            leftOut.add(
+                    quota.subject() + ": a policy file supports quotas only for users, client ids and IP addresses");
             return;
         }
         if (quota.entity().containsValue(Optional.of("<default>"))) {

@@ -63,8 +63,9 @@ public record LockOut(Set<AccessStep> steps, String reason) {
         return new LockOut(
                 new HashSet<>(control.staysAfter(giving) ? taking : ofCluster),
                 doubt.map(why -> "it may lock the caller out of the cluster, and " + why)
-                        .orElseGet(
-                                () -> "it would lock the caller " + caller.principal().orElseThrow() + " out of the cluster; declare 'operate' for that principal first, or apply it as a super user"));
+                        .orElseGet(() -> "it would lock the caller "
+                                + caller.principal().orElseThrow() + " out of the cluster; declare 'operate' for that"
+                                + " principal first, or apply it as a super user"));
     }
 
     /** An ALLOW ACL is created only after the DENY ACLs that restrict it, and the caller must be able to do that. */

@@ -107,6 +107,8 @@ final class QuotaComparison {
 
     private static String difference(ChangeLimit step) {
         String found = step.from().map(String::valueOf).orElse("none");
-return step.to().map(limit -> "expected " + step.key() + "=" + limit + ", found " + found).orElse("undeclared quota: " + step.key() + "=" + found);
+        return step.to()
+                .map(limit -> "expected " + step.key() + "=" + limit + ", found " + found)
+                .orElse("undeclared quota: " + step.key() + "=" + found);
     }
 }

@@ -19,14 +19,17 @@ public final class BackupException extends KafkaOperationException {
     static BackupException notWritten(Path file, Exception cause) {
         return new BackupException(
                 file,
-                "Cannot write the backup " + file + ": " + cause + ". An existing file is unchanged. Check that the directory exists, is writable and has free space.",
+                "Cannot write the backup " + file + ": " + cause
+                        + ". An existing file is unchanged. Check that the directory"
+                        + " exists, is writable and has free space.",
                 cause);
     }
 
     static BackupException notRead(Path file, Exception cause) {
         return new BackupException(
                 file,
-                "Cannot read the backup " + file + ": " + cause.getMessage() + ". Expected a complete, unmodified file written by ClusterBackup.writeTo.",
+                "Cannot read the backup " + file + ": " + cause.getMessage()
+                        + ". Expected a complete, unmodified file written by ClusterBackup.writeTo.",
                 cause);
     }
 

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.backup;
 
-import io.quorate.internal.Text;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import io.quorate.cluster.ClusterFeatures;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.internal.JsonTree;
+import io.quorate.internal.Text;
 import io.quorate.internal.TextFile;
 import java.io.IOException;
 import java.io.InputStream;
@@ -61,7 +61,8 @@ final class BackupReader {
     private static long version(JsonTree field) {
         int version = field.integer();
         if (version != BackupWriter.SCHEMA_VERSION) {
-            throw new IllegalArgumentException("unsupported schemaVersion " + version + "; this version of Quorate reads only " + BackupWriter.SCHEMA_VERSION);
+            throw new IllegalArgumentException("unsupported schemaVersion " + version
+                    + "; this version of Quorate reads only " + BackupWriter.SCHEMA_VERSION);
         }
         return version;
     }
@@ -114,14 +115,14 @@ final class BackupReader {
         }
         if ((status == SectionStatus.OK) != gaps.isEmpty()) {
             throw new IllegalArgumentException(
-                    section.path() + " has status " + status + " but " + Text.count(gaps.size(), "gap"));
+                    section.path() + " has status " + status + " but has " + Text.count(gaps.size(), "gap"));
         }
         Observed<T> read = status.hasContent()
                 ? Observed.of(translate.apply(section.get("content")), gaps)
                 : Observed.unavailable(gaps.get(0));
         if (SectionStatus.of(read) != status) {
-            throw new IllegalArgumentException(section.path() + " has status " + status + ", which does not match its gap: "
-                    + gaps.get(0).describe());
+            throw new IllegalArgumentException(section.path() + " has status " + status
+                    + ", which does not match its gap: " + gaps.get(0).describe());
         }
         return read;
     }

@@ -87,7 +87,8 @@ final class ContentReader {
         Map<TopicPartition, OffsetBackup> all = new HashMap<>();
         for (Offset one : offsets.list(element -> element.translated(Offset.class))) {
             if (all.put(one.partition(), one.offset()) != null) {
-                throw new IllegalArgumentException(offsets.path() + ".[" + all.size() + "] is a duplicate entry for " + one.partition());
+                throw new IllegalArgumentException(
+                        offsets.path() + ".[" + all.size() + "] is a duplicate entry for " + one.partition());
             }
         }
         return all;

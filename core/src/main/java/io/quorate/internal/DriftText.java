@@ -18,7 +18,7 @@ public final class DriftText {
     /** The lines of a violation. The risks are those of the fix, under the names that a consent needs. */
     public static String violation(String text, List<? extends Enum<?>> risks, String remedy) {
         String label = risks.get(0).name().equals("IMPOSSIBLE")
-                ? "IMPOSSIBLE to fix automatically"
+                ? "no automatic fix"
                 : Text.plural(risks.size(), "risk", "risks") + " of the fix: " + Text.and(risks);
         return "\n  " + text + " (" + label + ")\n    -> " + remedy;
     }

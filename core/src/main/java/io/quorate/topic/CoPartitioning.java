@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.topic;
 
-import io.quorate.internal.Text;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Topic;
+import io.quorate.internal.Text;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -72,8 +72,8 @@ final class CoPartitioning {
             if (partner.isPresent() && partner.get().partitionCount() != topic.partitionCount()) {
                 drifts.add(new TopicDrift.RuleBroken(
                         topic.name(),
-                        "expected " + Text.count(partner.get().partitionCount(), "partition") + " as in co-partitioned topic " + name
-                                + ", found " + topic.partitionCount(),
+                        "expected " + Text.count(partner.get().partitionCount(), "partition")
+                                + " as in co-partitioned topic " + name + ", found " + topic.partitionCount(),
                         "copy one topic to a new one with the other's partition count; adding partitions leaves the"
                                 + " existing records of a key in their old partition"));
             } else if (partner.isEmpty() && !policies.byName().containsKey(name) && !hasGap(name, state)) {
@@ -96,7 +96,8 @@ final class CoPartitioning {
             if (found < count) {
                 drifts.add(new TopicDrift.RuleBroken(
                         topic,
-                        "it would be created with " + Text.count(count, "partition") + ", but co-partitioned topic " + name + " has " + found,
+                        "it would be created with " + Text.count(count, "partition") + ", but co-partitioned topic "
+                                + name + " has " + found,
                         "declare " + Text.count(found, "partition")));
             } else if (state.topic(name).isEmpty()
                     && (hasGap(name, state) || !policies.byName().containsKey(name))) {

@@ -5,9 +5,9 @@ import static io.quorate.topic.EffectiveConfigs.CLEANUP_POLICY;
 import static io.quorate.topic.EffectiveConfigs.REMOTE_STORAGE;
 import static io.quorate.topic.EffectiveConfigs.TIMESTAMP_TYPE;
 
-import io.quorate.internal.Text;
 import io.quorate.cluster.Partition;
 import io.quorate.cluster.Topic;
+import io.quorate.internal.Text;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -98,7 +98,9 @@ record ConfigRules(Topic topic, EffectiveConfigs before, EffectiveConfigs after)
     }
 
     private List<ConfigRisk> retention(String key, String loss) {
-        return mayBeLower(key) ? risk(Risk.DATA_LOSS, loss) : safe("records are retained longer and use more disk space");
+        return mayBeLower(key)
+                ? risk(Risk.DATA_LOSS, loss)
+                : safe("records are retained longer and use more disk space");
     }
 
     private List<ConfigRisk> compaction(String key, String loss) {
@@ -121,7 +123,9 @@ record ConfigRules(Topic topic, EffectiveConfigs before, EffectiveConfigs after)
         boolean weaker = (before.mayBe(key, "gzip") || before.mayBe(key, "zstd"))
                 && (after.mayBe(key, "lz4") || after.mayBe(key, "snappy"));
         return weaker || after.mayBe(key, "uncompressed")
-                ? risk(Risk.PRODUCER_BREAK, "batches grow on the broker, and are rejected if they exceed max.message.bytes")
+                ? risk(
+                        Risk.PRODUCER_BREAK,
+                        "batches grow on the broker, and are rejected if they exceed max.message.bytes")
                 : safe("brokers recompress batches; only one that exceeds max.message.bytes uncompressed may not fit");
     }
 
@@ -163,7 +167,8 @@ record ConfigRules(Topic topic, EffectiveConfigs before, EffectiveConfigs after)
                 .ifPresent(waiting -> risks.add(new ConfigRisk(
                         Risk.DATA_LOSS,
                         "partition " + waiting.index()
-                                + " has no leader: an out-of-sync replica would be elected, losing the records that it lacks; restart the brokers of the last ISR instead")));
+                                + " has no leader: an out-of-sync replica would be elected, losing the"
+                                + " records that it lacks; restart the brokers of the last ISR instead")));
         risks.add(new ConfigRisk(
                 Risk.DURABILITY, "an out-of-sync replica may become leader and lose acknowledged records"));
         return risks;
@@ -187,14 +192,18 @@ record ConfigRules(Topic topic, EffectiveConfigs before, EffectiveConfigs after)
                 return risk(
                         Risk.AVAILABILITY,
                         "partition " + partition.index() + " has "
-                                + Text.count(partition.targetReplicationFactor(), partition.isReassigning() ? "target replica" : "replica") + ": the loss of one would stop writes; raise the replication factor first");
+                                + Text.count(
+                                        partition.targetReplicationFactor(),
+                                        partition.isReassigning() ? "target replica" : "replica")
+                                + ": the loss of one would stop writes; raise the replication factor first");
             }
             // Not isUnderReplicated(): the ISR may count replicas that a reassignment is about to remove.
             if (!partition.isFullyInSync()) {
                 return risk(
                         Risk.AVAILABILITY,
                         "partition " + partition.index() + " has ISR " + partition.isr()
-                                + ": writes would stop immediately or at the next broker failure; wait until all replicas are in sync");
+                                + ": writes would stop immediately or at the next broker"
+                                + " failure; wait until all replicas are in sync");
             }
         }
         return safe("all replicas are in sync, and at least one is spare");

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.topic;
 
-import io.quorate.internal.Text;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.ConfigSet;
 import io.quorate.internal.InheritedConfigs;
+import io.quorate.internal.Text;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -99,8 +99,7 @@ final class DriftRisks {
         if (drift instanceof TopicDrift.TooFewPartitions
                 && drift.risk() == Risk.ORDERING
                 && isCompacted(drift.topic())) {
-            return "; the default cleanup.policy by broker is "
-                    + inherited.known(EffectiveConfigs.CLEANUP_POLICY);
+            return "; the default cleanup.policy by broker is " + inherited.known(EffectiveConfigs.CLEANUP_POLICY);
         }
         if (drift instanceof TopicDrift.TooFewPartitions && hasUnreadableConfigs(drift.topic())) {
             return "; its cleanup.policy could not be read, so it may be compacted";
@@ -114,7 +113,8 @@ final class DriftRisks {
                 .orElse(
                         of(drift).size() == 1
                                 ? ""
-                                : "; the default that would apply is unknown (reading it requires DESCRIBE_CONFIGS on the cluster, and all brokers of the topic online)");
+                                : "; the default that would apply is unknown (reading it requires DESCRIBE_CONFIGS"
+                                        + " on the cluster, and all brokers of the topic online)");
     }
 
     /** The drift's description with its {@link #detail}, and its risks if there are several. */

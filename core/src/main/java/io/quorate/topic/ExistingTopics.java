@@ -130,7 +130,8 @@ public record ExistingTopics(TopicPolicies policies, List<String> leftOut) {
         }
         Optional<String> doubt = doubt(state, topic);
         if (topic.replicaGap().isPresent()) {
-            leftOut.add(topic.name() + ": replication factor skipped, because the cluster does not report replica lists");
+            leftOut.add(
+                    topic.name() + ": replication factor skipped, because the cluster does not report replica lists");
         } else if (doubt.isPresent()) {
             leftOut.add(topic.name() + ": replication factor skipped, because " + doubt.get()
                     + "; export again when all replicas are in sync");

@@ -53,8 +53,7 @@ final class JoinedPolicies {
             }
         }
         if (!problems.isEmpty()) {
-            throw new IllegalArgumentException(
-                    "Cannot merge topic policies: " + String.join("; ", problems) + ".");
+            throw new IllegalArgumentException("Cannot merge topic policies: " + String.join("; ", problems) + ".");
         }
     }
 }

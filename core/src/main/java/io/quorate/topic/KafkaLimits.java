@@ -145,7 +145,9 @@ final class KafkaLimits {
     Optional<String> range(String key, String value) {
         if (ConfigType.of(key) == ConfigType.DECIMAL) {
             double ratio = Double.parseDouble(value);
-            return ratio < 0 || ratio > 1 ? Optional.of(key + " must be between 0 and 1, not " + value) : Optional.empty();
+            return ratio < 0 || ratio > 1
+                    ? Optional.of(key + " must be between 0 and 1, not " + value)
+                    : Optional.empty();
         }
         if (ConfigType.of(key) != ConfigType.INTEGER) {
             return Optional.empty();

@@ -17,8 +17,8 @@ public record PartitionRange(int minimum, int maximum) {
      */
     public PartitionRange {
         if (minimum < 1 || maximum < minimum) {
-            throw new IllegalArgumentException(
-                    "Invalid partition range " + minimum + " to " + maximum + ": the minimum must be at least 1 and must not exceed the maximum" + ".");
+            throw new IllegalArgumentException("Invalid partition range " + minimum + " to " + maximum
+                    + ": the minimum must be at least 1 and must not exceed the maximum" + ".");
         }
     }
 

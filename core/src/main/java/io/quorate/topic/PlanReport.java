@@ -145,7 +145,7 @@ public record PlanReport(String clusterId, Map<String, List<Entry>> sections) {
     }
 
     private static String because(Entry entry) {
-        return " [" + entry.risk() + "]\n    because " + entry.why();
+        return " [" + entry.risk() + "]\n    reason: " + entry.why();
     }
 
     /**

@@ -24,7 +24,8 @@ final class ReplicaPlanning {
         OptionalInt minIsr = state.minInSyncReplicas(drift.topic());
         if (!drift.dropsReplicas()) {
             return minIsr.isPresent() && minIsr.getAsInt() > drift.declared()
-                    ? Optional.of(tooHigh(minIsr.getAsInt(), drift.declared()) + ", or all writes with acks=all would fail")
+                    ? Optional.of(
+                            tooHigh(minIsr.getAsInt(), drift.declared()) + ", or all writes with acks=all would fail")
                     : Optional.empty();
         }
         if (!consents.contains(new TopicConsent(drift.topic(), Risk.DURABILITY))) {

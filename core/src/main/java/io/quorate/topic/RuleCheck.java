@@ -101,14 +101,15 @@ final class RuleCheck {
                 && fewest < rules.minReplicationFactor().getAsInt()) {
             drifts.add(new TopicDrift.RuleBroken(
                     topic.name(),
-                    "the rules require a replication factor of at least " + rules.minReplicationFactor().getAsInt() + ", found " + fewest,
+                    "the rules require a replication factor of at least "
+                            + rules.minReplicationFactor().getAsInt() + ", found " + fewest,
                     "raise it with ReassignmentGoal.ChangeReplicationFactor (quorate-reassignment)"));
         }
         if (unspread >= 0) {
             drifts.add(new TopicDrift.RuleBroken(
                     topic.name(),
-                    "the rules require replicas to span as many racks as possible, found partition " + unspread + " on brokers "
-                            + topic.targetReplicas(unspread),
+                    "the rules require replicas to span as many racks as possible, found partition " + unspread
+                            + " on brokers " + topic.targetReplicas(unspread),
                     "spread them with ReassignmentGoal.RepairRacks (quorate-reassignment)"));
         }
     }
@@ -154,7 +155,8 @@ final class RuleCheck {
                     if (fewest > 0 && (seen < least || seen >= fewest)) {
                         drifts.add(new TopicDrift.RuleBroken(
                                 topic.name(),
-                                "the rules require " + MIN_INSYNC_REPLICAS + " to be at least " + least + " and less than the replication factor, found " + seen
+                                "the rules require " + MIN_INSYNC_REPLICAS + " to be at least " + least
+                                        + " and less than the replication factor, found " + seen
                                         + " with replication factor " + fewest,
                                 seen < least && least < fewest
                                         ? "set it to " + least + " once all replicas are in sync"

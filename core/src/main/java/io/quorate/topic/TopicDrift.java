@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.topic;
 
-import io.quorate.result.Finding;
-import io.quorate.internal.Text;
 import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.Gap;
+import io.quorate.internal.Text;
+import io.quorate.result.Finding;
 import java.util.Collections;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -47,10 +47,10 @@ public sealed interface TopicDrift extends Finding {
         return risk() == Risk.NONE ? Level.INFO : Level.WARNING;
     }
 
-@Override
-default String message() {
-return topic() + ": " + describe();
-}
+    @Override
+    default String message() {
+        return topic() + ": " + describe();
+    }
 
     /** {@return whether action is required} */
     default Severity severity() {
@@ -126,12 +126,14 @@ return topic() + ": " + describe();
             return switch (gap.kind()) {
                 case DENIED ->
                     gap.subject().equals(TopicValidation.REASSIGNMENTS)
-                            ? "grant this principal DESCRIBE on the cluster (ACL), or check again when all replicas are in sync"
+                            ? "grant this principal DESCRIBE on the cluster (ACL),"
+                                    + " or check again when all replicas are in sync"
                             : "grant this principal DESCRIBE and DESCRIBE_CONFIGS on the topic (ACLs)";
                 case UNREACHABLE -> "check that the brokers are running and reachable, then retry";
                 case VANISHED -> "the topic is being created or deleted; retry";
                 case UNSUPPORTED ->
-                    "correct the name if it is misspelled; otherwise this cluster does not report it, so remove it from the policy or the rules";
+                    "correct the name if it is misspelled; otherwise this cluster does"
+                            + " not report it, so remove it from the policy or the rules";
                 case NOT_ASKED -> "observe topics, topic configs and brokers before validating";
                 case FAILED -> "check the broker logs for the cause, then retry";
             };
@@ -205,7 +207,8 @@ return topic() + ": " + describe();
                 case IMPOSSIBLE ->
                     "do not add partitions to a Kafka Streams topic; reset the application, which recreates it";
                 case DATA_LOSS ->
-                    "adding partitions would split the records of a key: copy the data to a new topic with " + Text.count(declared.minimum(), "partition") + ", or consent to DATA_LOSS";
+                    "adding partitions would split the records of a key: copy the data to a new topic with "
+                            + Text.count(declared.minimum(), "partition") + ", or consent to DATA_LOSS";
                 default -> "add " + Text.count(declared.minimum() - seen, "partition") + ", with consent to ORDERING";
             };
         }
@@ -231,7 +234,8 @@ return topic() + ": " + describe();
 
         @Override
         public String remedy() {
-            return "declare " + Text.count(seen, "partition") + ", or copy the data to a new topic: Kafka cannot remove partitions";
+            return "declare " + Text.count(seen, "partition")
+                    + ", or copy the data to a new topic: Kafka cannot remove partitions";
         }
     }
 
@@ -382,7 +386,8 @@ return topic() + ": " + describe();
 
         @Override
         public String describe() {
-            return key + " is " + seen.value() + " as declared, but inherited from the broker default (" + seen.source() + ")";
+            return key + " is " + seen.value() + " as declared, but inherited from the broker default (" + seen.source()
+                    + ")";
         }
 
         @Override

@@ -36,7 +36,8 @@ final class TopicNames {
             return new TopicNames(null, Pattern.compile(pattern));
         } catch (PatternSyntaxException e) {
             throw new IllegalArgumentException(
-                    "Invalid topic pattern '" + pattern + "': not a regular expression (" + e.getDescription() + " at index " + e.getIndex() + ").",
+                    "Invalid topic pattern '" + pattern + "': not a regular expression (" + e.getDescription()
+                            + " at index " + e.getIndex() + ").",
                     e);
         }
     }
@@ -48,7 +49,7 @@ final class TopicNames {
             problems.add("it has " + name.length() + " characters, but Kafka allows at most " + LONGEST);
         }
         if (!LEGAL.matcher(name).matches() || name.equals(".") || name.equals("..")) {
-            problems.add("a name may contain only letters, digits, '.', '_' and '-', and must not be . or ..");
+            problems.add("a name may contain only letters, digits, '.', '_' and '-', and must not be '.' or '..'");
         }
         if (name.startsWith("__")) {
             problems.add("names that begin with __ are reserved for Kafka; use TopicRules to check these topics");

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.topic;
 
-import io.quorate.internal.Text;
 import io.quorate.cluster.ClusterState;
+import io.quorate.internal.Text;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -371,7 +371,8 @@ public final class TopicPolicies {
                         .forEach(scope -> problems.addAll(RuleCheck.declared(scope.rules(), policy)));
             }
             if (!problems.isEmpty()) {
-                throw new IllegalArgumentException("Invalid topic policies (" + Text.count(problems.size(), "problem") + "):\n- " + String.join("\n- ", problems));
+                throw new IllegalArgumentException("Invalid topic policies (" + Text.count(problems.size(), "problem")
+                        + "):\n- " + String.join("\n- ", problems));
             }
             return new TopicPolicies(this, scopes);
         }

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.topic;
 
+import io.quorate.cluster.ClusterState;
 import io.quorate.internal.DriftText;
 import io.quorate.internal.Text;
-import io.quorate.cluster.ClusterState;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -89,7 +89,9 @@ public record TopicReport(ClusterState state, List<TopicDrift> drifts, int compa
         }
         int online = state.onlineBrokers().size();
         return declared > online
-                ? Optional.of("replication factor " + declared + " requires " + Text.count(declared, "broker") + ", found " + online + " online; start more brokers, or declare replication factor " + Math.max(1, online))
+                ? Optional.of("replication factor " + declared + " requires " + Text.count(declared, "broker")
+                        + ", found " + online + " online; start more brokers, or declare replication factor "
+                        + Math.max(1, online))
                 : Optional.empty();
     }
 
@@ -140,18 +142,25 @@ public record TopicReport(ClusterState state, List<TopicDrift> drifts, int compa
 
     private String describeDrifts() {
         if (drifts.isEmpty()) {
-            return "No differences in " + Text.count(comparedTopics, "topic") + " of cluster " + state.clusterId() + ".";
+            return "No differences in " + Text.count(comparedTopics, "topic") + " of cluster " + state.clusterId()
+                    + ".";
         }
         Map<String, List<TopicDrift>> byTopic =
                 drifts.stream().collect(Collectors.groupingBy(TopicDrift::topic, TreeMap::new, Collectors.toList()));
         int violations = violations().size();
-StringBuilder text = new StringBuilder(DriftText.counts(violations, drifts.size() - violations) + " in " + Text.count(byTopic.size(), "topic") + " of cluster " + state.clusterId() + (comparedTopics == 0 ? "" : " (" + comparedTopics + " compared)"));
+        StringBuilder text = new StringBuilder(DriftText.counts(violations, drifts.size() - violations) + " in "
+                + Text.count(byTopic.size(), "topic") + " of cluster " + state.clusterId()
+                + (comparedTopics == 0 ? "" : " (" + comparedTopics + " compared)"));
         DriftRisks risks = new DriftRisks(state, drifts);
         byTopic.forEach((topic, ofTopic) -> {
             text.append("\n").append(topic);
             for (TopicDrift drift : ofTopic) {
-text.append(drift.severity() == TopicDrift.Severity.REMARK ? DriftText.remark(risks.describe(drift), drift.remedy()) : DriftText.violation(drift.describe() + risks.detail(drift), risks.of(drift), drift.remedy()));
-}
+                text.append(
+                        drift.severity() == TopicDrift.Severity.REMARK
+                                ? DriftText.remark(risks.describe(drift), drift.remedy())
+                                : DriftText.violation(
+                                        drift.describe() + risks.detail(drift), risks.of(drift), drift.remedy()));
+            }
         });
         return text.toString();
     }

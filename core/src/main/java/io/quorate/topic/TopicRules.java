@@ -202,8 +202,9 @@ public final class TopicRules {
          */
         public TopicRules build() {
             if (minReplicationFactor > 0 && minInSyncReplicas >= minReplicationFactor) {
-                throw new IllegalArgumentException(
-                        "Invalid topic rules: minInSyncReplicas " + minInSyncReplicas + " must be less than minReplicationFactor " + minReplicationFactor + ". Set it to " + (minReplicationFactor - 1) + " or less.");
+                throw new IllegalArgumentException("Invalid topic rules: minInSyncReplicas " + minInSyncReplicas
+                        + " must be less than minReplicationFactor " + minReplicationFactor + ". Set it to "
+                        + (minReplicationFactor - 1) + " or less.");
             }
             return new TopicRules(this);
         }

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.topic;
 
-import io.quorate.internal.Text;
 import io.quorate.internal.InheritedConfigs;
+import io.quorate.internal.Text;
 import java.util.Collections;
 import java.util.Map;
 import java.util.Set;

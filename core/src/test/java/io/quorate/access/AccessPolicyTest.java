@@ -62,7 +62,8 @@ class AccessPolicyTest {
     void aMissingRightIsGrantedAsSoonAsAnythingMayBeCreated() {
         AccessReport report = READS_ORDERS.validate(acls(List.of()));
 
-        assertThat(report.describe()).contains(SHOP, "lacks 'read orders.*': READ on prefixed topic orders.");
+        assertThat(report.describe())
+                .contains(SHOP, "missing ACLs for 'read orders.*': READ on prefixed topic orders.");
         assertThat(plan(report, Mode.VALIDATE).steps()).isEmpty();
         assertThat(plan(report, Mode.CREATE_MISSING).steps())
                 .containsExactly(new CreateAcl(allow(SHOP, READ, "orders.*")));
@@ -137,7 +138,7 @@ class AccessPolicyTest {
         AccessReport report = READS_ORDERS.validate(acls(List.of(right, ofAll, deny("User:other", ALL, "*"))));
 
         assertThat(report.violations()).extracting(AccessDrift::kind).containsExactly(Kind.DENIED_RIGHT);
-        assertThat(report.describe()).contains("takes 'read orders.*' of User:shop");
+        assertThat(report.describe()).contains("blocks 'read orders.*' of User:shop");
         assertThat(plan(report, Mode.RECONCILE).steps()).isEmpty();
 
         AclBinding owned = deny(SHOP, READ, "orders.v1");
@@ -229,7 +230,7 @@ class AccessPolicyTest {
 
         assertThatThrownBy(() -> grant.role(AccessRole.STREAMS, "shop*")).hasMessageContaining("needs one id");
         assertThatThrownBy(() -> grant.role(AccessRole.OPERATE, "shop")).hasMessageContaining("takes no names");
-        assertThatThrownBy(() -> grant.role(AccessRole.READ_TOPICS, "")).hasMessageContaining("is empty");
+        assertThatThrownBy(() -> grant.role(AccessRole.READ_TOPICS, "")).hasMessageContaining("must not be empty");
         assertThat(grant.role(AccessRole.STREAMS, "sums").build().acls()).hasSize(7);
     }
 

@@ -107,12 +107,12 @@ class AclEditsTest {
                 .hasMessageContainingAll(
                         "whole user names",
                         "without spaces",
-                        "group shop-* has a * that is no wildcard",
+                        "group shop-* contains a * that is not a wildcard",
                         "denies nothing",
                         "always kafka-cluster");
         assertThat(plan(Seen.acls(List.of()), List.of(denyOn(ResourceType.GROUP, "*", AclOperation.ALL)), List.of())
                         .describe())
-                .contains("no consent");
+                .contains("consent to AVAILABILITY is required");
     }
 
     @Test

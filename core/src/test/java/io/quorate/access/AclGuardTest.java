@@ -120,7 +120,9 @@ class AclGuardTest {
         assertThat(report.plan(Mode.RECONCILE, Set.of(SHOP_OWNER), Caller.superUser())
                         .describe())
                 .startsWith("will not change")
-                .contains("which may open it to all principals (allow.everyone.if.no.acl.found)", "consent to UNKNOWN_OWNER for 'prefixed topic shop.'");
+                .contains(
+                        "which may open it to all principals (allow.everyone.if.no.acl.found)",
+                        "consent to UNKNOWN_OWNER for 'prefixed topic shop.'");
         assertThat(report.plan(Mode.RECONCILE, both, Caller.superUser()).steps())
                 .hasSize(1);
     }

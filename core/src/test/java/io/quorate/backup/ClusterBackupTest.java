@@ -180,20 +180,20 @@ class ClusterBackupTest {
             value = {
                 "\"schemaVersion\" : 2  | \"schemaVersion\" : 3    | unsupported schemaVersion 3; this version of Quorate reads only 2",
                 "\"clusterId\" : \"cluster\" | \"clusterId\" : 7  | clusterId is not a text but 7",
-                "2026-11-20T12:00:00Z   | yesterday                | observedAt is not a time but yesterday",
+                "2026-11-20T12:00:00Z   | yesterday                | observedAt is not a timestamp but yesterday",
                 "\"kraft.version\" : 1  | \"kraft.version\" : 4294967296 | features.content.kraft.version is not a"
                         + " whole",
-                "\"status\" : \"PARTIAL\" | \"status\" : \"OK\"    | topicConfigs has status OK but 1 gap",
+                "\"status\" : \"PARTIAL\" | \"status\" : \"OK\"    | topicConfigs has status OK but has 1 gap",
                 "\"status\" : \"PARTIAL\" | \"status\" : \"FINE\"  | topicConfigs.status is not OK, PARTIAL,",
-                "\"status\" : \"PARTIAL\" | \"status\" : \"DENIED\" | topicConfigs says DENIED and has content",
-                "\"status\" : \"NOT_AVAILABLE\" | \"status\" : \"OK\" | acls says OK and has no content",
-                "\"status\" : \"NOT_AVAILABLE\" | \"status\" : \"DENIED\" | acls says DENIED because of acls:"
+                "\"status\" : \"PARTIAL\" | \"status\" : \"DENIED\" | topicConfigs has status DENIED but has content",
+                "\"status\" : \"NOT_AVAILABLE\" | \"status\" : \"OK\" | acls has status OK but has no content",
+                "\"status\" : \"NOT_AVAILABLE\" | \"status\" : \"DENIED\" | acls has status DENIED, which does not match its gap: acls:"
                         + " UNSUPPORTED",
                 "\"1\" : [ 2, 1 ]       | \"2\" : [ 2, 1 ]         | topics.content.orders.partitions has no partition"
                         + " 1",
                 "\"offset\" : 7         | \"offset\" : \"7\"       | offsets.content.[0].offset is not a whole number",
                 "\"partition\" : 0,     | \"topic\" : \"again\",   | the field topic is there twice",
-                "\"partition\" : 1,     | \"partition\" : 0,       | is about orders-0, which was there before",
+                "\"partition\" : 1,     | \"partition\" : 0,       | is a duplicate entry for orders-0",
                 "\"kind\" : \"UNREACHABLE\" | \"kind\" : \"LOST\"  | topicConfigs.gaps.[0].kind is not a gap kind",
                 "\"rack\" : \"a\"       | \"rack\" : true         | brokers.content.1.rack is not a text but true",
                 "\"2\" : { }            | \"two\" : { }            | brokers.content.two is not a node id",

@@ -41,8 +41,8 @@ class LargeBackupTest {
     void otherJsonIsRefusedAtTheLimits() throws IOException {
         refused("[".repeat(20_000), "line 1: values are nested more than 100 levels deep");
         refused("[" + "0,".repeat(500_001), "more than 500000 values");
-        refused("{\"schemaVersion\": 3, \"new\": [" + "0,".repeat(500_001), "schemaVersion is 3");
-        refused("{\"topics\": {\"content\": {\"a\": 1}}, \"schemaVersion\": 3}", "schemaVersion is 3");
+        refused("{\"schemaVersion\": 3, \"new\": [" + "0,".repeat(500_001), "unsupported schemaVersion 3");
+        refused("{\"topics\": {\"content\": {\"a\": 1}}, \"schemaVersion\": 3}", "unsupported schemaVersion 3");
     }
 
     private void refused(String text, String reason) throws IOException {

@@ -49,7 +49,7 @@ class ChangePlanningTest {
         assertThat(changes.steps()).isEmpty();
         assertThat(changes.leftOut()).hasSameSizeAs(everything.violations());
         assertThat(changes.describe())
-                .contains("will not change new: the topic does not exist (mode create-missing would");
+                .contains("will not change new: topic does not exist (mode create-missing is required");
     }
 
     @Test
@@ -71,8 +71,8 @@ class ChangePlanningTest {
                         Set.of(),
                         Map.of("segment.ms", "9", "flush.ms", "7")));
         assertThat(changes.describe())
-                .contains("will topic orders: set flush.ms 7 -> 7, set segment.ms 9 -> 5")
-                .contains("retention.ms is 1000");
+                .contains("will alter topic orders: set flush.ms 7 -> 7, set segment.ms 9 -> 5")
+                .contains("expected retention.ms=10, found 1000");
     }
 
     @Test
@@ -172,7 +172,7 @@ class ChangePlanningTest {
         assertThat(safe.plan(Mode.RECONCILE, consent).steps()).isEmpty();
         assertThat(tight.plan(Mode.REASSIGN, consent).describe())
                 .contains("min.insync.replicas is 2: set it to 1 first");
-        assertThat(unknown.plan(Mode.REASSIGN, consent).describe()).contains("not known");
+        assertThat(unknown.plan(Mode.REASSIGN, consent).describe()).contains("is unknown");
     }
 
     @Test
@@ -180,7 +180,7 @@ class ChangePlanningTest {
         ClusterState state = new Seen().topic(onBrokers("a", 1), minIsr(1)).state();
 
         assertThat(plan(state, TopicPolicy.named("a").replicationFactor(4)).describe())
-                .contains("and 3 are online: start more");
+                .contains("found 3 online; start more");
         assertThat(plan(state, TopicPolicy.named("a").replicationFactor(3).id(Uuid.randomUuid()))
                         .steps())
                 .isEmpty();
@@ -211,6 +211,6 @@ class ChangePlanningTest {
             value = Risk.class,
             names = {"NONE", "SAFE", "HEAVY", "IDENTITY", "IMPOSSIBLE"})
     void consentToWhatNeedsNoneOrDoesNotHelpIsRefused(Risk risk) {
-        assertThatThrownBy(() -> new TopicConsent("a", risk)).hasMessageContaining("means nothing");
+        assertThatThrownBy(() -> new TopicConsent("a", risk)).hasMessageContaining("Cannot consent to " + risk);
     }
 }

@@ -49,7 +49,7 @@ class ExistingTopicsTest {
         assertThat(TopicPolicyFile.format(existing.policies()))
                 .contains("orders.placed")
                 .doesNotContain("canary");
-        assertThat(existing.leftOut()).singleElement().asString().startsWith("__amazon_msk_canary: the whole topic");
+        assertThat(existing.leftOut()).singleElement().asString().startsWith("__amazon_msk_canary: topic skipped");
     }
 
     @Test

@@ -117,7 +117,7 @@ class HarmTest {
                         .validate(moving)
                         .violations())
                 .singleElement()
-                .satisfies(drift -> assertThat(drift.describe()).contains("a partition has 2"));
+                .satisfies(drift -> assertThat(drift.describe()).contains("at least 3, found 2"));
     }
 
     @Test
@@ -128,7 +128,9 @@ class HarmTest {
 
         assertHarm("replicationFactor: 2", denied, false);
         assertThat(declare("replicationFactor: 2").validate(denied).describe())
-                .contains("not verified", "grant this principal DESCRIBE on the cluster (ACL), or check again when all replicas are in sync");
+                .contains(
+                        "not verified",
+                        "grant this principal DESCRIBE on the cluster (ACL), or check again when all replicas are in sync");
         assertHarm("replicationFactor: 4", denied, true);
     }
 

@@ -62,7 +62,9 @@ class OwnedTopicsTest {
                         "bank.new RuleBroken",
                         "free TooFewPartitions");
         assertThat(all.concerns("bank.new")).isTrue();
-        assertThatThrownBy(() -> TopicPolicyFile.format(all)).hasMessageContaining("Cannot write one policy file: the policies were merged from several files whose patterns and rules apply to different names. Write each file separately");
+        assertThatThrownBy(() -> TopicPolicyFile.format(all))
+                .hasMessageContaining(
+                        "Cannot write one policy file: the policies were merged from several files whose patterns and rules apply to different names. Write each file separately");
     }
 
     @Test
@@ -73,7 +75,7 @@ class OwnedTopicsTest {
                 bank.validate(cluster).plan(Mode.REASSIGN, Set.of(new TopicConsent("bank.new", Risk.DATA_LOSS)));
 
         assertThat(changes.steps()).isEmpty();
-        assertThat(changes.describe()).contains("bank.new", "nobody declared it", "no mode deletes topics");
+        assertThat(changes.describe()).contains("bank.new", "but not declared", "no mode deletes topics");
         assertThat(TopicPolicyFile.parse(BANK, "bank.yaml").validate(cluster).isAsDeclared())
                 .as("an application has the topics that it needs, whatever else there is")
                 .isTrue();
@@ -117,7 +119,7 @@ class OwnedTopicsTest {
 
         assertThatThrownBy(() -> TopicPolicies.merge(List.of(one, other)))
                 .hasMessageContaining("different clusters, [x, y]")
-                .hasMessageContaining("one owns [a.*], and another a.b");
+                .hasMessageContaining("ownership of [a.*] overlaps with a.b");
     }
 
     private List<String> told(TopicPolicies policies) {

@@ -43,21 +43,21 @@ class PlanReportTest {
                 .explain(report);
 
         assertThat(plan.describe()).isEqualTo("""
-                        Cluster here: 5 to change, 1 left as it is.
+                        Cluster here: 5 to change, 1 left unchanged.
                         new
                           will create topic new with 4 partitions, replication factor 3 [SAFE]
-                            because the topic does not exist
+                            reason: topic does not exist
                         orders
-                          stays: retention.ms is 1000 (DYNAMIC_TOPIC), declared is 10 [DATA_LOSS]
-                            -> it may delete records that are kept today, and there is no consent to DATA_LOSS for this topic
-                          will grow topic orders from 2 to 3 partitions [ORDERING]
-                            because it has 2 partitions, declared are 3
+                          not changed: expected retention.ms=10, found 1000 (DYNAMIC_TOPIC) [DATA_LOSS]
+                            -> the fix may delete records that are currently retained; consent to DATA_LOSS is required for this topic
+                          will increase topic orders from 2 to 3 partitions [ORDERING]
+                            reason: expected 3 partitions, found 2
                           will set flush.ms to 7 [SAFE]
-                            because flush.ms is 7 as declared, by the default of the brokers (DEFAULT)
+                            reason: flush.ms is 7 as declared, but inherited from the broker default (DEFAULT)
                           will set segment.ms to 5 [SAFE]
-                            because segment.ms is 9 (DYNAMIC_TOPIC), declared is 5
+                            reason: expected segment.ms=5, found 9 (DYNAMIC_TOPIC)
                           will remove index.interval.bytes [UNKNOWN_OWNER]
-                            because index.interval.bytes=1 is set on the topic and not declared""");
+                            reason: index.interval.bytes=1 is set on the topic but not declared""");
         assertThat(plan.exitCode()).isEqualTo(2);
     }
 

@@ -30,7 +30,7 @@ class RiskByEffectTest {
                 .contains("default 604800000 applies; the risks are DATA_LOSS and UNKNOWN_OWNER [DATA_LOSS]");
         assertThat(plan(report, Risk.DATA_LOSS).steps()).isEmpty();
         assertThat(plan(report, Risk.DATA_LOSS, Risk.UNKNOWN_OWNER).describe())
-                .isEqualTo("will topic a: remove retention.ms (-1 -> 604800000)");
+                .isEqualTo("will alter topic a: remove retention.ms (-1 -> 604800000)");
     }
 
     @Test
@@ -171,7 +171,8 @@ class RiskByEffectTest {
         TopicReport alone = tenDays(new Seen().topic(single, inheritsWeek()).brokerConfigs(WEEK, List.of(1, 2)));
 
         assertThat(plan(shared).explain(shared).describe()).contains("[SAFE]", "brokers [3] could not be read");
-        assertThat(plan(alone).describe()).contains("consent to DATA_LOSS is required", "could not be read, so the worst case is assumed");
+        assertThat(plan(alone).describe())
+                .contains("consent to DATA_LOSS is required", "could not be read, so the worst case is assumed");
     }
 
     @Test

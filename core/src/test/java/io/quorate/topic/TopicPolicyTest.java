@@ -4,13 +4,13 @@ package io.quorate.topic;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.util.Arrays;
-import org.apache.kafka.server.record.BrokerCompressionType;
-import java.lang.reflect.Modifier;
 import java.lang.reflect.Field;
-import java.util.List;
+import java.lang.reflect.Modifier;
 import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.server.record.BrokerCompressionType;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -19,10 +19,27 @@ import org.junit.jupiter.params.provider.ValueSource;
 class TopicPolicyTest {
     @Test
     void toBuilderKeepsEverySetting() throws IllegalAccessException {
-        TopicPolicy full = TopicPolicy.named("orders").partitionsBetween(3, 6).replicationFactor(3).minInSyncReplicas(2)
-                .retention(Duration.ofDays(1)).retentionBytes(1024).cleanupPolicy(CleanupPolicy.DELETE).compression(Compression.ZSTD)
-                .config("segment.ms", "1000").coPartitionedWith("payments").keyed().exact().pinDefaults().id(new Uuid(1, 2)).owner("shop").build();
-        TopicPolicy pattern = TopicPolicy.matching("shop.*").defaultReplicationFactor().retainForever().compacted().build();
+        TopicPolicy full = TopicPolicy.named("orders")
+                .partitionsBetween(3, 6)
+                .replicationFactor(3)
+                .minInSyncReplicas(2)
+                .retention(Duration.ofDays(1))
+                .retentionBytes(1024)
+                .cleanupPolicy(CleanupPolicy.DELETE)
+                .compression(Compression.ZSTD)
+                .config("segment.ms", "1000")
+                .coPartitionedWith("payments")
+                .keyed()
+                .exact()
+                .pinDefaults()
+                .id(new Uuid(1, 2))
+                .owner("shop")
+                .build();
+        TopicPolicy pattern = TopicPolicy.matching("shop.*")
+                .defaultReplicationFactor()
+                .retainForever()
+                .compacted()
+                .build();
         TopicPolicy empty = TopicPolicy.named("empty").build();
 
         for (TopicPolicy policy : List.of(full, pattern, empty)) {
@@ -31,16 +48,26 @@ class TopicPolicyTest {
         for (Field field : TopicPolicy.class.getDeclaredFields()) {
             if (!Modifier.isStatic(field.getModifiers())) {
                 field.setAccessible(true);
-                assertThat(field.get(full)).as("the sample must set %s", field.getName()).isNotEqualTo(field.get(empty));
+                assertThat(field.get(full))
+                        .as("the sample must set %s", field.getName())
+                        .isNotEqualTo(field.get(empty));
             }
         }
     }
 
     @Test
     void typedSettingsHaveKafkasValues() {
-        assertThat(Arrays.stream(Compression.values()).map(codec -> TopicPolicy.named("a").compression(codec).build().configs().get("compression.type")))
+        assertThat(Arrays.stream(Compression.values()).map(codec -> TopicPolicy.named("a")
+                        .compression(codec)
+                        .build()
+                        .configs()
+                        .get("compression.type")))
                 .containsExactlyInAnyOrderElementsOf(BrokerCompressionType.names());
-        assertThat(Arrays.stream(CleanupPolicy.values()).map(policy -> TopicPolicy.named("a").cleanupPolicy(policy).build().configs().get("cleanup.policy")))
+        assertThat(Arrays.stream(CleanupPolicy.values()).map(policy -> TopicPolicy.named("a")
+                        .cleanupPolicy(policy)
+                        .build()
+                        .configs()
+                        .get("cleanup.policy")))
                 .containsExactly("delete", "compact", "compact,delete");
         assertThat(TopicPolicy.named("a").compacted().build().configs()).containsEntry("cleanup.policy", "compact");
     }

@@ -48,7 +48,7 @@ class TopicRulesTest {
             assertThat(drift.isFixableOnline()).isFalse();
             assertThat(drift.risk()).isEqualTo(Risk.IMPOSSIBLE);
         });
-        assertThat(report.describe()).contains("replication factor 3 at least, and a partition has 1");
+        assertThat(report.describe()).contains("a replication factor of at least 3, found 1");
         assertThat(report.describe()).contains("raise the replication factor first, then set it to 2");
     }
 
@@ -100,7 +100,7 @@ class TopicRulesTest {
                 .rules(TopicRules.builder().racksSpanned().build())
                 .build();
 
-        assertThat(policies.validate(state).describe()).contains("partition 0 is on [1, 4]");
+        assertThat(policies.validate(state).describe()).contains("partition 0 on brokers [1, 4]");
     }
 
     @Test

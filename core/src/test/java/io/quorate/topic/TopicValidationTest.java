@@ -56,7 +56,8 @@ class TopicValidationTest {
         assertThat(only(report, "secret").describe()).contains("DENIED");
         assertThat(only(report, "secret").remedy()).contains("ACL");
         assertThat(only(report, "slow").describe()).contains("UNREACHABLE");
-        assertThat(only(report, "slow").remedy()).contains("check that the brokers are running and reachable, then retry");
+        assertThat(only(report, "slow").remedy())
+                .contains("check that the brokers are running and reachable, then retry");
     }
 
     @ParameterizedTest
@@ -93,7 +94,8 @@ class TopicValidationTest {
         assertThat(sized.isFixableOnline()).isTrue();
         assertThat(sized.remedy()).contains("create it");
         assertThat(unsized.isFixableOnline()).isFalse();
-        assertThat(unsized.remedy()).contains("declare its partition count so that it can be created, or create it manually");
+        assertThat(unsized.remedy())
+                .contains("declare its partition count so that it can be created, or create it manually");
         assertThat(unsized.describe()).contains("its owner is us");
     }
 
@@ -105,7 +107,7 @@ class TopicValidationTest {
             assertThat(drift).isEqualTo(new TopicDrift.NameCollision("a_b", "a.b"));
             assertThat(drift.risk()).isEqualTo(Risk.IMPOSSIBLE);
             assertThat(drift.describe()).contains("beside a.b");
-            assertThat(drift.remedy()).contains("another name");
+            assertThat(drift.remedy()).contains("a different name");
         });
     }
 
@@ -168,7 +170,7 @@ class TopicValidationTest {
 
         assertThat(drift.risk()).isEqualTo(Risk.IMPOSSIBLE);
         assertThat(drift.isFixableOnline()).isFalse();
-        assertThat(drift.describe()).contains("3 partitions, declared are 2");
+        assertThat(drift.describe()).contains("expected 2 partitions, found 3");
         assertThat(drift.remedy()).contains("declare 3");
     }
 
@@ -194,7 +196,7 @@ class TopicValidationTest {
                 new Seen().topic(mixed, Map.of()).state(),
                 TopicPolicy.named("a").replicationFactor(3));
 
-        assertThat(only(report, "a").describe()).contains("1 partitions have 1, 1 partitions have 3");
+        assertThat(only(report, "a").describe()).contains("found 1 on 1 partition, 3 on 1 partition");
         assertThat(only(report, "a").risk()).isEqualTo(Risk.HEAVY);
     }
 
@@ -228,7 +230,7 @@ class TopicValidationTest {
                                         TopicPolicy.named("a").config("retention.mss", "3")),
                                 "a")
                         .describe())
-                .endsWith("is it retention.ms?)");
+                .endsWith("did you mean retention.ms?)");
     }
 
     @Test
@@ -282,7 +284,7 @@ class TopicValidationTest {
         assertThat(only(tolerant, "a").describe()).isEqualTo("segment.ms=5 is set on the topic but not declared");
         assertThat(only(tolerant, "a").risk()).isEqualTo(Risk.UNKNOWN_OWNER);
         assertThat(tolerant.isAsDeclared()).isTrue();
-        assertThat(tolerant.describe()).contains("remark").contains("0 violations and 1 remarks");
+        assertThat(tolerant.describe()).contains("remark").contains("1 remark in 1 topic");
         assertThat(exact.isAsDeclared()).isFalse();
         assertThat(only(exact, "a").remedy()).contains("UNKNOWN_OWNER");
     }
@@ -302,7 +304,7 @@ class TopicValidationTest {
         assertThat(only(relaxed, "a").remedy()).contains("pinDefaults");
         assertThat(pinned.isAsDeclared()).isFalse();
         assertThat(only(pinned, "a").risk()).isEqualTo(Risk.SAFE);
-        assertThat(only(pinned, "a").describe()).contains("by the default of the brokers (DEFAULT)");
+        assertThat(only(pinned, "a").describe()).contains("inherited from the broker default (DEFAULT)");
         assertThat(only(pinned, "a").remedy()).contains("reconcile-safe");
     }
 
@@ -341,7 +343,7 @@ class TopicValidationTest {
         TopicPolicies policies = TopicPolicies.builder().clusterId("there").build();
 
         assertThatThrownBy(() -> policies.validate(new Seen().state()))
-                .hasMessageContaining("for cluster there, and this is cluster here");
+                .hasMessageContaining("for cluster there, but this is cluster here");
         assertThat(TopicPolicies.builder()
                         .clusterId("here")
                         .build()
@@ -361,8 +363,8 @@ class TopicValidationTest {
                 .isInstanceOfSatisfying(TopicsViolatedException.class, e -> assertThat(e.report())
                         .isSameAs(report))
                 .hasMessageContaining("3 violations")
-                .hasMessageContaining("IMPOSSIBLE: expected 2 partitions, found 3")
-                .hasMessageContaining("SAFE: segment.ms is 9")
+                .hasMessageContaining("expected 2 partitions, found 3 (no automatic fix)")
+                .hasMessageContaining("expected segment.ms=5, found 9 (DYNAMIC_TOPIC) (risk of the fix: SAFE)")
                 .hasMessageContaining("-> set it, for example with mode reconcile-safe")
                 .hasMessageContaining("\nb\n  topic does not exist (risk of the fix: SAFE)");
     }

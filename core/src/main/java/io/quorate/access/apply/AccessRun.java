@@ -50,8 +50,8 @@ final class AccessRun {
             writeOrRefuse(RemoveAcl.class::isInstance);
         }
         open(step -> true)
-                .forEach(step ->
-                        end(stale(step, "no ACL was removed, because some could not be created; fix that, and plan again")));
+                .forEach(step -> end(stale(
+                        step, "no ACL was removed, because some could not be created; fix that, and plan again")));
         return changes.steps().stream().map(results::get).toList();
     }
 

@@ -19,8 +19,8 @@ record PasswordGuard(Caller caller, Set<String> brokerUsers) {
      */
     Optional<String> againstReplacing(String user, Set<String> holders, BooleanSupplier brokersMayUse) {
         if (callerName().filter(user::equals).isPresent()) {
-            return Optional.of(
-                    "it is the caller's own password, so this client could not open new connections; consent to AVAILABILITY");
+            return Optional.of("it is the caller's own password, so this client could"
+                    + " not open new connections; consent to AVAILABILITY");
         }
         if (brokerUsers.contains(user)) {
             return Optional.of("brokers log in with it, and could not reconnect to each other until their"
@@ -36,7 +36,8 @@ record PasswordGuard(Caller caller, Set<String> brokerUsers) {
         }
         Optional<String> name = callerName();
         if (name.isEmpty()) {
-            return Optional.of("it may be the caller's own password; name the caller with as(Caller.of(\"User:NAME\"))");
+            return Optional.of(
+                    "it may be the caller's own password; name the caller with as(Caller.of(\"User:NAME\"))");
         }
         if (name.get().equals(user)) {
             return Optional.of("it is the caller's own password; delete it as another principal");
@@ -45,8 +46,8 @@ record PasswordGuard(Caller caller, Set<String> brokerUsers) {
         return users.contains(name.get())
                 ? Optional.empty()
                 : NearestName.of(name.get(), List.of(user))
-                        .map(meant ->
-                                "the caller " + name.get() + " is not a SCRAM user, and may be a misspelling of " + meant);
+                        .map(meant -> "the caller " + name.get() + " is not a SCRAM user, and may be a misspelling of "
+                                + meant);
     }
 
     /** A misspelt name protects nobody, so it counts as none. */

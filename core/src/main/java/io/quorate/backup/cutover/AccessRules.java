@@ -16,8 +16,8 @@ import org.apache.kafka.common.resource.ResourceType;
 
 /** Who may do what, and how much of it. What the cluster does not tell is not equal. */
 final class AccessRules {
-    private static final String NO_AUTHORIZER =
-            "Use a principal with DESCRIBE on the cluster; if neither cluster has an authorizer, use acceptUnknown";
+    private static final String NO_AUTHORIZER = "Use a principal with DESCRIBE on the cluster; if neither"
+            + " cluster has an authorizer, use acceptUnknown";
 
     private final Cutover cutover;
 
@@ -108,7 +108,8 @@ final class AccessRules {
             }
         }
         return findings.item(
-                "quotas of " + Text.count(compared, "entity", "entities"), cutover.settings().accepted());
+                "quotas of " + Text.count(compared, "entity", "entities"),
+                cutover.settings().accepted());
     }
 
     private static Map<String, String> texts(Map<ClientQuotaEntity, Map<String, Double>> quotas) {

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.backup.cutover;
 
-import io.quorate.internal.Text;
 import io.quorate.cluster.Observed;
+import io.quorate.internal.Text;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
@@ -41,7 +41,8 @@ final class CommitRule {
             }
         }
         return findings.item(
-                Text.count(compared, "committed offset") + " compared, none is ahead; at most " + Text.duration(longest) + " of records will be reprocessed",
+                Text.count(compared, "committed offset") + " compared, none is ahead; at most " + Text.duration(longest)
+                        + " of records will be reprocessed",
                 cutover.settings().accepted());
     }
 
@@ -80,7 +81,8 @@ final class CommitRule {
             if (cutover.offsetsCountRecords(partition) && leftThere < leftHere) {
                 findings.wrong(
                         subject,
-                        Text.count(leftHere, "record is", "records are") + " left to read at the source, " + leftThere + " at the target",
+                        Text.count(leftHere, "record is", "records are") + " left to read at the source, " + leftThere
+                                + " at the target",
                         RESET);
             }
         }
@@ -98,7 +100,8 @@ final class CommitRule {
             } else if (cutover.clocksDiffer(partition)) {
                 findings.unread(
                         subject,
-                        "timestamps may be set by the brokers (message.timestamp.type is not CreateTime in both clusters)",
+                        "timestamps may be set by the brokers (message.timestamp.type"
+                                + " is not CreateTime in both clusters)",
                         "Compare the group's next records manually, then use acceptUnknown");
             } else {
                 byTime(here.or(this::newest), there.get());
@@ -133,7 +136,8 @@ final class CommitRule {
             } else if (again.compareTo(budget) > 0) {
                 findings.wrong(
                         subject,
-                        "would reprocess " + Text.duration(again) + " of records, from " + from + "; the budget is " + Text.duration(budget),
+                        "would reprocess " + Text.duration(again) + " of records, from " + from + "; the budget is "
+                                + Text.duration(budget),
                         "Wait for the next checkpoint, lower offset.lag.max, or raise the budget");
             }
             longest = again.compareTo(longest) > 0 ? again : longest;

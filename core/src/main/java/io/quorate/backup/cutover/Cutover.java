@@ -173,7 +173,9 @@ final class Cutover {
         }
         if (source.state().topics().value().isPresent() && topics().isEmpty()) {
             findings.unread(
-                    "topics of the source", "no topic is selected", "Check the topic filter, and that the principal may describe the topics");
+                    "topics of the source",
+                    "no topic is selected",
+                    "Check the topic filter, and that the principal may describe the topics");
         }
         return !topics().isEmpty();
     }

@@ -73,7 +73,8 @@ public final class CutoverCheck {
         String from = source.state().clusterId();
         String to = target.state().clusterId();
         if (from.equals(to)) {
-            throw new IllegalArgumentException("Cannot compare cluster " + from + " with itself: pass one observation of the source and one of the target");
+            throw new IllegalArgumentException("Cannot compare cluster " + from
+                    + " with itself: pass one observation of the source and one of the target");
         }
         Cutover cutover = new Cutover(source, target, settings);
         LogRules logs = new LogRules(cutover);
@@ -235,7 +236,9 @@ public final class CutoverCheck {
                     mayDiffer,
                     transactional,
                     principalsLeftOut,
-                    stableFor, repeatBudget, rollbackAge,
+                    stableFor,
+                    repeatBudget,
+                    rollbackAge,
                     Map.copyOf(accepted)));
         }
     }

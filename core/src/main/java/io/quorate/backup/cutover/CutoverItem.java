@@ -42,13 +42,18 @@ public sealed interface CutoverItem extends Finding {
 
     @Override
     default String message() {
-        return rule() + ": " + (this instanceof Passed passed ? passed.seen() : findings().stream().map(one -> one.subject() + ": " + one.seen()).collect(Collectors.joining("; ")));
+        return rule() + ": "
+                + (this instanceof Passed passed
+                        ? passed.seen()
+                        : findings().stream()
+                                .map(one -> one.subject() + ": " + one.seen())
+                                .collect(Collectors.joining("; ")));
     }
 
-@Override
-default String remedy() {
-return findings().stream().map(CutoverFinding::remedy).distinct().collect(Collectors.joining(" "));
-}
+    @Override
+    default String remedy() {
+        return findings().stream().map(CutoverFinding::remedy).distinct().collect(Collectors.joining(" "));
+    }
 
     private static String lines(String first, List<CutoverFinding> findings) {
         return Stream.concat(Stream.of(first), findings.stream().map(one -> "     - " + one.describe()))

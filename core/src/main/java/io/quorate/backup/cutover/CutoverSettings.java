@@ -15,6 +15,6 @@ record CutoverSettings(
         Set<String> transactional,
         Set<String> principalsLeftOut,
         Duration stableFor,
-Duration repeatBudget,
-Duration rollbackAge,
+        Duration repeatBudget,
+        Duration rollbackAge,
         Map<CutoverRule, String> accepted) {}

@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.backup.cutover;
 
-import io.quorate.internal.Text;
 import io.quorate.cluster.Gap;
+import io.quorate.internal.Text;
 import java.util.List;
-import java.util.stream.Collectors;
 
 /** Describes the gaps of a section. */
 final class Gaps {

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.backup.cutover;
 
-import io.quorate.internal.Text;
 import io.quorate.backup.ClusterBackup;
 import io.quorate.backup.GroupBackup;
 import io.quorate.cluster.Observed;
 import io.quorate.group.CommittedOffset;
 import io.quorate.group.ConsumerGroup;
 import io.quorate.group.GroupDescription;
+import io.quorate.internal.Text;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -38,7 +38,8 @@ final class GroupRules {
                 if (there == null) {
                     findings.wrong(
                             "group " + id,
-                            "committed offsets in " + Text.count(commits.size(), "partition") + " at the source, no such group at the target",
+                            "committed offsets in " + Text.count(commits.size(), "partition")
+                                    + " at the source, no such group at the target",
                             "Check MirrorMaker's group filter, and wait for sync.group.offsets.interval.seconds");
                 } else if (there.partitions().value().isPresent()) {
                     commits.forEach((partition, commit) -> present(id, partition, commit, findings));
@@ -46,7 +47,8 @@ final class GroupRules {
             });
         }
         return findings.item(
-                Text.count(cutover.commits().size(), "group"), cutover.settings().accepted());
+                Text.count(cutover.commits().size(), "group"),
+                cutover.settings().accepted());
     }
 
     /** Share and streams groups keep their place elsewhere, and no mirror translates it. */
@@ -68,7 +70,8 @@ final class GroupRules {
             findings.wrong(
                     subject,
                     "committed offset " + commit + " at the source, none at the target",
-                    "Wait for the next checkpoint; if the partition has no records, commit offset 0 at the target manually");
+                    "Wait for the next checkpoint; if the partition has"
+                            + " no records, commit offset 0 at the target manually");
         } else {
             within(subject + " at the target", there.get(), cutover.targetLog(partition), findings);
         }
@@ -76,7 +79,8 @@ final class GroupRules {
 
     private static void within(String subject, long commit, Optional<SeenLog> log, Findings findings) {
         if (log.isEmpty()) {
-            findings.unread(subject, "the log could not be read, so committed offset " + commit + " may be out of range");
+            findings.unread(
+                    subject, "the log could not be read, so committed offset " + commit + " may be out of range");
         } else if (commit < log.get().start() || commit > log.get().end()) {
             findings.wrong(
                     subject,
@@ -99,7 +103,8 @@ final class GroupRules {
                         "Stop its consumers: MirrorMaker does not sync offsets to an active group",
                         findings);
         return findings.item(
-                Text.count(seen, "group") + " in both clusters", cutover.settings().accepted());
+                Text.count(seen, "group") + " in both clusters",
+                cutover.settings().accepted());
     }
 
     private int active(
@@ -133,14 +138,13 @@ final class GroupRules {
         findings.read("groups of the source", cutover.source().groups());
         if (backup.isEmpty()) {
             findings.wrong(
-                    "offsets of the source",
-                    "no backup was given",
-                    "Take one now: quorate.backup().writeTo(file)");
+                    "offsets of the source", "no backup was given", "Take one now: quorate.backup().writeTo(file)");
         } else {
             rollback(backup.get(), findings);
         }
         return findings.item(
-                "the backup has the committed offsets of " + Text.count(cutover.commits().size(), "group"),
+                "the backup has the committed offsets of "
+                        + Text.count(cutover.commits().size(), "group"),
                 cutover.settings().accepted());
     }
 
@@ -151,10 +155,14 @@ final class GroupRules {
         Duration most = cutover.settings().rollbackAge();
         if (!backup.clusterId().equals(of)) {
             findings.wrong(
-                    "backup", "belongs to cluster " + backup.clusterId() + ", but the source is " + of, "Take a backup of the source");
+                    "backup",
+                    "belongs to cluster " + backup.clusterId() + ", but the source is " + of,
+                    "Take a backup of the source");
         } else if (age.compareTo(most) > 0) {
             findings.wrong(
-                    "backup", "is " + Text.duration(age) + " old; the limit is " + Text.duration(most), "Take a new backup of the source");
+                    "backup",
+                    "is " + Text.duration(age) + " old; the limit is " + Text.duration(most),
+                    "Take a new backup of the source");
         }
         findings.read("groups in the backup", backup.groups()).ifPresent(saved -> cutover.commits()
                 .forEach((id, commits) -> saved(id, commits, saved.get(id), findings)));

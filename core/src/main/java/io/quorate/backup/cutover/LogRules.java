@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.backup.cutover;
 
-import io.quorate.internal.Text;
 import io.quorate.cluster.Observed;
+import io.quorate.internal.Text;
 import java.util.Optional;
 import org.apache.kafka.common.TopicPartition;
 
@@ -37,12 +37,14 @@ final class LogRules {
             } else if (log.get().firstEnd() != log.get().end()) {
                 findings.wrong(
                         partition.toString(),
-                        "its end offset moved from " + log.get().firstEnd() + " to " + log.get().end() + " within " + Text.duration(logs.between()),
+                        "its end offset moved from " + log.get().firstEnd() + " to "
+                                + log.get().end() + " within " + Text.duration(logs.between()),
                         "Stop its producers, or revoke their WRITE ACL");
             }
         }
         return findings.item(
-                "the end offsets of " + Text.count(cutover.partitions().size(), "partition") + " were stable for " + Text.duration(logs.between()),
+                "the end offsets of " + Text.count(cutover.partitions().size(), "partition") + " were stable for "
+                        + Text.duration(logs.between()),
                 cutover.settings().accepted());
     }
 
@@ -65,7 +67,9 @@ final class LogRules {
             }
         }
         return findings.item(
-                "last records match in " + Text.count(cutover.partitions().size(), "partition") + "; record counts were also compared in " + counted + " (not for topics that are compacted, transactional, or truncated at the target)",
+                "last records match in " + Text.count(cutover.partitions().size(), "partition")
+                        + "; record counts were also compared in " + counted
+                        + " (not for topics that are compacted, transactional, or truncated at the target)",
                 cutover.settings().accepted());
     }
 
@@ -73,7 +77,9 @@ final class LogRules {
     private boolean drained(TopicPartition partition, SeenLog source, SeenLog target, Findings findings) {
         if (target.isEmpty()) {
             findings.wrong(
-                    partition.toString(), "the target partition is empty, but the source ends at offset " + source.end(), TRANSACTIONAL);
+                    partition.toString(),
+                    "the target partition is empty, but the source ends at offset " + source.end(),
+                    TRANSACTIONAL);
             return false;
         }
         lastRecord(partition, source.last(), target.last(), findings);

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.backup.cutover;
 
-import io.quorate.internal.Text;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.Topic;
+import io.quorate.internal.Text;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.Optional;
@@ -42,12 +42,14 @@ final class TopicItems {
                                     + copy.get().partitionCount() + " at the target",
                             topic.partitionCount() > copy.get().partitionCount()
                                     ? "Let MirrorMaker add partitions (refresh.topics.interval.seconds)"
-                                    : "Partitions cannot be removed: mirror " + topic.name() + " into a new topic, or keys will map to different partitions");
+                                    : "Partitions cannot be removed: mirror " + topic.name()
+                                            + " into a new topic, or keys will map to different partitions");
                 }
             }
         }
         return findings.item(
-                Text.count(cutover.topics().size(), "topic") + " with " + Text.count(cutover.partitions().size(), "partition"),
+                Text.count(cutover.topics().size(), "topic") + " with "
+                        + Text.count(cutover.partitions().size(), "partition"),
                 cutover.settings().accepted());
     }
 
@@ -73,7 +75,8 @@ final class TopicItems {
             }
         }
         return findings.item(
-                "all overrides of " + Text.count(cutover.topics().size(), "topic") + ", and the effective values of " + CutoverCheck.COMPARED_CONFIGS.size() + " keys; not compared: "
+                "all overrides of " + Text.count(cutover.topics().size(), "topic") + ", and the effective values of "
+                        + CutoverCheck.COMPARED_CONFIGS.size() + " keys; not compared: "
                         + new TreeSet<>(cutover.settings().mayDiffer()),
                 cutover.settings().accepted());
     }

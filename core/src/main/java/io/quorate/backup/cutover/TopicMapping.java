@@ -51,7 +51,8 @@ public sealed interface TopicMapping {
          */
         public Prefixed {
             if (prefix.isBlank() || prefix.equals(".")) {
-                throw new IllegalArgumentException("Invalid topic prefix \"" + prefix + "\"; use sameNames() if topics are not renamed");
+                throw new IllegalArgumentException(
+                        "Invalid topic prefix \"" + prefix + "\"; use sameNames() if topics are not renamed");
             }
         }
 

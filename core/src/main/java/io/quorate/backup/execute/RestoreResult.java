@@ -55,8 +55,8 @@ public record RestoreResult(RestorePlan plan, List<StepResult> steps, List<Strin
     @Override
     public String describe() {
         StringBuilder text = new StringBuilder();
-        outdated.forEach(reason ->
-                text.append("the plan is stale: ").append(reason).append('\n'));
+        outdated.forEach(
+                reason -> text.append("the plan is stale: ").append(reason).append('\n'));
         steps.forEach(step -> text.append(step.describe()).append('\n'));
         for (RestoreStep.Outcome left : List.of(RestoreStep.Outcome.REFUSED, RestoreStep.Outcome.NOT_POSSIBLE)) {
             plan.steps(left).forEach(step -> text.append(step.describe()).append('\n'));

@@ -72,7 +72,8 @@ final class AccessRules {
             if (change == LimitChange.LOWERED) {
                 steps.refuse(
                         item(quota, Optional.of(key)),
-                        "it is " + there + ", but the backup has " + limit + "; clients that are within the current quota would be throttled",
+                        "it is " + there + ", but the backup has " + limit
+                                + "; clients that are within the current quota would be throttled",
                         "lower it manually if that is intended");
             } else if (change != LimitChange.SAME) {
                 set.put(key, limit);

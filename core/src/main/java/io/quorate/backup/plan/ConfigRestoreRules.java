@@ -60,7 +60,8 @@ final class ConfigRestoreRules {
         for (String key : saved.redacted()) {
             steps.notPossible(
                     item(scope, name, Optional.of(key)),
-                    "backups contain no sensitive values; set it manually" + (isSet(there, key) ? ", if it differs" : ""));
+                    "backups contain no sensitive values; set it manually"
+                            + (isSet(there, key) ? ", if it differs" : ""));
         }
         if (there != null || steps.isAbsent(item(scope, name, Optional.empty()), all)) {
             values(scope, name, saved, there == null ? ConfigBackup.NONE : there, steps);
@@ -103,7 +104,8 @@ final class ConfigRestoreRules {
                     String key = entry.getKey();
                     String value = entry.getValue();
                     String now = there.values().get(key);
-                    String both = (now == null ? "it is not set" : "it is " + now) + ", but the backup has " + value + ": ";
+                    String both =
+                            (now == null ? "it is not set" : "it is " + now) + ", but the backup has " + value + ": ";
                     Optional<String> elr = ElrImpact.objection(target.state(), scope.resource(name), Set.of(key));
                     if (elr.isPresent()) {
                         steps.refuse(item(scope, name, Optional.of(key)), both + elr.get(), "then plan again");
@@ -164,8 +166,8 @@ final class ConfigRestoreRules {
             return Optional.empty();
         }
         if (key.equals("cleanup.policy")) {
-            return Optional.of(
-                    "changing it from " + seen.get() + " may delete records that are currently retained, or end compaction");
+            return Optional.of("changing it from " + seen.get()
+                    + " may delete records that are currently retained, or end compaction");
         }
         if (key.equals("remote.storage.enable")
                 && effective != null
@@ -176,6 +178,7 @@ final class ConfigRestoreRules {
         ConfigRisk risk = ConfigRisk.of(topic, key, seen.get(), value);
         return risk.risk() == Risk.SAFE || risk.risk() == Risk.NONE
                 ? Optional.empty()
-                : Optional.of("changing it from " + seen.get() + " " + risk.risk().cost() + ": " + risk.reason());
+                : Optional.of(
+                        "changing it from " + seen.get() + " " + risk.risk().cost() + ": " + risk.reason());
     }
 }

@@ -20,7 +20,8 @@ final class IdentityRules {
         } else {
             steps.notPossible(
                     ID,
-                    "the backup is from cluster " + backup.clusterId() + ", but this is " + target.cluster().clusterId() + ": its offsets and per-broker configs do not apply here");
+                    "the backup is from cluster " + backup.clusterId() + ", but this is "
+                            + target.cluster().clusterId() + ": its offsets and per-broker configs do not apply here");
         }
         var saved = steps.saved(RestoreSection.CLUSTER, backup.features());
         if (saved.isEmpty()) {

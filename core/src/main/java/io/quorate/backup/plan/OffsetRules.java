@@ -88,7 +88,8 @@ final class OffsetRules {
         if (there.isPresent()) {
             if (!there.get().offsets().isComplete()) {
                 String unseen = there.get().offsets().gaps().get(0).describe();
-                steps.refuse(item(id, Optional.empty()), "its committed offsets could not be read: " + unseen, "plan again");
+                steps.refuse(
+                        item(id, Optional.empty()), "its committed offsets could not be read: " + unseen, "plan again");
                 return;
             }
             now = there.get().commits().orElse(Map.of());
@@ -108,7 +109,8 @@ final class OffsetRules {
                 if (current != null && current.offset() > at.commit().offset()) {
                     steps.refuse(
                             item(id, Optional.of(partition)),
-                            "its committed offset " + current.offset() + " is ahead of offset " + at.commit().offset() + " in the backup",
+                            "its committed offset " + current.offset() + " is ahead of offset "
+                                    + at.commit().offset() + " in the backup",
                             "reset it (GroupChanges) if it should read these records again");
                 } else {
                     commits.put(partition, at.commit());
@@ -146,7 +148,8 @@ final class OffsetRules {
         } else if (phase != GroupPhase.EMPTY && phase != GroupPhase.DEAD) {
             steps.refuse(
                     commit.item(),
-                    "the group is " + phase + ", and its active members would ignore or overwrite the offsets: " + commit.detail(),
+                    "the group is " + phase + ", and its active members would ignore or overwrite the offsets: "
+                            + commit.detail(),
                     "stop its members, and plan again");
         } else {
             steps.add(commit);
@@ -186,7 +189,8 @@ final class OffsetRules {
         String timestamp = "once it has the same records, restore by timestamp (OffsetRestore.BY_TIMESTAMP)";
         return topic.id().equals(Uuid.ZERO_UUID)
                 ? new Not(
-                        "the cluster reports no topic ids (Kafka 2.8 added them), so offset " + offset + " may refer to a different record",
+                        "the cluster reports no topic ids (Kafka 2.8 added them), so offset " + offset
+                                + " may refer to a different record",
                         timestamp + ", or reset it (GroupChanges) to the backup if you know that it is the same topic")
                 : new Not(
                         "it is a different topic than in the backup, so offset " + offset + " does not apply",
@@ -203,21 +207,22 @@ final class OffsetRules {
 
     private Wanted byTime(TopicPartition partition, OffsetBackup saved, LogRange range) {
         if (saved.recordTime().isEmpty()) {
-            return new Not("the backup has no timestamp for this offset", "reset the group (GroupChanges) to where it should resume");
+            return new Not(
+                    "the backup has no timestamp for this offset",
+                    "reset the group (GroupChanges) to where it should resume");
         }
         Observed<Long> found = target.byTime()
                 .get(new PartitionTime(partition, saved.recordTime().get()));
         if (found == null || found.value().isEmpty()) {
             return new Not(
                     "the offset for the timestamp could not be read"
-                            + (found == null
-                                    ? ""
-                                    : ": " + found.gaps().get(0).describe()),
+                            + (found == null ? "" : ": " + found.gaps().get(0).describe()),
                     "plan again");
         }
         if (found.value().get() < 0) {
             return new Not(
-                    "no record has a timestamp at or after " + saved.recordTime().get(),
+                    "no record has a timestamp at or after "
+                            + saved.recordTime().get(),
                     "restore its records first; or reset it (GroupChanges) to latest, if all of them have been read");
         }
         // Leader epochs are those of another log.

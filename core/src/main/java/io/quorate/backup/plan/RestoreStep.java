@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.backup.plan;
 
-import io.quorate.result.Finding;
-import io.quorate.internal.Text;
 import io.quorate.backup.ConfigScope;
 import io.quorate.backup.QuotaBackup;
 import io.quorate.group.CommittedOffset;
 import io.quorate.internal.ByPartition;
+import io.quorate.internal.Text;
+import io.quorate.result.Finding;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
@@ -361,15 +361,15 @@ public sealed interface RestoreStep {
             return reason + "; " + remedy;
         }
 
-@Override
-public Level level() {
-return Level.ERROR;
-}
+        @Override
+        public Level level() {
+            return Level.ERROR;
+        }
 
-@Override
-public String message() {
-return subject() + ": " + reason;
-}
+        @Override
+        public String message() {
+            return subject() + ": " + reason;
+        }
     }
 
     /**
@@ -400,19 +400,19 @@ return subject() + ": " + reason;
             return reason;
         }
 
-@Override
-public Level level() {
-return Level.WARNING;
-}
+        @Override
+        public Level level() {
+            return Level.WARNING;
+        }
 
-@Override
-public String message() {
-return subject() + ": " + reason;
-}
+        @Override
+        public String message() {
+            return subject() + ": " + reason;
+        }
 
-@Override
-public String remedy() {
-return "";
-}
+        @Override
+        public String remedy() {
+            return "";
+        }
     }
 }

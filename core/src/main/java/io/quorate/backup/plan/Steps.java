@@ -72,7 +72,11 @@ final class Steps {
         if (seen.isComplete()) {
             return true;
         }
-        refuse(item, "it may exist, because the target could be read only in part: " + seen.gaps().get(0).describe(), SEE);
+        refuse(
+                item,
+                "it may exist, because the target could be read only in part: "
+                        + seen.gaps().get(0).describe(),
+                SEE);
         return false;
     }
 

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.backup.plan;
 
-import io.quorate.internal.Text;
 import io.quorate.backup.ClusterBackup;
 import io.quorate.backup.ConfigBackup;
 import io.quorate.backup.ConfigScope;
@@ -10,6 +9,7 @@ import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.Topic;
 import io.quorate.internal.ReplicaLists;
+import io.quorate.internal.Text;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -82,13 +82,15 @@ final class TopicRestoreRules {
         } else if (factors.stream().anyMatch(factor -> factor > online.size())) {
             steps.refuse(
                     item,
-                    "its replication factor is " + Text.and(factors) + ", but only " + Text.count(online.size(), "broker is", "brokers are") + " online",
-                    "start more brokers, or create it with fewer replicas and raise the replication factor later");
+                    "its replication factor is " + Text.and(factors) + ", but only "
+                            + Text.count(online.size(), "broker is", "brokers are") + " online",
+                    "start more brokers, or create it with fewer replicas" + " and raise the replication factor later");
         } else if (factors.size() != 1) {
             steps.refuse(
                     item,
                     "its partitions have different replication factors: " + factors,
-                    "Kafka cannot create such a topic: create it manually with the lowest, and add replicas by reassignment");
+                    "Kafka cannot create such a topic: create it manually"
+                            + " with the lowest, and add replicas by reassignment");
         } else {
             steps.add(new RestoreStep.CreateTopic(name, topic.replicas(), options.placement(), configs.values()));
         }
@@ -106,12 +108,14 @@ final class TopicRestoreRules {
         } else if (wanted > now) {
             steps.refuse(
                     item,
-                    "expected " + Text.count(wanted, "partition") + ", found " + now + "; adding partitions maps keys to different partitions",
+                    "expected " + Text.count(wanted, "partition") + ", found " + now
+                            + "; adding partitions maps keys to different partitions",
                     "allow it (addPartitions) if no consumer depends on the order of keys");
         } else if (wanted < now) {
             steps.refuse(
                     item,
-                    "expected " + Text.count(wanted, "partition") + ", found " + now + "; Kafka cannot remove partitions",
+                    "expected " + Text.count(wanted, "partition") + ", found " + now
+                            + "; Kafka cannot remove partitions",
                     "keep it, or delete it with its records and plan again");
         } else {
             steps.same(item);
@@ -130,7 +134,8 @@ final class TopicRestoreRules {
             int first = thinner.get(0);
             steps.refuse(
                     new RestoreItem.Other(SECTION, item.subject() + " replicas"),
-                    "fewer replicas than in the backup in " + Text.named("partition", thinner) + " (partition " + first + " has " + there.targetReplicationFactor(first) + " instead of "
+                    "fewer replicas than in the backup in " + Text.named("partition", thinner) + " (partition " + first
+                            + " has " + there.targetReplicationFactor(first) + " instead of "
                             + topic.replicas().get(first).size() + ")",
                     "raise the replication factor by reassignment");
         }

@@ -99,8 +99,8 @@ final class DeletionReader {
                         .build()
                         .observe();
         return new RecordDeletionPlan(
-                
-                        state.clusterId(), topics.stream().collect(Collectors.toMap(Topic::name, Topic::id)),
+                state.clusterId(),
+                topics.stream().collect(Collectors.toMap(Topic::name, Topic::id)),
                 cuts,
                 DeletionRules.affected(cuts, groups),
                 problems,

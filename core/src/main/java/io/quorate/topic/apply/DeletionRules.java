@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.topic.apply;
 
-import io.quorate.internal.Text;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
@@ -10,6 +9,7 @@ import io.quorate.group.ConsumerGroup;
 import io.quorate.group.GroupPartition;
 import io.quorate.group.PartitionLag;
 import io.quorate.internal.InternalTopics;
+import io.quorate.internal.Text;
 import io.quorate.topic.apply.RecordDeletionPlan.AffectedGroup;
 import io.quorate.topic.apply.RecordDeletionPlan.Cut;
 import java.util.ArrayList;
@@ -47,7 +47,8 @@ final class DeletionRules {
 
     static Optional<String> objection(Cut cut, long lastStable) {
         if (cut.before() < 0 || cut.before() > cut.logEnd()) {
-            return Optional.of(cut.partition() + ": offset " + cut.before() + " is outside the log range " + cut.logStart() + " to " + cut.logEnd());
+            return Optional.of(cut.partition() + ": offset " + cut.before() + " is outside the log range "
+                    + cut.logStart() + " to " + cut.logEnd());
         }
         return cut.deleted() > 0 && cut.before() > lastStable
                 ? Optional.of(cut.partition() + ": offset " + cut.before()
@@ -96,8 +97,8 @@ final class DeletionRules {
     /** Why a plan does not hold any more; {@code now} is a new plan for the same offsets. */
     static List<String> since(RecordDeletionPlan plan, RecordDeletionPlan now) {
         if (!plan.clusterId().equals(now.clusterId())) {
-            return List.of("the plan is for cluster " + plan.clusterId() + ", but this is cluster "
-                    + now.clusterId() + "; check bootstrap.servers, or plan again");
+            return List.of("the plan is for cluster " + plan.clusterId() + ", but this is cluster " + now.clusterId()
+                    + "; check bootstrap.servers, or plan again");
         }
         List<String> problems = new ArrayList<>(now.problems());
         now.topicIds().forEach((topic, id) -> {
@@ -115,7 +116,9 @@ final class DeletionRules {
                 .collect(Collectors.toMap(DeletionRules::key, AffectedGroup::unread));
         now.groups().orElse(List.of()).stream()
                 .filter(group -> group.unread() > planned.getOrDefault(key(group), 0L))
-                .forEach(group -> problems.add("group " + group.groupId() + " would lose " + Text.count(group.unread(), "unread offset") + " of " + group.partition() + ", more than the plan says; plan again"));
+                .forEach(group -> problems.add(
+                        "group " + group.groupId() + " would lose " + Text.count(group.unread(), "unread offset")
+                                + " of " + group.partition() + ", more than the plan says; plan again"));
         Set<String> unseen = plan.groups().gaps().stream().map(Gap::subject).collect(Collectors.toSet());
         now.groups().gaps().stream()
                 .filter(gap -> gap.kind() != Gap.Kind.VANISHED && !unseen.contains(gap.subject()))

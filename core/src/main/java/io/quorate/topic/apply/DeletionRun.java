@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.topic.apply;
 
-import io.quorate.internal.Text;
 import io.quorate.cluster.Observed;
 import io.quorate.group.GroupChanges;
 import io.quorate.group.ResetPlan;
 import io.quorate.group.ResetRequest;
 import io.quorate.group.ResetResult;
 import io.quorate.group.ResetTarget;
+import io.quorate.internal.Text;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.OffsetQuery;

@@ -115,8 +115,8 @@ public final class RecordDeletion {
         List<String> problems = new ArrayList<>(plan.problems());
         plan.requiredConsents().stream()
                 .filter(consent -> !consents.contains(consent))
-                .forEach(consent ->
-                        problems.add("topic " + consent.topic() + " would lose records; consent with new TopicConsent(\""
+                .forEach(consent -> problems.add(
+                        "topic " + consent.topic() + " would lose records; consent with new TopicConsent(\""
                                 + consent.topic() + "\", Risk.DATA_LOSS)"));
         if (!problems.isEmpty()) {
             return DeletionRun.refused(problems);

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.topic.apply;
 
-import io.quorate.internal.Text;
 import io.quorate.cluster.Observed;
 import io.quorate.internal.JsonObject;
 import io.quorate.internal.JsonText;
+import io.quorate.internal.Text;
 import io.quorate.topic.Risk;
 import io.quorate.topic.TopicConsent;
 import java.util.ArrayList;
@@ -18,7 +18,7 @@ import org.apache.kafka.common.Uuid;
 /** What a deletion of records will do, or why it is refused. Nothing has been changed yet. Immutable. */
 public final class RecordDeletionPlan {
     private final String clusterId;
-private final Map<String, Uuid> topicIds;
+    private final Map<String, Uuid> topicIds;
     private final List<Cut> cuts;
     private final Observed<List<AffectedGroup>> groups;
     private final List<String> problems;
@@ -53,13 +53,14 @@ private final Map<String, Uuid> topicIds;
             String groupId, TopicPartition partition, OptionalLong commit, long unread, boolean needsMove) {}
 
     RecordDeletionPlan(
-            String clusterId, Map<String, Uuid> topicIds,
+            String clusterId,
+            Map<String, Uuid> topicIds,
             List<Cut> cuts,
             Observed<List<AffectedGroup>> groups,
             List<String> problems,
             boolean movesGroups) {
         this.clusterId = clusterId;
-this.topicIds = topicIds;
+        this.topicIds = topicIds;
         this.cuts = List.copyOf(cuts);
         this.groups = groups;
         this.problems = List.copyOf(problems);
@@ -106,12 +107,12 @@ this.topicIds = topicIds;
     }
 
     String clusterId() {
-return clusterId;
-}
+        return clusterId;
+    }
 
-Map<String, Uuid> topicIds() {
-return topicIds;
-}
+    Map<String, Uuid> topicIds() {
+        return topicIds;
+    }
 
     Map<TopicPartition, Long> offsets() {
         return cuts.stream().collect(Collectors.toMap(Cut::partition, Cut::before));
@@ -124,7 +125,8 @@ return topicIds;
         cuts.forEach(cut -> lines.add(cut.partition() + ": before " + cut.before() + " (log " + cut.logStart() + " to "
                 + cut.logEnd() + "), deletes " + Text.count(cut.deleted(), "offset")));
         List<AffectedGroup> affected = groups.orElse(List.of());
-        affected.forEach(group -> lines.add("group " + group.groupId() + " loses " + Text.count(group.unread(), "unread offset") + " of "
+        affected.forEach(group -> lines.add("group " + group.groupId() + " loses "
+                + Text.count(group.unread(), "unread offset") + " of "
                 + group.partition()
                 + (group.commit().isPresent() ? " (commit " + group.commit().getAsLong() + ")" : " (no commit)")
                 + (movesGroups && group.needsMove() ? ", and is moved to the new start" : "")));

@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
 final class ReplicaSteps {
     private static final String MISSING =
             "io.quorate:quorate-reassignment is not on the class path; add it to your dependencies";
-    private static final String NOT_AT_START =
-            "the start-up check reassigns replicas only if the reconciler is built with reassignWithin; use apply instead";
+    private static final String NOT_AT_START = "the start-up check reassigns replicas only if the reconciler"
+            + " is built with reassignWithin; use apply instead";
 
     private final Function<Map<String, Integer>, TopicReassigner.Request> requests;
     private final Duration within;

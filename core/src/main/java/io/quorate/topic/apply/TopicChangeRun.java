@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.topic.apply;
 
-import io.quorate.internal.Text;
 import io.quorate.availability.ElrImpact;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.ConfigSet;
@@ -9,6 +8,7 @@ import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.Topic;
 import io.quorate.internal.PlannedSteps;
+import io.quorate.internal.Text;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.ConfigCalls;
@@ -204,14 +204,14 @@ final class TopicChangeRun {
             return growth.id().equals(topic.get().id())
                             && growth.from() == topic.get().partitionCount()
                     ? (needsNoCompaction(step) ? premises.compaction(step.topic()) : Optional.empty())
-                    : Optional.of("the topic now has id " + topic.get().id() + " and " + Text.count(topic.get().partitionCount(), "partition") + "; plan again");
+                    : Optional.of("the topic now has id " + topic.get().id() + " and "
+                            + Text.count(topic.get().partitionCount(), "partition") + "; plan again");
         }
         Uuid planned = step instanceof TopicStep.ChangeReplicationFactor replicas
                 ? replicas.id()
                 : ((TopicStep.AlterConfigs) step).id();
         if (!planned.equals(topic.get().id())) {
-            return Optional.of(
-                    "the topic was recreated with id " + topic.get().id() + "; plan again");
+            return Optional.of("the topic was recreated with id " + topic.get().id() + "; plan again");
         }
         return step instanceof TopicStep.AlterConfigs alteration
                 ? premises.changed(alteration, topic.get())

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.topic.apply;
 
-import io.quorate.internal.Text;
 import io.quorate.availability.ElrImpact;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.Partition;
 import io.quorate.cluster.Topic;
 import io.quorate.internal.InternalTopics;
+import io.quorate.internal.Text;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.Recheck;
@@ -88,7 +88,8 @@ final class TopicEdits {
         }
         if (!seen.isMet()) {
             throw new TopicOperationException(
-                    "Created topic " + name + ", but not all of its partitions had a leader within " + Text.duration(calls.callTimeout()) + ". Check the health of the cluster.",
+                    "Created topic " + name + ", but not all of its partitions had a leader within "
+                            + Text.duration(calls.callTimeout()) + ". Check the health of the cluster.",
                     null);
         }
         return seen.last().orElseThrow();
@@ -99,7 +100,8 @@ final class TopicEdits {
         Topic seen = existing("add partitions to", topic);
         if (seen.partitionCount() != from) {
             throw new TopicOperationException(
-                    "Did not add partitions to topic " + topic + ": expected " + Text.count(from, "partition") + ", found " + seen.partitionCount() + ". Check the topic before you retry.",
+                    "Did not add partitions to topic " + topic + ": expected " + Text.count(from, "partition")
+                            + ", found " + seen.partitionCount() + ". Check the topic before you retry.",
                     null);
         }
         PartitionGrowth.objection(seen, calls.replicas().ongoing(List.of(seen))).ifPresent(reason -> {
@@ -126,7 +128,8 @@ final class TopicEdits {
         }
         if (!seen.id().equals(id)) {
             throw new TopicOperationException(
-                    "Did not delete topic " + topic + ": expected topic id " + id + ", found " + seen.id() + ". It is a different topic with the same name; check it before you delete it.",
+                    "Did not delete topic " + topic + ": expected topic id " + id + ", found " + seen.id()
+                            + ". It is a different topic with the same name; check it before you delete it.",
                     null);
         }
         write(

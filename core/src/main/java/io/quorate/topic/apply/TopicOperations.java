@@ -145,7 +145,8 @@ public final class TopicOperations {
     public Topic create(NewTopic topic) {
         return edits.create(topic)
                 .orElseThrow(() -> new TopicOperationException(
-                        "Did not create topic " + topic.name() + ": it already exists. Use createIfMissing to accept an existing topic.",
+                        "Did not create topic " + topic.name()
+                                + ": it already exists. Use createIfMissing to accept an existing topic.",
                         null));
     }
 

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.topic.apply;
 
-import io.quorate.internal.Text;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Topic;
+import io.quorate.internal.Text;
 import io.quorate.topic.TopicStep;
 import java.util.Map;
 import java.util.Optional;
@@ -48,13 +48,14 @@ final class Usability {
 
     private static Optional<String> unseen(ClusterState state, Topic topic, TopicStep step) {
         if (step instanceof TopicStep.GrowPartitions growth && topic.partitionCount() < growth.to()) {
-            return Optional.of("topic " + topic.name() + " still has " + Text.count(topic.partitionCount(), "partition"));
+            return Optional.of(
+                    "topic " + topic.name() + " still has " + Text.count(topic.partitionCount(), "partition"));
         }
         if (step instanceof TopicStep.ChangeReplicationFactor change) {
             return IntStream.range(0, topic.partitionCount())
                     .filter(index -> topic.replicationFactor(index) != change.to())
-                    .mapToObj(index ->
-                            topic.topicPartition(index) + " still has " + Text.count(topic.replicationFactor(index), "replica"))
+                    .mapToObj(index -> topic.topicPartition(index) + " still has "
+                            + Text.count(topic.replicationFactor(index), "replica"))
                     .findFirst();
         }
         if (step instanceof TopicStep.AlterConfigs alteration) {

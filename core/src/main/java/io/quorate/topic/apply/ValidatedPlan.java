@@ -34,8 +34,8 @@ import org.slf4j.LoggerFactory;
  */
 final class ValidatedPlan {
     private static final String MUTATION_RATE = "controller_mutation_rate";
-    private static final String SAMPLED =
-            "brokers validated only its configs and replication factor, to avoid using up a possible mutation quota";
+    private static final String SAMPLED = "brokers validated only its configs and replication factor,"
+            + " to avoid using up a possible mutation quota";
 
     private final AdminCalls calls;
     private final TopicReport report;

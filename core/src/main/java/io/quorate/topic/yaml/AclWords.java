@@ -75,7 +75,8 @@ final class AclWords {
         Declared operations = allowed != null ? allowed : denied;
         AclPermissionType permission = allowed != null ? AclPermissionType.ALLOW : AclPermissionType.DENY;
         if (operations != null && operations.items().filter(List::isEmpty).isPresent()) {
-            values.problem(operations, "an ACL with no operation has no effect; list operations, write ALL, or remove it");
+            values.problem(
+                    operations, "an ACL with no operation has no effect; list operations, write ALL, or remove it");
         }
         List<AclBinding> acls = new ArrayList<>();
         for (Declared word :

@@ -59,7 +59,8 @@ final class Claims {
         for (Owned theirs : owner.owned) {
             said.stream()
                     .filter(ours -> ours.isOwnedBy().test(theirs.names()))
-                    .forEach(ours -> problems.add(ours.place() + ": " + ours.what() + " belongs to " + theirs.names().names() + ", which " + theirs.place() + " owns; declare it there"));
+                    .forEach(ours -> problems.add(ours.place() + ": " + ours.what() + " belongs to "
+                            + theirs.names().names() + ", which " + theirs.place() + " owns; declare it there"));
         }
     }
 }

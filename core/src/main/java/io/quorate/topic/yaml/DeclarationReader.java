@@ -55,7 +55,9 @@ final class DeclarationReader {
                 problem(member.key(), "a key of " + what + " must be text");
             } else if (!known.isEmpty() && !known.contains(key.get())) {
                 if (!key.get().startsWith("x-")) {
-                    problem(member.key(), what + " has unknown key '" + key.get() + "'; expected one of " + new TreeSet<>(known));
+                    problem(
+                            member.key(),
+                            what + " has unknown key '" + key.get() + "'; expected one of " + new TreeSet<>(known));
                 }
             } else if (entries.putIfAbsent(key.get(), member.value()) != null) {
                 problem(member.key(), what + " has '" + key.get() + "' twice; keep one");

@@ -143,8 +143,7 @@ final class Imports {
         Declared document = Translated.document(place, topics);
         if (topics.isEmpty() && values.problems().isEmpty()) {
             values.problem(
-                    document,
-                    "found no Strimzi KafkaTopic and no kafka-topics --create command; " + OtherTools.EXPORT);
+                    document, "found no Strimzi KafkaTopic and no kafka-topics --create command; " + OtherTools.EXPORT);
         }
         return document;
     }

@@ -20,7 +20,7 @@ final class OtherTools {
     private OtherTools() {}
 
     static String refusal(String tool) {
-        return "this looks like a " + tool + " file, which Quorate does not read; " + EXPORT;
+        return "this looks like a file for " + tool + ", which Quorate does not read; " + EXPORT;
     }
 
     /** The line at which a text shows that it is Terraform's. */

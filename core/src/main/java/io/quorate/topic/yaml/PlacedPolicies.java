@@ -34,7 +34,8 @@ final class PlacedPolicies {
                 if (first != null) {
                     values.problem(
                             one.at(),
-                            "topic " + name + " is already declared in " + first.at().place()
+                            "topic " + name + " is already declared in "
+                                    + first.at().place()
                                     + (name.equals(first.policy().subject())
                                             ? ""
                                             : ", as " + first.policy().subject()

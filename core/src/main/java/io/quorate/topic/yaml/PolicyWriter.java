@@ -65,7 +65,9 @@ final class PolicyWriter {
 
     private static Map<String, Object> root(TopicPolicies policies) {
         if (policies.hasMultipleOwners()) {
-            throw new IllegalArgumentException("Cannot write one policy file: the policies were merged from several files whose patterns and rules apply to different names. Write each file separately.");
+            throw new IllegalArgumentException(
+                    "Cannot write one policy file: the policies were merged from several files whose"
+                            + " patterns and rules apply to different names. Write each file separately.");
         }
         Map<String, Object> root = new LinkedHashMap<>();
         policies.clusterId().ifPresent(id -> root.put("clusterId", id));

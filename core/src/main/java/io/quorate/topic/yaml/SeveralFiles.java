@@ -77,6 +77,7 @@ final class SeveralFiles {
         Optional<T> value = first.flatMap(get);
         parts.stream()
                 .filter(part -> get.apply(part).isPresent() && !get.apply(part).equals(value))
-                .forEach(part -> problems.add(part.source() + ": its value of " + what + " differs from that in " + first.map(Part::source).orElse("") + "; keep it in one file"));
+                .forEach(part -> problems.add(part.source() + ": its value of " + what + " differs from that in "
+                        + first.map(Part::source).orElse("") + "; keep it in one file"));
     }
 }

@@ -169,7 +169,7 @@ class AccessReconcilerIT {
 
         AccessChanges changes = access.plan(less, Mode.RECONCILE, consents);
 
-        assertThat(changes.describe()).contains("it would take the control of the cluster from User:deployer");
+        assertThat(changes.describe()).contains("it would lock the caller User:deployer out of the cluster");
         List<AccessStep> ofShop = changes.steps().stream()
                 .filter(step -> !(step instanceof RemoveAcl acl)
                         || acl.acl().entry().principal().equals("User:shop"))

@@ -60,7 +60,9 @@ class WithoutAclsIT {
                     .satisfies(drift -> assertThat(drift.kind()).isEqualTo(AccessDrift.Kind.FIRST_ACL))
                     .extracting(AccessDrift::remedy)
                     .asString()
-                    .contains("the first one for literal topic orders", "which may lock out all other principals (allow.everyone.if.no.acl.found)");
+                    .contains(
+                            "the first ACL on literal topic orders",
+                            "which may lock out all other principals (allow.everyone.if.no.acl.found)");
 
             AccessResult result =
                     access.apply(policy, Mode.RECONCILE, Set.of(new AccessConsent("User:shop", Risk.AVAILABILITY)));
@@ -79,7 +81,7 @@ class WithoutAclsIT {
             AccessPolicy nobody =
                     AccessPolicy.builder().owned(Ownership.of("orders")).build();
             assertThat(access.observe(nobody).describe())
-                    .contains("it is the last one for literal topic orders, and brokers may let everybody use");
+                    .contains("it is the last ACL on literal topic orders, which may then be open to all principals");
         }
     }
 

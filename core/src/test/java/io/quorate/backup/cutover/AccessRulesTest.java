@@ -26,7 +26,7 @@ class AccessRulesTest {
         assertThat(move.check(Move.builder().principalsLeftOut(Set.of("User:mirror")))
                         .item(CutoverRule.ACLS_EQUAL)
                         .describe())
-                .isEqualTo("PASS     ACLs are the same: 1 ACLs");
+                .isEqualTo("PASS     ACLs are the same: 1 ACL");
     }
 
     @Test

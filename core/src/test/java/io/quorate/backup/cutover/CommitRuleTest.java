@@ -26,7 +26,8 @@ class CommitRuleTest {
 
         assertThat(ahead.item(CutoverRule.COMMITS_NOT_AHEAD).describe())
                 .startsWith("FAIL")
-                .contains("group billing in orders-0: continues at offset 91 of 2026-11-20T12:03:11Z")
+                .contains(
+                        "group billing in orders-0: would skip records: it resumes at offset 91 with timestamp 2026-11-20T12:03:11Z")
                 .contains("10 records are left to read at the source, 9 at the target");
         assertThat(atTarget(90, 190).item(CutoverRule.COMMITS_NOT_AHEAD)).isInstanceOf(CutoverItem.Passed.class);
     }
@@ -50,7 +51,7 @@ class CommitRuleTest {
         assertThat(early.check(Move.builder().repeatBudget(Duration.ofSeconds(59)))
                         .item(CutoverRule.COMMITS_NOT_AHEAD)
                         .describe())
-                .contains("would read PT1M of records again")
+                .contains("would reprocess 60 s of records")
                 .contains("offset.lag.max");
     }
 
@@ -59,8 +60,8 @@ class CommitRuleTest {
         Move bothAtEnd = atEndOfSource().target(side -> side.groups(group("billing", ORDERS, 100)));
         Move before = atEndOfSource();
 
-        assertThat(bothAtEnd.item(CutoverRule.COMMITS_NOT_AHEAD).describe()).contains("at most PT0S");
-        assertThat(before.item(CutoverRule.COMMITS_NOT_AHEAD).describe()).contains("at most PT11S");
+        assertThat(bothAtEnd.item(CutoverRule.COMMITS_NOT_AHEAD).describe()).contains("at most 0 ms");
+        assertThat(before.item(CutoverRule.COMMITS_NOT_AHEAD).describe()).contains("at most 11 s");
     }
 
     @Test
@@ -78,7 +79,7 @@ class CommitRuleTest {
                 .source(side -> side.logs(logs(ORDERS, new SeenLog(200, 200, 200, NONE))))
                 .target(side -> side.logs(logs(ORDERS, new SeenLog(0, 100, 100, notRead()))));
 
-        assertThat(expired.item(CutoverRule.COMMITS_NOT_AHEAD).describe()).contains("at most PT11S");
+        assertThat(expired.item(CutoverRule.COMMITS_NOT_AHEAD).describe()).contains("at most 11 s");
         assertThat(neither.item(CutoverRule.COMMITS_NOT_AHEAD).describe())
                 .startsWith("UNKNOWN")
                 .contains("the group has no lag at the source, and the newest record could not be read");
@@ -119,7 +120,7 @@ class CommitRuleTest {
 
         assertThat(move.item(CutoverRule.COMMITS_NOT_AHEAD).describe())
                 .startsWith("PASS")
-                .contains("none of 0");
+                .contains("0 committed offsets compared");
     }
 
     private static Move atTarget(long commit, long number) {

@@ -23,8 +23,8 @@ class CutoverCheckTest {
 
         assertThat(report.describe())
                 .contains("clients can switch to the target")
-                .contains("records counted too in 1")
-                .contains("none of 1 commits is ahead; at most PT2S of records are read again");
+                .contains("record counts were also compared in 1")
+                .contains("1 committed offset compared, none is ahead; at most 2 s of records will be reprocessed");
         assertThat(report.isGreen()).isTrue();
         assertThat(report.obstacles()).isEmpty();
         assertThat(report.items()).extracting(CutoverItem::rule).containsExactly(CutoverRule.values());
@@ -43,7 +43,9 @@ class CutoverCheckTest {
 
         assertThat(report.items()).noneMatch(CutoverItem::isGreen);
         assertThat(report.obstacles()).hasSize(CutoverRule.values().length);
-        assertThat(report.describe()).contains("do not switch clients yet").contains("UNKNOWN  all records are replicated");
+        assertThat(report.describe())
+                .contains("do not switch clients yet")
+                .contains("UNKNOWN  all records are replicated");
     }
 
     @Test
@@ -80,7 +82,7 @@ class CutoverCheckTest {
 
         CutoverReport report = move.check(CutoverCheck.builder(TopicMapping.prefixedWith("old")));
 
-        assertThat(report.item(CutoverRule.PARTITIONS_EQUAL).describe()).contains("no topic old.orders");
+        assertThat(report.item(CutoverRule.PARTITIONS_EQUAL).describe()).contains("topic old.orders was not found");
         assertThat(report.item(CutoverRule.ACLS_EQUAL).describe()).contains("old.orders");
     }
 

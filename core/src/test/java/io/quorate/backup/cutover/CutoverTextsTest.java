@@ -4,8 +4,8 @@ package io.quorate.backup.cutover;
 import static io.quorate.architecture.Golden.assertGolden;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.Optional;
 import io.quorate.result.Finding.Level;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** The texts of a cut-over check, as users see them. */
@@ -23,10 +23,14 @@ class CutoverTextsTest {
 
     @Test
     void exactlyTheObstaclesAreErrors() {
-        assertThat(blocked.items()).filteredOn(item -> item.level() == Level.ERROR).hasSize(2).isEqualTo(blocked.obstacles());
+        assertThat(blocked.items())
+                .filteredOn(item -> item.level() == Level.ERROR)
+                .hasSize(2)
+                .isEqualTo(blocked.obstacles());
         assertThat(blocked.item(CutoverRule.ACLS_EQUAL).level()).isEqualTo(Level.WARNING);
         assertThat(blocked.item(CutoverRule.DRAINED).level()).isEqualTo(Level.INFO);
-        assertThat(blocked.item(CutoverRule.ROLLBACK_SAVED).message()).isEqualTo("ROLLBACK_SAVED: offsets of the source: no backup was given");
+        assertThat(blocked.item(CutoverRule.ROLLBACK_SAVED).message())
+                .isEqualTo("ROLLBACK_SAVED: offsets of the source: no backup was given");
         assertThat(blocked.item(CutoverRule.ROLLBACK_SAVED).remedy()).startsWith("Take one now");
     }
 }

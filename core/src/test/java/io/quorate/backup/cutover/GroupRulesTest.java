@@ -29,7 +29,7 @@ class GroupRulesTest {
 
         assertThat(move.item(CutoverRule.GROUPS_PRESENT).describe())
                 .startsWith("FAIL")
-                .contains("group billing: commits in 1 partition at the source, no such group");
+                .contains("group billing: committed offsets in 1 partition at the source, no such group");
         assertThat(move.check(Move.builder().groups(id -> !id.equals("billing")))
                         .item(CutoverRule.GROUPS_PRESENT))
                 .isInstanceOf(CutoverItem.Passed.class);
@@ -43,7 +43,7 @@ class GroupRulesTest {
                 .target(side -> side.groups(groups("billing", Observed.present(Map.of(ORDERS, uncommitted)))));
 
         assertThat(none.item(CutoverRule.GROUPS_PRESENT).describe())
-                .contains("commit 190 at the source, none at the target");
+                .contains("committed offset 190 at the source, none at the target");
         assertThat(assigned.item(CutoverRule.GROUPS_PRESENT)).isInstanceOf(CutoverItem.Failed.class);
     }
 
@@ -149,7 +149,7 @@ class GroupRulesTest {
                         .describe())
                 .contains("belongs to cluster another, but the source is source-id");
         Move stale = new Move().rollback(Optional.of(old));
-        assertThat(stale.item(CutoverRule.ROLLBACK_SAVED).describe()).contains("PT11M older");
+        assertThat(stale.item(CutoverRule.ROLLBACK_SAVED).describe()).contains("11 min old");
         assertThat(stale.check(Move.builder().rollbackAge(Duration.ofMinutes(11)))
                         .item(CutoverRule.ROLLBACK_SAVED))
                 .isInstanceOf(CutoverItem.Passed.class);
@@ -164,7 +164,7 @@ class GroupRulesTest {
         ClusterBackup behind = backup(move, group("billing", ORDERS, 189));
 
         assertThat(rollback(noGroup).describe()).contains("group billing: is not in the backup");
-        assertThat(rollback(noCommit).describe()).contains("commit 190 at the source, none in the backup");
+        assertThat(rollback(noCommit).describe()).contains("committed offset 190 at the source, none in the backup");
         assertThat(rollback(ahead).describe()).contains("191 in the backup");
         assertThat(rollback(behind)).isInstanceOf(CutoverItem.Passed.class);
         assertThat(rollback(backup(move, notRead()))).isInstanceOf(CutoverItem.Unknown.class);

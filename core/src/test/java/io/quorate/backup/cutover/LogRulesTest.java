@@ -23,7 +23,7 @@ class LogRulesTest {
 
         assertThat(move.item(CutoverRule.PRODUCERS_STOPPED).describe())
                 .startsWith("FAIL")
-                .contains("orders-0: its end went from 198 to 200 within PT5S");
+                .contains("orders-0: its end offset moved from 198 to 200 within 5 s");
     }
 
     @Test
@@ -45,7 +45,7 @@ class LogRulesTest {
         assertThat(source.item(CutoverRule.DRAINED).describe()).contains("its log could not be read at the source");
         assertThat(source.item(CutoverRule.COMMITS_NOT_AHEAD).describe()).startsWith("UNKNOWN");
         Move target = new Move().target(side -> side.logs(none));
-        assertThat(target.item(CutoverRule.DRAINED).describe()).contains("not seen at the target");
+        assertThat(target.item(CutoverRule.DRAINED).describe()).contains("could not be read at the target");
         assertThat(target.item(CutoverRule.COMMITS_NOT_AHEAD).describe()).startsWith("UNKNOWN");
         assertThat(target.item(CutoverRule.GROUPS_PRESENT).describe()).startsWith("UNKNOWN");
     }
@@ -65,8 +65,8 @@ class LogRulesTest {
 
         assertThat(late.item(CutoverRule.DRAINED).describe())
                 .startsWith("FAIL")
-                .contains("offset 199 of 2026-11-20T12:03:19Z")
-                .contains("offset 99 of 2026-11-20T12:03:18Z");
+                .contains("offset 199 with timestamp 2026-11-20T12:03:19Z")
+                .contains("offset 99 with timestamp 2026-11-20T12:03:18Z");
         assertThat(foreign.item(CutoverRule.DRAINED)).isInstanceOf(CutoverItem.Failed.class);
     }
 
@@ -81,7 +81,7 @@ class LogRulesTest {
                         .item(CutoverRule.DRAINED)
                         .describe())
                 .startsWith("PASS")
-                .contains("counted too in 0");
+                .contains("also compared in 0");
     }
 
     @Test
@@ -106,7 +106,8 @@ class LogRulesTest {
         SeenLog nothing = new SeenLog(0, 0, 0, Observed.present(Optional.empty()));
 
         Move lost = new Move().target(side -> side.logs(logs(ORDERS, nothing)));
-        assertThat(lost.item(CutoverRule.DRAINED).describe()).contains("the target partition is empty, but the source ends at offset");
+        assertThat(lost.item(CutoverRule.DRAINED).describe())
+                .contains("the target partition is empty, but the source ends at offset");
         Move expired = new Move()
                 .source(side -> side.logs(logs(ORDERS, empty)))
                 .target(side -> side.logs(logs(ORDERS, nothing)));

@@ -34,14 +34,15 @@ class TopicItemsTest {
     void morePartitionsAtTheTargetSendKeysElsewhere() {
         Move move = new Move().targetState(state -> state.topics(topics(topic("orders", FIRST, SECOND))));
 
-        assertThat(move.item(CutoverRule.PARTITIONS_EQUAL).describe()).contains("into a new topic, or keys will map to different partitions");
+        assertThat(move.item(CutoverRule.PARTITIONS_EQUAL).describe())
+                .contains("into a new topic, or keys will map to different partitions");
     }
 
     @Test
     void aTopicThatIsNotThereFails() {
         Move move = new Move().targetState(state -> state.topics(Observed.present(Map.of())));
 
-        assertThat(move.item(CutoverRule.PARTITIONS_EQUAL).describe()).contains("no topic orders");
+        assertThat(move.item(CutoverRule.PARTITIONS_EQUAL).describe()).contains("topic orders was not found");
     }
 
     @Test
@@ -96,7 +97,7 @@ class TopicItemsTest {
                         .item(CutoverRule.CONFIGS_EQUAL)
                         .describe())
                 .startsWith("UNKNOWN")
-                .contains("not seen at the target");
+                .contains("could not be read at the target");
         assertThat(new Move()
                         .targetState(state -> state.topicConfigs(Move.notRead()))
                         .item(CutoverRule.CONFIGS_EQUAL)

@@ -182,7 +182,7 @@ class ClusterRestoreIT {
         assertThat(result.outdated())
                 .singleElement()
                 .asString()
-                .contains("planned to create topic late", "it has 2 partitions, the backup 1");
+                .contains("planned to create topic late", "expected 1 partition, found 2");
         assertThat(result.steps()).allSatisfy(step -> assertThat(step).isInstanceOf(StepResult.NotTried.class));
         assertThat(Live.get(live.admin().listTopics().names())).doesNotContain("later");
     }
@@ -197,7 +197,7 @@ class ClusterRestoreIT {
 
         assertThat(result.steps())
                 .hasSize(2)
-                .anySatisfy(step -> assertThat(step.describe()).startsWith("not tried: create topic good"))
+                .anySatisfy(step -> assertThat(step.describe()).startsWith("not attempted: create topic good"))
                 .anySatisfy(step -> assertThat(step.describe())
                         .startsWith("failed: create topic bad")
                         .contains("long"));

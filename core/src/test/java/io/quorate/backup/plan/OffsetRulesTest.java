@@ -53,8 +53,7 @@ class OffsetRulesTest {
         assertThat(refusals(plan(RestoreOptions.defaults())))
                 .singleElement()
                 .asString()
-                .contains(
-                        "nobody knows whether offset 6 means the same record", "if you know that it is the same topic");
+                .contains("offset 6 may refer to a different record", "if you know that it is the same topic");
     }
 
     @Test
@@ -78,7 +77,10 @@ class OffsetRulesTest {
                         Objects.requireNonNull(source.topics.get("orders")).id(),
                         List.of(List.of(1)),
                         List.of(new SimulatedCluster.Log(6, List.of()))));
-        assertThat(refusals(plan(byTime))).singleElement().asString().contains("the backup has no timestamp for this offset");
+        assertThat(refusals(plan(byTime)))
+                .singleElement()
+                .asString()
+                .contains("the backup has no timestamp for this offset");
     }
 
     @Test
@@ -117,7 +119,7 @@ class OffsetRulesTest {
         target.groups.put("billing in depth", Objects.requireNonNull(target.groups.remove("billing")));
 
         assertThat(plan(RestoreOptions.defaults()).describe())
-                .contains("refused: group billing in depth in orders-0: it has read on to 8");
+                .contains("refused: group billing in depth in orders-0: its committed offset 8 is ahead");
         assertThat(plan.outdatedBy(plan(RestoreOptions.defaults()))).isEmpty();
     }
 
@@ -129,7 +131,8 @@ class OffsetRulesTest {
         assertThat(refusals(plan(RestoreOptions.defaults())))
                 .singleElement()
                 .asString()
-                .contains("the group is Stable, and its active members would ignore or overwrite the offsets: orders-0 5 -> 6");
+                .contains(
+                        "the group is Stable, and its active members would ignore or overwrite the offsets: orders-0 5 -> 6");
 
         target.standing(GroupPhase.EMPTY, 5);
         assertThat(plan(RestoreOptions.defaults()).steps(Outcome.CHANGE)).hasSize(1);

@@ -66,7 +66,7 @@ class PartialRestoreTest {
         RestorePlan plan = plan(source, target);
 
         assertThat(plan.writes()).isEmpty();
-        assertThat(plan.describe()).contains("is being reassigned", "partition 0 2 instead of 3");
+        assertThat(plan.describe()).contains("is being reassigned", "partition 0 has 2 instead of 3");
         assertThat(new RestoreResult(plan, List.of(), List.of()).toJson())
                 .contains("\"plan\": {", "\"outcome\": \"", "is being reassigned");
     }

@@ -58,7 +58,7 @@ class RestorePlannerTest {
         assertThat(refusals(small.plan(source.backup(), RestoreOptions.defaults())))
                 .singleElement()
                 .asString()
-                .contains("its replication factor is [3], and 2 brokers are online; start more brokers");
+                .contains("its replication factor is 3, but only 2 brokers are online; start more brokers");
         assertThat(refusals(small.plan(source.backup(), placed())))
                 .singleElement()
                 .asString()
@@ -107,13 +107,13 @@ class RestorePlannerTest {
         assertThat(refusals(plan(RestoreOptions.defaults())))
                 .singleElement()
                 .asString()
-                .contains("it has 1 partitions, the backup 3; keys would go");
+                .contains("expected 3 partitions, found 1; adding partitions maps keys");
         assertThat(plan(RestoreOptions.builder().addPartitions().build()).writes())
                 .containsExactly(new RestoreStep.AddPartitions("orders", 1, 3));
         assertThat(refusals(source.plan(target.backup(), RestoreOptions.defaults())))
                 .singleElement()
                 .asString()
-                .contains("Kafka cannot take partitions away");
+                .contains("Kafka cannot remove partitions");
     }
 
     @Test
@@ -125,7 +125,7 @@ class RestorePlannerTest {
                 .singleElement()
                 .asString()
                 .contains(
-                        "fewer replicas than in the backup (partition 0 1 instead of 3); raise the replication factor");
+                        "fewer replicas than in the backup in partition 0 (partition 0 has 1 instead of 3); raise the replication factor");
         assertThat(source.plan(target.backup(), RestoreOptions.defaults()).writes())
                 .isEmpty();
         assertThat(refusals(source.plan(target.backup(), RestoreOptions.defaults())))
@@ -200,7 +200,7 @@ class RestorePlannerTest {
         assertThat(refusals(plan(RestoreOptions.defaults())))
                 .singleElement()
                 .asString()
-                .contains("it is not set, but the backup has 1000: it decides for topics that are there");
+                .contains("it is not set, but the backup has 1000: it determines which records existing topics retain");
     }
 
     @Test
@@ -215,7 +215,7 @@ class RestorePlannerTest {
         assertThat(describe(elsewhere, Outcome.NOT_POSSIBLE))
                 .singleElement()
                 .asString()
-                .contains("the backup is of one, this is two");
+                .contains("the backup is from cluster one, but this is two");
     }
 
     @Test
@@ -233,7 +233,8 @@ class RestorePlannerTest {
         assertThat(describe(plan, Outcome.NOT_POSSIBLE))
                 .hasSize(2)
                 .anySatisfy(text -> assertThat(text).contains("configs of broker 1 ssl.keystore.password"))
-                .anySatisfy(text -> assertThat(text).contains("user alice (SCRAM-SHA-256): nobody has its password"));
+                .anySatisfy(text ->
+                        assertThat(text).contains("user alice (SCRAM-SHA-256): backups contain no credentials"));
         target.users.put("alice", Map.of("SCRAM-SHA-256", 8192));
         assertThat(describe(target.plan(backup, RestoreOptions.defaults()), Outcome.NOT_POSSIBLE))
                 .hasSize(1);
@@ -268,7 +269,9 @@ class RestorePlannerTest {
         assertThat(plan.writes()).isEmpty();
         assertThat(refusals(plan))
                 .anySatisfy(text -> assertThat(text).contains("refused: topics: things: DENIED"))
-                .anySatisfy(text -> assertThat(text).contains("refused: acls").contains("enable it at the target, or exclude the section"));
+                .anySatisfy(text -> assertThat(text)
+                        .contains("refused: acls")
+                        .contains("enable it at the target, or exclude the section"));
     }
 
     @Test
@@ -302,7 +305,8 @@ class RestorePlannerTest {
         assertThat(refusals(target.plan(newer, RestoreOptions.defaults())))
                 .singleElement()
                 .asString()
-                .contains("feature metadata.version: the backup has level 31, but the target has 30; upgrade the nodes");
+                .contains(
+                        "feature metadata.version: the backup has level 31, but the target has 30; upgrade the nodes");
     }
 
     @Test
@@ -331,14 +335,17 @@ class RestorePlannerTest {
         assertThat(plan.outdatedBy(plan(RestoreOptions.defaults())))
                 .singleElement()
                 .asString()
-                .contains("planned to create topic orders", "now it would be refused topic orders");
+                .contains("planned to create topic orders", "now it would be refused: topic orders");
         assertThat(plan.outdatedBy(new SimulatedCluster("two", 3).plan(source.backup(), RestoreOptions.defaults())))
                 .anySatisfy(text -> assertThat(text).contains("the plan is for cluster one, but this is cluster two"));
         RestorePlan nothing = plan(RestoreOptions.builder()
                 .sections(Set.of(RestoreSection.CLUSTER))
                 .build());
         assertThat(plan.outdatedBy(nothing)).singleElement().asString().contains("it is no longer in the plan");
-        assertThat(nothing.outdatedBy(plan)).singleElement().asString().contains("new since the plan was made: create topic");
+        assertThat(nothing.outdatedBy(plan))
+                .singleElement()
+                .asString()
+                .contains("new since the plan was made: create topic");
     }
 
     private RestorePlan plan(RestoreOptions options) {

@@ -7,8 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.backup.execute.RestoreResult;
 import io.quorate.backup.plan.SimulatedCluster.SimulatedTopic;
 import io.quorate.result.Finding;
-import java.util.List;
 import io.quorate.result.Finding.Level;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** The texts of a restore, as users see them. */
@@ -22,12 +22,14 @@ class RestoreTextsTest {
 
     @Test
     void exactlyTheFindingsThatFailARestoreAreErrors() {
-        List<RestoreStep> findings = plan.steps().stream().filter(Finding.class::isInstance).toList();
+        List<RestoreStep> findings =
+                plan.steps().stream().filter(Finding.class::isInstance).toList();
 
         assertThat(findings).extracting(step -> ((Finding) step).level()).contains(Level.ERROR, Level.WARNING);
         for (RestoreStep step : findings) {
             RestorePlan one = new RestorePlan(plan.backup(), plan.targetId(), plan.options(), List.of(step), List.of());
-            assertThat(((Finding) step).level() == Level.ERROR).isEqualTo(!new RestoreResult(one, List.of(), List.of()).isSuccess());
+            assertThat(((Finding) step).level() == Level.ERROR)
+                    .isEqualTo(!new RestoreResult(one, List.of(), List.of()).isSuccess());
         }
     }
 

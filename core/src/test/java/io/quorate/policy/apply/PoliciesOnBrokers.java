@@ -126,7 +126,7 @@ public final class PoliciesOnBrokers {
         PolicyChanges changes = policy.plan(exact, Mode.RECONCILE, consents);
 
         assertThat(changes.topics().steps()).singleElement().satisfies(step -> assertThat(step.describe())
-                .isEqualTo("topic kept.hour: remove retention.ms (3600000 -> 604800000)"));
+                .isEqualTo("alter topic kept.hour: remove retention.ms (3600000 -> 604800000)"));
         assertThat(changes.describe()).contains("consent to DATA_LOSS is required", "default 604800000 applies");
         try (Admin reader = readerOf("kept.")) {
             assertThat(Quorate.using(reader)
@@ -134,7 +134,7 @@ public final class PoliciesOnBrokers {
                             .plan(exact, Mode.RECONCILE, consents)
                             .describe())
                     .contains("is unknown")
-                    .doesNotContain("will topic");
+                    .doesNotContain("will alter topic");
         }
 
         defaultRetention(AlterConfigOp.OpType.SET, "1800000");

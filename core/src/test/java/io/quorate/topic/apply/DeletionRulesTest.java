@@ -66,14 +66,11 @@ class DeletionRulesTest {
                 .singleElement()
                 .asString()
                 .contains("could not check the groups");
-        assertThat(DeletionRules.since(
-                        plan, plan("b", IDS, plan.groups())))
+        assertThat(DeletionRules.since(plan, plan("b", IDS, plan.groups())))
                 .singleElement()
                 .asString()
                 .contains("this is cluster b");
-        assertThat(DeletionRules.since(
-                        plan,
-                        plan("a", Map.of("orders", new Uuid(2, 2)), plan.groups())))
+        assertThat(DeletionRules.since(plan, plan("a", Map.of("orders", new Uuid(2, 2)), plan.groups())))
                 .singleElement()
                 .asString()
                 .contains("recreated");
@@ -107,7 +104,8 @@ class DeletionRulesTest {
                 .hasMessageContaining("a.json");
     }
 
-    private static RecordDeletionPlan plan(String clusterId, Map<String, Uuid> topicIds, Observed<List<AffectedGroup>> groups) {
+    private static RecordDeletionPlan plan(
+            String clusterId, Map<String, Uuid> topicIds, Observed<List<AffectedGroup>> groups) {
         return new RecordDeletionPlan(clusterId, topicIds, CUTS, groups, List.of(), false);
     }
 

@@ -145,7 +145,7 @@ class TopicReconcilerIT {
         assertThat(safe.results())
                 .extracting(StepResult::describe)
                 .containsExactly(
-                        "DONE: topic drift.orders: set flush.messages 9223372036854775807 -> 9223372036854775807,"
+                        "DONE: alter topic drift.orders: set flush.messages 9223372036854775807 -> 9223372036854775807,"
                                 + " set segment.ms 900000 -> 800000");
         assertThat(all.results())
                 .extracting(StepResult::outcome)
@@ -328,11 +328,12 @@ class TopicReconcilerIT {
         assertThat(operations.offsetsAt("single.a", Instant.EPOCH)).containsExactly(Map.entry(0, 0L));
         assertThat(operations.offsetsAt("single.a", Instant.parse("2100-01-01T00:00:00Z")))
                 .containsExactly(Map.entry(0, 10L));
-        assertThatThrownBy(() -> operations.addPartitions("single.a", 2, 3)).hasMessageContaining("it has 1, not 2");
+        assertThatThrownBy(() -> operations.addPartitions("single.a", 2, 3))
+                .hasMessageContaining("expected 2 partitions, found 1");
         assertThatThrownBy(() -> operations.setConfigs("single.a", Map.of("segment.ms", "-5")))
                 .isInstanceOf(TopicOperationException.class);
         assertThatThrownBy(() -> operations.delete("single.a", Uuid.randomUuid()))
-                .hasMessageContaining("another topic");
+                .hasMessageContaining("a different topic");
         assertThatThrownBy(() -> operations.delete("single.none", topic.id())).hasMessageContaining("does not exist");
         assertThat(operations.observe("single.a")).isPresent();
 

@@ -109,15 +109,15 @@ class ClusterPolicyFileTest {
             value = {
                 "'access: [{user: shop, reads: [a]}]'|f:1: an entry of access has unknown key 'reads'",
                 "'access: [{read: [a]}]'|f:1: an entry of access needs either 'user' or 'principal'",
-                "'access: [{principal: shop, read: [a]}]'|f:1: a principal has a type and a name",
+                "'access: [{principal: shop, read: [a]}]'|f:1: expected a principal with a type and a name",
                 "'access: [{user: shop, streams: a*}]'|f:1: streams needs one id",
-                "'access: [{user: shop, acls: [{allow: JUMP, topic: a}]}]'|f:1: an operation is one of Kafka's",
+                "'access: [{user: shop, acls: [{allow: JUMP, topic: a}]}]'|f:1: expected an ACL operation",
                 "'access: [{user: shop, acls: [{allow: READ}]}]'|f:1: an ACL needs either 'allow' or 'deny'",
                 "'access: [{user: shop, acls: [{allow: ALL, cluster: false}]}]'|names no resource",
                 "'access: shop'|f:1: access must be a list",
                 "'quotas: [{user: shop}]'|f:1: an entry of quotas needs one of",
                 "'quotas: [{user: shop, producerByteRate: fast}]'|f:1: producerByteRate must be a number",
-                "'users: {shop: PLAIN}'|f:1: user shop: a mechanism is SCRAM-SHA-256",
+                "'users: {shop: PLAIN}'|f:1: user shop: the mechanism must be SCRAM-SHA-256",
                 "'acess: []'|f:1: the file has unknown key 'acess'",
             })
     void errorsNameTheLine(String yaml, String message) {
@@ -143,11 +143,12 @@ class ClusterPolicyFileTest {
                 .isInstanceOf(TopicPolicyFileException.class)
                 .hasMessageContainingAll(
                         "shop.yaml:1: owns [shop.*], and " + thief + ":2 owns [shop.o*]",
-                        "thief.yaml:4: topic bank.safe is about what " + bank + ":1 owns [bank.*]",
-                        "thief.yaml:8: 'read bank.rates' of User:thief is about what " + bank + ":1 owns");
+                        "thief.yaml:4: topic bank.safe belongs to [bank.*], which " + bank + ":1 owns",
+                        "thief.yaml:8: 'read bank.rates' of User:thief belongs to [bank.*], which " + bank + ":1 owns");
         assertThatThrownBy(() -> ClusterPolicyFile.read(
                         List.of(file("a.yaml", "topics: [{name: a}]"), file("b.yaml", "\ntopics: [{name: a}]"))))
-                .hasMessageContaining("a.yaml:1: topic a is declared at " + directory.resolve("b.yaml") + ":2, too");
+                .hasMessageContaining(
+                        "a.yaml:1: topic a is also declared at " + directory.resolve("b.yaml") + ":2; keep one");
     }
 
     private Path file(String name, String yaml) throws IOException {

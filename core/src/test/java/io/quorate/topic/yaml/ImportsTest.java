@@ -62,11 +62,11 @@ class ImportsTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
-            partitions: 6    | partition: 6           | f.yaml:4: the spec of a KafkaTopic has no 'partition'
-            replicas: 3      | replicas: three        | f.yaml:4: replicationFactor must be a whole number
+            partitions: 6    | partition: 6           | f.yaml:4: the spec of a KafkaTopic has unknown key 'partition'
+            replicas: 3      | replicas: three        | f.yaml:4: replicationFactor must be an integer
             {name: orders}   | {}                     | f.yaml:1: a KafkaTopic needs metadata.name
             kafka.strimzi.io | platform.confluent.com | f.yaml:1: found a KafkaTopic of apiVersion 'platform.confluent.com/v1'
-            kafka.strimzi.io | kafka.jikkou.io        | f.yaml:1: this looks like a file of Jikkou
+            kafka.strimzi.io | kafka.jikkou.io        | f.yaml:1: this looks like a file for Jikkou
             {name: orders}   | {name: a}~config: {}   | f.yaml:4: 'config' has no effect outside the spec
             {name: orders}   | {name: a, replicas: 1} | f.yaml:3: 'replicas' has no effect outside the spec
             {name: orders}   | {name: a, annotations: {strimzi.io/managed: 'false'}} | f.yaml:3: Strimzi does not apply
@@ -83,7 +83,10 @@ class ImportsTest {
 
     @Test
     void manifestsWithoutATopicAreRefused() {
-        assertThat(problems("kind: Kafka", "f.yaml")).singleElement().asString().contains("found no Strimzi KafkaTopic and no kafka-topics --create command");
+        assertThat(problems("kind: Kafka", "f.yaml"))
+                .singleElement()
+                .asString()
+                .contains("found no Strimzi KafkaTopic and no kafka-topics --create command");
     }
 
     @Test
@@ -130,11 +133,11 @@ class ImportsTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '@', quoteCharacter = '%', textBlock = """
-            for t in a b; do kafka-topics --create --topic $t; done       @ needs a shell: it has $t
-            kafka-topics --create --topic a --partitions $(nproc --all)   @ it has $(nproc --all)
-            kafka-topics --create --topic `cat name`                      @ it has `cat name`
-            kafka-topics --create --topic a $MORE                         @ it has $MORE
-            kt() { kafka-topics --bootstrap-server b "$1"; }              @ it has $1
+            for t in a b; do kafka-topics --create --topic $t; done       @ needs a shell: it contains $t
+            kafka-topics --create --topic a --partitions $(nproc --all)   @ it contains $(nproc --all)
+            kafka-topics --create --topic `cat name`                      @ it contains `cat name`
+            kafka-topics --create --topic a $MORE                         @ it contains $MORE
+            kt() { kafka-topics --bootstrap-server b "$1"; }              @ it contains $1
             $KT --create "$1"                                             @ needs a shell
             OUT=$(kafka-topics --create --topic a)                        @ needs a shell
             echo "$(kafka-topics --create --topic a)"                     @ needs a shell
@@ -156,20 +159,20 @@ class ImportsTest {
             f() { kafka-topics --create --topic a; }; [ -f x ] && f       @ under a condition
             f() { kafka-topics --create --topic a; }                      @ never called
             f() { g() { kafka-topics --create --topic a; }; }; f          @ defined inside another command
-            kafka-topics $OPTS --create --topic a                         @ it has $OPTS
+            kafka-topics $OPTS --create --topic a                         @ it contains $OPTS
             kafka-topics.bat --create --topic a ^~  --partitions 3        @ write the command on one line
             kafka-topics --create --topic a --replica-assignment 1:2      @ cannot place replicas
             kafka-topics --create --topic a --topic b                     @ needs one --topic
-            kafka-topics --create --topic <name> --partitions 1           @ Did not declare topic ''
+            kafka-topics --create --topic <name> --partitions 1           @ Invalid topic name ''
             kafka-topics --create --topic a --config compact              @ needs key=value
             kafka-topics --create --topic a --partitons 3                 @ cannot read the argument '--partitons'
             kafka-topics --create --topic a~  --partitions 3              @ end the line before it with a backslash
-            kafka-topics --create --topic orders --partitions 1           @ is declared in f.sh:1 already
+            kafka-topics --create --topic orders --partitions 1           @ is already declared in f.sh:1
             kafka-topics --alter --topic orders --partitions 9            @ changes a topic after its creation
             kafka-configs --alter --topic orders --add-config a=b         @ changes a topic after its creation
             kafka-topics --delete --topic orders                          @ may remove a topic
             rpk topic create a                                            @ only kafka-topics --create is read
-            kubectl apply -f - <<< '{apiVersion: kafka.strimzi.io/v1, kind: KafkaTopic}' @ has a KafkaTopic inside
+            kubectl apply -f - <<< '{apiVersion: kafka.strimzi.io/v1, kind: KafkaTopic}' @ contains a KafkaTopic
             """)
     void noTopicIsDroppedInSilence(String line, String problem) {
         assertThat(problems(CREATE + "\n\n" + line.replace('~', '\n'), "f.sh"))
@@ -244,7 +247,7 @@ class ImportsTest {
         assertThat(problems(text.replace('~', '\n'), "f"))
                 .singleElement()
                 .asString()
-                .contains("a file of " + tool, "export-topics");
+                .contains("a file for " + tool, "export-topics");
     }
 
     @Test
@@ -253,7 +256,7 @@ class ImportsTest {
         assertThat(problems("kind: Policy\ntopics: {a: }", "f"))
                 .singleElement()
                 .asString()
-                .contains("has no 'kind'");
+                .contains("has unknown key 'kind'");
     }
 
     private static void assertSame(String text, String name, String policy) {

@@ -142,7 +142,7 @@ class SlipsTest {
             owns: '*.a'                                               | no wildcard
             topics: {a: {retention: 6M}}                              | write 180d or 6m
             topics: {a: {retention: P6M}}                             | write 180d or 6m
-            topics: {a: {retention: -P1D}}                            | must be a time
+            topics: {a: {retention: -P1D}}                            | must be a duration
             defaults: {configs: {delete.retention.ms: 1 M}}           | write 30d or 1m
             topics: [{matching: a-*}]                                 | write 'a-.*'
             topics: [{matching: '/a.*/'}]                             | without slashes

@@ -125,13 +125,14 @@ class TopicPolicyFileTest {
                         """, "topics.yaml"))
                 .isInstanceOfSatisfying(TopicPolicyFileException.class, e -> assertThat(e.problems())
                         .satisfiesExactly(
-                                p -> assertThat(p).startsWith("topics.yaml:3: a topic has unknown key 'partitons'; expected one of ["),
-                                p -> assertThat(p).startsWith("topics.yaml:4: partitions must be a number like 12"),
                                 p -> assertThat(p)
-                                        .startsWith("topics.yaml:5: replicationFactor must be an integer"),
+                                        .startsWith(
+                                                "topics.yaml:3: a topic has unknown key 'partitons'; expected one of ["),
+                                p -> assertThat(p).startsWith("topics.yaml:4: partitions must be a number like 12"),
+                                p -> assertThat(p).startsWith("topics.yaml:5: replicationFactor must be an integer"),
                                 p -> assertThat(p)
                                         .startsWith("topics.yaml:6: keyed must be true or false, not 'maybe'"),
-                                p -> assertThat(p).startsWith("topics.yaml:7: retention must be a time like 7d"),
+                                p -> assertThat(p).startsWith("topics.yaml:7: retention must be a duration such as 7d"),
                                 p -> assertThat(p)
                                         .contains("topics.yaml:9: ")
                                         .contains("segment.ms must be an integer"),
@@ -309,7 +310,7 @@ class TopicPolicyFileTest {
                 "rules: highly-available@---@rules: {}|f:3: 'rules' is already declared in f:1; keep one",
                 "rules: highly-available@topics:@- name: a@- {name: b, replicationFactor: 2}|f:4: b declares replication factor 2",
                 "topics:@- name: a@  b: [|f:3: no YAML:",
-                "topics:@- name: a@  <<: 3|f:3: a topic has no '<<'",
+                "topics:@- name: a@  <<: 3|f:3: a topic has unknown key '<<'",
                 "defaults:@  partitions: few@topics: [{name: a}, {name: b}]|f:2: partitions must be a number"
             })
     void whatDoesNotGoTogetherIsToldOnceWithItsLine(String text, String problem) {

@@ -56,11 +56,14 @@ class TopicPolicySettingsTest {
                 .isInstanceOfSatisfying(TopicPolicyFileException.class, e -> assertThat(e.problems())
                         .satisfiesExactly(
                                 p -> assertThat(p)
-                                        .startsWith("shop.topics.orders.partitons: a topic has unknown key 'partitons'; it has"),
+                                        .startsWith(
+                                                "shop.topics.orders.partitons: a topic has unknown key 'partitons'; expected one of"),
                                 p -> assertThat(p)
-                                        .isEqualTo("shop.topics.orders.replicationFactor: replicationFactor must be an integer, not 'three'"),
+                                        .isEqualTo(
+                                                "shop.topics.orders.replicationFactor: replicationFactor must be an integer, not 'three'"),
                                 p -> assertThat(p).startsWith("shop.topics.orders.configs.segment.ms: "),
-                                p -> assertThat(p).isEqualTo("shop.topics.orders.owner: owner must be a single value")));
+                                p -> assertThat(p)
+                                        .isEqualTo("shop.topics.orders.owner: owner must be a single value")));
     }
 
     private static TopicPolicies read(Map<String, ?> settings) {
