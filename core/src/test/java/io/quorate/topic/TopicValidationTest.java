@@ -106,7 +106,7 @@ class TopicValidationTest {
         assertThat(report.of("a_b")).hasSize(2).anySatisfy(drift -> {
             assertThat(drift).isEqualTo(new TopicDrift.NameCollision("a_b", "a.b"));
             assertThat(drift.risk()).isEqualTo(Risk.IMPOSSIBLE);
-            assertThat(drift.describe()).contains("beside a.b");
+            assertThat(drift.describe()).contains("collides with existing topic a.b");
             assertThat(drift.remedy()).contains("a different name");
         });
     }
