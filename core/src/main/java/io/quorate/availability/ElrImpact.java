@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.availability;
 
+import io.quorate.internal.Text;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Partition;
@@ -37,7 +38,7 @@ public record ElrImpact(List<TopicPartition> partitions, List<Gap> gaps) {
     public static final String CONFIG = "min.insync.replicas";
 
     private static final ElrImpact NONE = new ElrImpact(List.of(), List.of());
-    private static final int SHOWN = 5;
+    
 
     /**
      * Copies the lists.
@@ -67,7 +68,7 @@ public record ElrImpact(List<TopicPartition> partitions, List<Gap> gaps) {
             state.topic(name)
                     .ifPresentOrElse(
                             topic -> addExposed(topic, partitions),
-                            () -> gaps.add(new Gap(Gap.topicSubject(name), Gap.Kind.VANISHED, "not seen")));
+                            () -> gaps.add(new Gap(Gap.topicSubject(name), Gap.Kind.VANISHED, "not observed")));
         }
         return new ElrImpact(partitions, gaps);
     }
@@ -146,21 +147,16 @@ public record ElrImpact(List<TopicPartition> partitions, List<Gap> gaps) {
      */
     public String describe() {
         if (isHarmless()) {
-            return "no eligible leader replica would be forgotten";
+            return "no eligible leader replicas would be cleared";
         }
         List<String> saw = new ArrayList<>();
         if (!partitions.isEmpty()) {
-            saw.add(partitions.size() + " partitions have no leader or a shrunken ISR ("
-                    + partitions.stream()
-                            .limit(SHOWN)
-                            .map(TopicPartition::toString)
-                            .collect(Collectors.joining(", "))
-                    + (partitions.size() > SHOWN ? ", ..." : "") + ")");
+            saw.add(Text.count(partitions.size(), "partition has", "partitions have") + " no leader or a shrunken ISR (" + Text.list(partitions) + ")");
         }
-        gaps.forEach(gap -> saw.add("could not see " + gap.describe()));
+        gaps.forEach(gap -> saw.add("could not read " + gap.describe()));
         boolean waitingHelps = !partitions.isEmpty()
                 || gaps.stream().anyMatch(gap -> gap.kind() == Gap.Kind.UNREACHABLE || gap.kind() == Gap.Kind.VANISHED);
-        return "the controller would forget eligible leader replicas, and " + String.join(", ", saw)
+        return "the controller would clear eligible leader replicas, and " + String.join(", ", saw)
                 + (waitingHelps ? "; wait until every ISR is full" : "");
     }
 }

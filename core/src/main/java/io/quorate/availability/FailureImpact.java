@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.availability;
 
+import io.quorate.internal.Text;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Gap;
 import java.util.ArrayList;
@@ -95,14 +96,12 @@ public record FailureImpact(
     /** {@return the impact as text for people} */
     public String describe() {
         String unseen = gaps.stream().map(Gap::describe).collect(Collectors.joining("; "));
-        return "If nodes " + new TreeSet<>(nodes) + " go away: " + count(offline, "offline") + ", "
+        return "Without " + Text.named("node", new TreeSet<>(nodes)) + ": " + count(offline, "offline") + ", "
                 + count(underMinIsr, "under min.insync.replicas") + ", " + quorum.describe() + "."
-                + (gaps.isEmpty() ? "" : " Not seen, so it may be worse: " + unseen + ".");
+                + (gaps.isEmpty() ? "" : " The impact may be worse, because this could not be read: " + unseen + ".");
     }
 
     private static String count(List<TopicPartition> partitions, String what) {
-        String some = partitions.stream().limit(5).map(TopicPartition::toString).collect(Collectors.joining(", "));
-        return partitions.size() + " partitions " + what
-                + (partitions.isEmpty() ? "" : " (" + some + (partitions.size() > 5 ? ", ..." : "") + ")");
+        return Text.count(partitions.size(), "partition") + " " + what + (partitions.isEmpty() ? "" : " (" + Text.list(partitions) + ")");
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.availability;
 
+import io.quorate.internal.Text;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.MetadataQuorum;
 import io.quorate.cluster.QuorumReplica;
@@ -24,9 +25,8 @@ public record QuorumImpact(Outcome outcome, List<Integer> left, int voters, int 
      */
     public static final Duration TOLERANCE = Duration.ofSeconds(5);
 
-    static final String REMEDY = "Wait until every other controller is caught up (quorate.observe().quorum()),"
-            + " replace one that is gone for good or has a new disk (remove-controller, then add-controller), or add"
-            + " controllers.";
+    static final String REMEDY = "Wait until every other controller is caught up (quorate.observe().quorum()), replace a controller that is"
+            + " permanently lost or has a new disk (remove-controller, then add-controller), or add controllers.";
 
     /** Whether the controllers can still decide. */
     public enum Outcome {
@@ -80,7 +80,7 @@ public record QuorumImpact(Outcome outcome, List<Integer> left, int voters, int 
     String consequence() {
         return outcome == Outcome.UNKNOWN
                 ? "could not be read, or has no leader"
-                : "would keep " + left + " of " + voters + " voters caught up, " + majority + " are needed";
+                : "would have " + left.size() + " of " + Text.count(voters, "voter") + " caught up " + left + ", and a majority is " + majority;
     }
 
     /**
@@ -92,6 +92,6 @@ public record QuorumImpact(Outcome outcome, List<Integer> left, int voters, int 
         return outcome == Outcome.UNKNOWN
                 ? "quorum unknown (it could not be read, or it has no leader)"
                 : "quorum " + outcome.name().toLowerCase(Locale.ROOT) + " (" + left.size() + " of " + voters
-                        + " voters caught up and left, " + majority + " needed)";
+                        + " voters remain caught up, " + majority + " needed)";
     }
 }

@@ -15,43 +15,42 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Decides whether nodes may be stopped now. The one rule for everybody who asks: a person, a tool that restarts nodes,
- * and each stop of an upgrade. They may if every partition keeps a leader and its {@code min.insync.replicas}, the
- * controllers keep more than a bare majority that is caught up, no other node is down, and all of that was really seen.
- * What is allowed for a set is allowed for each part of it, as long as all of it is up.
+ * Decides whether nodes can be stopped now. Operators, restart tools and every step of a rolling upgrade use this same
+ * check. A stop is safe if every partition keeps a leader and its {@code min.insync.replicas}, more than a bare majority of
+ * controllers stays caught up, no other node is down, and all of this was actually observed. If a set of running nodes is
+ * safe to stop, so is every subset.
  *
  * <pre>{@code
  * Verdict verdict = RestartSafety.check(quorate.observe(), Set.of(2));
  * System.out.println(verdict.isSafe() ? "Broker 2 may be stopped" : verdict.describe());
  * }</pre>
  *
- * <p>Partitions without a replica on the nodes do not count, whatever state they are in. One that is under min ISR already and has
- * a replica there counts: taking that away would delay its recovery. Four answers that could be others:
+ * <p>Partitions without a replica on the nodes are ignored, whatever their state. A partition that is already under min ISR
+ * and has a replica there makes the stop unsafe, because it would delay recovery. Four cases need explanation:
  *
  * <ul>
- *   <li><b>Another broker is fenced</b>, or has not followed the metadata log for 5 s and will be: no, even if it shares no
- *       partition with the nodes. ISRs tell what it takes away, not why it is down. Nodes are restarted one after the other,
- *       mostly with the same change, and the first one that does not come back is the only warning; with {@code
- *       min.insync.replicas=1} the ISRs alone would let the others follow. Say so if it is down on purpose ({@code
- *       alreadyDown}), and unregister a broker that is gone for good.
- *   <li><b>One of five voters is 30 s behind</b>: no other voter may go, brokers may. Five voters are there to survive two losses,
- *       and a restart with a third one out would leave none to lose. It catches up within seconds, or it needs somebody. Of three
- *       voters nobody can ask for more than the majority. {@link AvailabilityPolicy.QuorumRule#MAJORITY} allows it.
- *   <li><b>A topic disappears during the look</b>: if only its configs are missing, that matters where it has a replica on the nodes.
- *       If it was listed and not described, the answer is no: a topic that was just deleted looks like one that was just created, and
- *       that one may have its only replica there. The next look knows.
- *   <li><b>The node is down already</b>: yes, if the others are well. It is in no ISR and takes nothing away.
+ *   <li><b>Another broker is fenced</b>, or has not followed the metadata log for 5 s: unsafe, even if it shares no partition
+ *       with the nodes. A rolling restart usually applies the same change to each node, and the first node that does not come
+ *       back is the only warning; with {@code min.insync.replicas=1}, the ISRs alone would allow the others to follow. Pass a
+ *       broker that is down on purpose as {@code alreadyDown}, and unregister one that is permanently lost.
+ *   <li><b>One of five voters is 30 s behind</b>: brokers can be stopped, but no other voter. Five voters are meant to
+ *       tolerate two failures, and the restart would leave no margin. The voter either catches up within seconds or needs
+ *       attention. With three voters, a majority is enough. {@link AvailabilityPolicy.QuorumRule#MAJORITY} allows the stop.
+ *   <li><b>A topic disappears during the observation</b>: missing configs matter only if it has a replica on the nodes. If it
+ *       was listed but could not be described, the stop is unsafe: a topic that was just deleted is indistinguishable from one
+ *       that was just created, which may have its only replica there. Observe the cluster again.
+ *   <li><b>The node is already down</b>: safe, if the other nodes are healthy, because it is in no ISR.
  * </ul>
  */
 public final class RestartSafety {
     private RestartSafety() {}
 
     /**
-     * Checks a set of nodes that would be down at the same time, by {@link AvailabilityPolicy#DEFAULT}.
+     * Checks whether a set of nodes can be down at the same time, under {@link AvailabilityPolicy#DEFAULT}.
      *
-     * @param state the cluster as it was seen; sections needed: brokers, topics, topic configs, quorum
+     * @param state the observed state; required sections: brokers, topics, topic configs, quorum
      * @param nodes node ids of brokers and controllers
-     * @return safe, or every reason why not
+     * @return a safe verdict, or an unsafe one with all reasons
      * @throws IllegalArgumentException if {@code nodes} is empty
      */
     public static Verdict check(ClusterState state, Set<Integer> nodes) {
@@ -59,19 +58,19 @@ public final class RestartSafety {
     }
 
     /**
-     * Checks a set of nodes that would be down at the same time, by any policy.
+     * Checks whether a set of nodes can be down at the same time, under the given policy.
      *
-     * @param state the cluster as it was seen; sections needed: brokers, topics, topic configs, and the quorum if there is one
+     * @param state the observed state; required sections: brokers, topics, topic configs, and the quorum if there is one
      * @param nodes node ids of brokers and controllers
-     * @param alreadyDown others that are down on purpose, or were restarted and are not back in every ISR yet
-     * @param policy what must stay
-     * @return safe, or every reason why not
+     * @param alreadyDown other nodes that are down on purpose, or were restarted and are not back in every ISR yet
+     * @param policy the availability to maintain
+     * @return a safe verdict, or an unsafe one with all reasons
      * @throws IllegalArgumentException if {@code nodes} is empty
      */
     public static Verdict check(
             ClusterState state, Set<Integer> nodes, Set<Integer> alreadyDown, AvailabilityPolicy policy) {
         if (nodes.isEmpty()) {
-            throw new IllegalArgumentException("Did not check: name at least one node");
+            throw new IllegalArgumentException("Cannot check restart safety: specify at least one node");
         }
         Set<Integer> meant = new TreeSet<>(nodes);
         meant.addAll(alreadyDown);

@@ -1,13 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.availability;
 
+import io.quorate.result.Finding;
+import io.quorate.internal.Text;
 import io.quorate.cluster.Gap;
 import java.time.Duration;
 import java.util.List;
 import org.apache.kafka.common.TopicPartition;
 
 /** A reason why nodes may not be stopped now. */
-public sealed interface UnsafeReason {
+public sealed interface UnsafeReason extends Finding {
     /**
      * A reason in words.
      *
@@ -24,13 +26,22 @@ public sealed interface UnsafeReason {
      */
     Explanation explain();
 
+    /** {@return {@code ERROR}, because every reason makes the verdict unsafe} */
+    @Override
+    default Level level() { return Level.ERROR; }
+
+    /** {@return the same as {@link #describe()}} */
+    @Override
+    default String message() { return describe(); }
+
     /** {@return what would happen, or what is not known; a sentence with values} */
     default String describe() {
         return explain().subject() + " " + explain().saw();
     }
 
     /** {@return what to do about it; a sentence} */
-    default String remedy() {
+    @Override
+default String remedy() {
         return explain().remedy();
     }
 
@@ -45,7 +56,7 @@ public sealed interface UnsafeReason {
         public Explanation explain() {
             return new Explanation(
                     partition.toString(),
-                    "has ISR " + isr + ", so nobody could read or write it.",
+                    "has ISR " + isr + ", so it would go offline.",
                     "Raise its replication factor, or wait until another replica is in the ISR.");
         }
     }
@@ -79,7 +90,7 @@ public sealed interface UnsafeReason {
         public Explanation explain() {
             return new Explanation(
                     partition.toString(),
-                    "has ISR " + isr + ", and the policy wants " + wanted + " replicas to stay in sync.",
+                    "has ISR " + isr + ", but the policy requires " + Text.count(wanted, "in-sync replica") + " to remain.",
                     "Wait until every replica has joined the ISR, or raise the replication factor.");
         }
     }
@@ -105,7 +116,7 @@ public sealed interface UnsafeReason {
         @Override
         public Explanation explain() {
             return new Explanation(
-                    "quorum", impact.consequence() + ": the next failure would stop it.", QuorumImpact.REMEDY);
+                    "quorum", impact.consequence() + ": one more failure would lose the majority.", QuorumImpact.REMEDY);
         }
     }
 
@@ -119,7 +130,7 @@ public sealed interface UnsafeReason {
         public Explanation explain() {
             return new Explanation(
                     "node " + nodeId,
-                    "is the active controller, and another voter would be down with it.",
+                    "is the active controller, and another voter would be down at the same time.",
                     "Stop it alone, after the others.");
         }
     }
@@ -134,8 +145,9 @@ public sealed interface UnsafeReason {
         public Explanation explain() {
             return new Explanation(
                     "node " + nodeId,
-                    "is fenced, or not registered.",
-                    "Bring it back first. If it is gone for good, unregister it (ReassignmentExecutor.unregister).");
+                    "is fenced or not registered.",
+                    "Bring it back online first. If it is permanently lost, unregister it"
+                            + " (ReassignmentExecutor.unregister).");
         }
     }
 
@@ -153,7 +165,7 @@ public sealed interface UnsafeReason {
                     "node " + nodeId,
                     "has not kept up with the metadata log for " + behind.toSeconds()
                             + " s; it may be dead, although it is still in ISRs.",
-                    "Wait until it has caught up, or bring it back.");
+                    "Wait until it has caught up, or restart it.");
         }
     }
 
@@ -167,8 +179,8 @@ public sealed interface UnsafeReason {
         public Explanation explain() {
             return new Explanation(
                     "node " + nodeId,
-                    "is neither a registered broker nor a controller of the quorum.",
-                    "Check the id.");
+                    "is neither a registered broker nor a member of the controller quorum.",
+                    "Check the node id.");
         }
     }
 
@@ -182,8 +194,8 @@ public sealed interface UnsafeReason {
         public Explanation explain() {
             return new Explanation(
                     gap.subject(),
-                    "could not be seen: " + gap.kind() + " (" + gap.cause() + ").",
-                    "Make it readable and observe again; what cannot be read does not count as safe.");
+                    "could not be read: " + gap.kind() + " (" + gap.cause() + ").",
+                    "Fix the cause and observe the cluster again; an unknown state is never treated as safe.");
         }
     }
 }

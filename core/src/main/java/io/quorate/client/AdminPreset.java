@@ -14,8 +14,8 @@ public final class AdminPreset {
      */
     public static ClientConfig.Builder operations(String bootstrapServers, String clientId) {
         return NetworkSettings.preset(ClientRole.ADMIN, ClientGoal.OPERATIONS, bootstrapServers, clientId)
-                .set("default.api.timeout.ms", 60_000, "a change waits for an election", "Kafka's default")
-                .set("request.timeout.ms", 30_000, "a loaded controller may answer late", "Kafka's default");
+                .set("default.api.timeout.ms", 60_000, "a change may have to wait for an election", "Kafka's default")
+                .set("request.timeout.ms", 30_000, "a busy controller may respond slowly", "Kafka's default");
     }
 
     /**
@@ -38,12 +38,12 @@ public final class AdminPreset {
      */
     public static ClientConfig.Builder monitoringOfControllers(String bootstrapControllers, String clientId) {
         ClientConfig.Builder builder = new ClientConfig.Builder(ClientRole.ADMIN, ClientGoal.MONITORING)
-                .set("bootstrap.controllers", bootstrapControllers, "asks the quorum itself", "KIP-919");
+                .set("bootstrap.controllers", bootstrapControllers, "connects directly to the controllers", "KIP-919");
         return looking(NetworkSettings.named(builder, clientId));
     }
 
     private static ClientConfig.Builder looking(ClientConfig.Builder builder) {
-        return builder.set("default.api.timeout.ms", 10_000, "one silent broker does not hold up a look", "our choice")
-                .set("request.timeout.ms", 5_000, "a second try fits in", "our choice");
+        return builder.set("default.api.timeout.ms", 10_000, "an unresponsive broker does not delay a poll for long", "our choice")
+                .set("request.timeout.ms", 5_000, "leaves time for a retry", "our choice");
     }
 }

@@ -14,8 +14,8 @@ final class AdminRules {
                     "A01",
                     Severity.INFO,
                     API,
-                    "one broker that does not answer holds up a poll for that long",
-                    "Use 10000, and an admin client of its own for monitoring");
+                    "one unresponsive broker delays a poll for that long",
+                    "Use 10000, and a dedicated admin client for monitoring");
         }
         if (config.number(API) < config.number(ProducerRules.REQUEST)) {
             context.report(
@@ -23,7 +23,7 @@ final class AdminRules {
                     Severity.ERROR,
                     API,
                     "it is less than request.timeout.ms=" + config.number(ProducerRules.REQUEST)
-                            + ", and the client refuses to start",
+                            + ", so the client fails to start",
                     "Raise it, or lower request.timeout.ms");
         }
     }

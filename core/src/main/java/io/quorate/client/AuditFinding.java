@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.client;
 
+import io.quorate.result.Finding;
+
 /**
  * A problem with a setting.
  *
@@ -11,14 +13,27 @@ package io.quorate.client;
  * @param reason what happens because of it
  * @param fix what to do
  */
-public record AuditFinding(String rule, Severity severity, String key, String seen, String reason, String fix) {
-    /** {@return one line for people} */
+public record AuditFinding(String rule, Severity severity, String key, String seen, String reason, String fix) implements Finding {
+    /** {@return the finding as one human-readable line} */
     public String describe() {
+        return "%-7s %s %s %s".formatted(severity, rule, sentence(message()), sentence(fix));
+    }
+
+    /** {@return the level with the same name as the severity} */
+    @Override
+    public Level level() { return Level.valueOf(severity.name()); }
+
+    /** {@return the setting, its value and the reason} */
+    @Override
+    public String message() {
         String value = seen.isEmpty() ? "" : seen.equals("null") ? " is not set" : "=" + seen;
         String what = key.isEmpty() ? seen : key + value;
-        return "%-7s %s %s%s %s"
-                .formatted(severity, rule, what.isEmpty() ? "" : what + ": ", sentence(reason), sentence(fix));
+        return what.isEmpty() ? reason : what + ": " + reason;
     }
+
+    /** {@return the same as {@link #fix()}} */
+    @Override
+    public String remedy() { return fix; }
 
     private static String sentence(String text) {
         return text.endsWith(".") || text.endsWith("?") ? text : text + ".";

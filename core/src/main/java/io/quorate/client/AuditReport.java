@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.client;
 
+import io.quorate.internal.Text;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -74,7 +75,7 @@ public record AuditReport(ClientRole role, ClientGoal goal, List<AuditFinding> f
         survival.survives()
                 .forEach(one -> text.append("  survives: ").append(one).append('\n'));
         survival.suffers()
-                .forEach(one -> text.append("  suffers:  ").append(one).append('\n'));
+                .forEach(one -> text.append("  at risk:  ").append(one).append('\n'));
         return text.toString();
     }
 
@@ -106,6 +107,6 @@ public record AuditReport(ClientRole role, ClientGoal goal, List<AuditFinding> f
         long count = findings.stream()
                 .filter(finding -> finding.severity() == severity)
                 .count();
-        return count + " " + word + (count == 1 ? "" : "s");
+        return Text.count(count, word);
     }
 }

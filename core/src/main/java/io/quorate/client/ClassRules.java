@@ -69,7 +69,7 @@ final class ClassRules {
                         "R03",
                         Severity.INFO,
                         "no " + key,
-                        "the client refuses to start unless it is given one in its constructor",
+                        "the client fails to start unless one is passed to its constructor",
                         "Pass one to the constructor, or set " + key);
             }
             return;
@@ -82,7 +82,7 @@ final class ClassRules {
                             key,
                             (config.shown(key).equals(name) ? "it" : name) + " " + problem,
                             context.audit().hasOwnClassPath()
-                                    ? "See that it is on the client's class path"
+                                    ? "Make sure that it is on the client's class path"
                                     : "Put it on the class path, or correct the name"));
         }
     }
@@ -103,11 +103,11 @@ final class ClassRules {
         try {
             Class<?> found = Class.forName(name, false, loader());
             if (!type.isAssignableFrom(found)) {
-                return Optional.of("is no " + type.getSimpleName());
+                return Optional.of("does not implement " + type.getSimpleName());
             }
             boolean constructible =
                     Arrays.stream(found.getDeclaredConstructors()).anyMatch(one -> one.getParameterCount() == 0);
-            return constructible ? Optional.empty() : Optional.of("has no constructor without arguments");
+            return constructible ? Optional.empty() : Optional.of("has no no-argument constructor");
         } catch (ClassNotFoundException | LinkageError e) {
             return Optional.of("cannot be loaded here");
         }

@@ -17,8 +17,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks the settings of a client: what is wrong, why, and what to do. It checks what the client would really run with,
- * defaults included. Kafka's clients silently accept many settings that lose data or stall.
+ * Checks the configuration of a client, and reports what is wrong, why, and how to fix it. Kafka's clients silently accept
+ * many settings that lose data or stall, so the audit checks the effective configuration, including defaults.
  *
  * <pre>{@code
  * ClientAudit.builder(ClientRole.PRODUCER)
@@ -30,9 +30,9 @@ import org.jspecify.annotations.Nullable;
  *         .throwIfErrors();
  * }</pre>
  *
- * <p>It never throws because of what is in a configuration: what the client would refuse is a finding. It connects to nothing
- * and resolves no names. Secrets are not shown. It parses with the kafka-clients on the class path, which may log the settings
- * at level INFO as a client does, without passwords. Immutable and thread-safe.
+ * <p>An invalid configuration is reported as a finding, never as an exception. The audit opens no connections, resolves no
+ * host names and shows no secrets. It parses the configuration with the kafka-clients on the class path, which may log the
+ * settings at INFO level, without passwords. Immutable and thread-safe.
  */
 public final class ClientAudit {
     private static final Comparator<AuditFinding> WORST_FIRST = Comparator.comparing(AuditFinding::severity)
@@ -61,7 +61,7 @@ public final class ClientAudit {
     /**
      * Returns an audit with default settings.
      *
-     * @param role what the client does
+     * @param role the kind of client
      * @return the audit
      */
     public static ClientAudit of(ClientRole role) {
@@ -71,7 +71,7 @@ public final class ClientAudit {
     /**
      * Returns a builder.
      *
-     * @param role what the client does
+     * @param role the kind of client
      * @return the builder
      */
     public static Builder builder(ClientRole role) {
@@ -81,8 +81,8 @@ public final class ClientAudit {
     /**
      * Audits a configuration.
      *
-     * @param config what the client would be given: a map, or {@code Properties}
-     * @return everything that was found
+     * @param config the client configuration: a map, or {@code Properties}
+     * @return the report with all findings
      */
     public AuditReport audit(Map<?, ?> config) {
         EffectiveConfig effective = EffectiveConfig.of(role, config);
@@ -105,16 +105,16 @@ public final class ClientAudit {
     }
 
     /**
-     * Audits a client in a file, and the file itself: settings that the client does not get are found, too.
+     * Audits a client that is configured in a file. Also reports settings in the file that never reach the client.
      *
      * @param client one of {@link ClientConfigFile#clients()}
-     * @return everything that was found
+     * @return the report with all findings
      * @throws IllegalArgumentException if this audit is for another role
      */
     public AuditReport audit(ConfiguredClient client) {
         if (client.role() != role) {
-            throw new IllegalArgumentException("Did not audit " + client + ": it is a "
-                    + client.role().lowerCase() + ", and this audit is for a " + role.lowerCase());
+            throw new IllegalArgumentException("Cannot audit " + client + ": its role is "
+                    + client.role().lowerCase() + ", but this audit is for the role " + role.lowerCase());
         }
         AuditReport report = audit(client.audited());
         List<AuditFinding> findings = new ArrayList<>(client.findings());
@@ -123,10 +123,10 @@ public final class ClientAudit {
     }
 
     /**
-     * Audits the configurations of several clients that run at the same time. Besides what {@link #audit} finds, each {@code
-     * group.instance.id} and {@code transactional.id} may be there once only.
+     * Audits several clients that run at the same time. In addition to the checks of {@link #audit}, each {@code
+     * group.instance.id} and {@code transactional.id} must be unique.
      *
-     * @param configs the clients' configurations by a name for each
+     * @param configs the configuration of each client, by a name of your choice
      * @return a report for each name
      */
     public Map<String, AuditReport> auditTogether(Map<String, ? extends Map<?, ?>> configs) {
@@ -163,8 +163,8 @@ public final class ClientAudit {
                 Severity.WARNING,
                 "",
                 id,
-                "the clients " + String.join(", ", names) + " have the same, and fence each other out in turns",
-                "Give each instance its own"));
+                "the clients " + String.join(", ", names) + " use the same id, so they keep fencing each other",
+                "Give each instance a unique id"));
         return report(more, report.survival());
     }
 
@@ -212,7 +212,7 @@ public final class ClientAudit {
         }
 
         /**
-         * Sets what the client must be good at. If not set, {@link ClientGoal#UNSTATED}.
+         * Sets the goal that the configuration must meet. If not set, {@link ClientGoal#UNSTATED}.
          *
          * @param newGoal the goal
          * @return this builder
@@ -223,8 +223,8 @@ public final class ClientAudit {
         }
 
         /**
-         * Sets the cluster, whose side is checked too: topics, racks, features, settings of the brokers. What could not be read
-         * of it is a finding. If not set, only the client is audited.
+         * Sets the cluster state, so that topics, racks, features and broker configs are checked too. A section that could
+         * not be read is a finding. If not set, only the client is audited.
          *
          * @param state the cluster as it was observed, with all sections
          * @return this builder
@@ -235,8 +235,8 @@ public final class ClientAudit {
         }
 
         /**
-         * Sets the topics that the client writes or reads. If not set, all topics of the cluster that are not internal, and what
-         * is wrong with them is an error only if the goal forbids loss.
+         * Sets the topics that the client produces to or consumes from. If not set, all non-internal topics are checked, and
+         * their problems are errors only if the goal forbids data loss.
          *
          * @param names their names; an empty set selects none
          * @return this builder
@@ -259,20 +259,32 @@ public final class ClientAudit {
         }
 
         /**
-         * Sets how long a consumer takes for a record. If not set, it is not checked whether a poll's records can be processed
-         * within {@code max.poll.interval.ms}.
+         * Sets how long a consumer takes to process one record. If not set, the audit does not check whether the records of
+         * a poll can be processed within {@code max.poll.interval.ms}.
          *
          * @param time the time for one record
          * @return this builder
          */
-        public Builder recordTime(Duration time) {
+        public Builder processingTimePerRecord(Duration time) {
             this.recordTime = Objects.requireNonNull(time, "time");
             return this;
         }
 
         /**
-         * Says that the client runs with another class path than this one, for example because its file is audited elsewhere. If
-         * not set, a class that cannot be loaded here is an error.
+         * Sets how long a consumer takes to process one record. If not set, it is not checked.
+         *
+         * @param time the time for one record
+         * @return this builder
+         * @deprecated use {@link #processingTimePerRecord(Duration)}
+         */
+        @Deprecated
+        public Builder recordTime(Duration time) {
+            return processingTimePerRecord(time);
+        }
+
+        /**
+         * Declares that the client runs with a different class path, for example because its file is audited by a separate
+         * tool. If not set, a class that cannot be loaded here is an error.
          *
          * @return this builder
          */

@@ -17,7 +17,7 @@ public final class ClientAuditException extends KafkaOperationException {
      */
     public ClientAuditException(AuditReport report) {
         super(
-                "The " + report.role().lowerCase() + " is not fit to run. "
+                "The " + report.role().lowerCase() + " configuration has errors: "
                         + report.errors().stream()
                                 .map(AuditFinding::describe)
                                 .collect(Collectors.joining("\n  ", "\n  ", "")),

@@ -120,7 +120,7 @@ public final class ClientConfig {
                 setting.key(), setting.shownValue(), byDefault(setting.key()), setting.reason(), setting.source()));
         StringBuilder text = new StringBuilder(table.text());
         leftOut.forEach(
-                key -> text.append("left out: ").append(key).append(", which these kafka-clients do not know\n"));
+                key -> text.append("omitted: ").append(key).append(", which this version of kafka-clients does not support\n"));
         return text.append(audit().describe()).toString();
     }
 
@@ -185,11 +185,11 @@ public final class ClientConfig {
         public Builder with(String key, Object value) {
             Setting before = own.get(Objects.requireNonNull(key, "key"));
             if (before != null && !before.value().equals(value)) {
-                throw new IllegalStateException("Did not set " + key + " to " + Secrets.shown(key, value)
-                        + ": it was set to " + before.shownValue() + " before");
+                throw new IllegalStateException("Cannot set " + key + " to " + Secrets.shown(key, value)
+                        + ": it is already set to " + before.shownValue());
             }
             Object kept = Secrets.isSecret(key) && value instanceof String text ? new Password(text) : value;
-            own.put(key, new Setting(key, Objects.requireNonNull(kept, key), "wanted", CALLER));
+            own.put(key, new Setting(key, Objects.requireNonNull(kept, key), "set explicitly", CALLER));
             return this;
         }
 

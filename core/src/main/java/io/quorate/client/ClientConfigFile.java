@@ -36,7 +36,7 @@ public final class ClientConfigFile {
             Severity.WARNING,
             "",
             "byte-order mark or UTF-16",
-            "Java does not expect it in properties: the client loses the first setting, or all",
+            "Java does not support this in a properties file: the client loses the first setting, or all of them",
             "Save the file as UTF-8 without a byte-order mark");
 
     private final FileClients clients;
@@ -119,12 +119,12 @@ public final class ClientConfigFile {
             boolean isMarked = SettingsFormat.of(file) == SettingsFormat.PROPERTIES && TextFile.isMarked(file);
             return new ClientConfigFile(clients, isMarked ? List.of(MARK) : List.of());
         } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException("Did not read " + file + ": " + e.getMessage(), e);
+            throw new IllegalArgumentException("Cannot read " + file + ": " + e.getMessage(), e);
         }
     }
 
     private static UncheckedIOException notRead(Path file, IOException cause) {
-        return new UncheckedIOException("Did not read " + file + ": " + TextFile.why(cause), cause);
+        return new UncheckedIOException("Cannot read " + file + ": " + TextFile.why(cause), cause);
     }
 
     /**

@@ -126,7 +126,7 @@ public final class ClientSecurity {
      */
     public static ClientSecurity sasl(String mechanism, Password jaas) {
         if (mechanism.isBlank() || jaas.value().isBlank()) {
-            throw new IllegalArgumentException("SASL needs a mechanism and a JAAS configuration; one of them is blank");
+            throw new IllegalArgumentException("The SASL mechanism and the JAAS configuration must not be blank");
         }
         Map<String, Object> settings = new LinkedHashMap<>(tls().settings);
         settings.put("security.protocol", "SASL_SSL");
@@ -177,7 +177,7 @@ public final class ClientSecurity {
     private ClientSecurity handler(String key, Class<?> handler) {
         if (!sasl) {
             throw new IllegalStateException(
-                    "Did not set " + key + ": " + this + " does not use SASL. Begin with sasl(...)");
+                    "Cannot set " + key + ": " + this + " does not use SASL. Start with sasl(...)");
         }
         return with(Map.of(key, handler));
     }
@@ -191,7 +191,7 @@ public final class ClientSecurity {
      */
     public ClientSecurity trusting(TlsStore trustStore) {
         if (!String.valueOf(settings.get("security.protocol")).endsWith("SSL")) {
-            throw new IllegalArgumentException("There is nothing to trust without TLS");
+            throw new IllegalArgumentException("A trust store requires TLS");
         }
         return with(trustStore.trustSettings());
     }
@@ -205,7 +205,7 @@ public final class ClientSecurity {
      */
     public ClientSecurity withoutTls() {
         if (!sasl) {
-            throw new IllegalStateException("Nothing is left of TLS without TLS: leave the security out instead");
+            throw new IllegalStateException("withoutTls() requires SASL: for PLAINTEXT, omit the security settings instead");
         }
         Map<String, Object> rest = new LinkedHashMap<>(settings);
         rest.keySet().removeIf(key -> key.startsWith("ssl."));

@@ -28,7 +28,7 @@ final class CommonRules {
                     "C03",
                     Severity.WARNING,
                     "metadata.recovery.strategy",
-                    "when all brokers that it knows have new addresses, it never finds the cluster again",
+                    "if all known brokers change their addresses, the client never reconnects to the cluster",
                     "Leave it at rebootstrap");
         }
         backOffs(context);
@@ -37,8 +37,8 @@ final class CommonRules {
                     "C10",
                     Severity.INFO,
                     "client.id",
-                    "quotas, the brokers' logs and metrics cannot tell this client from others",
-                    "Name it, for example orders-writer-1");
+                    "quotas, broker logs and metrics cannot distinguish this client from others",
+                    "Set it, for example to orders-writer-1");
         }
         for (String key : config.unreadable()) {
             if (config.given(key) instanceof Placeholder placeholder && placeholder.isExpected()) {
@@ -48,8 +48,8 @@ final class CommonRules {
                     "C08",
                     Severity.INFO,
                     key + "=" + config.shown(key),
-                    "its value is filled in later and was not audited",
-                    "Audit the map that the client gets, in the application");
+                    "its value is resolved at run time and was not audited",
+                    "Audit the resolved configuration in the application");
         }
         for (String key : config.keys()) {
             if (!config.isUnreadable(key) && config.text(key).contains("${")) {
@@ -57,8 +57,8 @@ final class CommonRules {
                         "C08",
                         Severity.WARNING,
                         key,
-                        "it looks like a placeholder, and no config.providers will fill it in",
-                        "Fill it in before, or set config.providers");
+                        "it looks like a placeholder, but config.providers is not set to resolve it",
+                        "Resolve it before you create the client, or set config.providers");
             }
         }
     }
@@ -71,8 +71,8 @@ final class CommonRules {
                         "C11",
                         Severity.ERROR,
                         key,
-                        "its value is in quotes, which properties do not have: the client gets them as a part of it",
-                        "Take the quotes out");
+                        "its value is quoted, and in a properties file the quotes become part of the value",
+                        "Remove the quotes");
             }
         }
     }
@@ -99,8 +99,8 @@ final class CommonRules {
                         "C01",
                         Severity.ERROR,
                         BOOTSTRAP,
-                        "the client does not know where the cluster is, and refuses to start",
-                        "Name at least three brokers, one in each rack");
+                        "the client has no address to connect to, and fails to start",
+                        "List at least three brokers, one in each rack");
             }
             return;
         }
@@ -109,8 +109,8 @@ final class CommonRules {
                     "C01",
                     Severity.ERROR,
                     CONTROLLERS,
-                    "with bootstrap.servers beside it the client refuses to start",
-                    "Ask either the brokers or the controllers");
+                    "the client fails to start if bootstrap.servers is also set",
+                    "Set either bootstrap.servers or bootstrap.controllers");
         }
         if (wrongBrokers || wrongControllers) {
             return;
@@ -129,9 +129,9 @@ final class CommonRules {
                     BOOTSTRAP,
                     String.join(", ", literals)
                             + (LOOPBACK.containsAll(literals)
-                                    ? " is this machine: on any other, the client finds no cluster"
-                                    : " is an address, not a name: it is right until the broker moves"),
-                    "Use names of the brokers, except in development");
+                                    ? " is local: on any other machine, the client cannot reach the cluster"
+                                    : " is not a host name: an IP address stops working when the broker moves"),
+                    "Use the brokers' host names, except in development");
         }
     }
 
@@ -144,8 +144,8 @@ final class CommonRules {
                     "C01",
                     Severity.ERROR,
                     key,
-                    wrong + " is no host:port, and the client refuses to start",
-                    "Write host:port, with commas between");
+                    wrong + " is not in the form host:port, so the client fails to start",
+                    "Use a comma-separated list of host:port");
         }
         return !wrong.isEmpty();
     }
@@ -165,10 +165,10 @@ final class CommonRules {
                 surelyOne ? Severity.ERROR : Severity.WARNING,
                 BOOTSTRAP,
                 addresses.size() > 1
-                        ? "all addresses are on one host: while it is down, no client starts and none finds the cluster again"
-                        : "while this one is down, no client starts and none finds the cluster again, unless the name"
-                                + " stands for several brokers",
-                "Name at least three brokers, one in each rack");
+                        ? "all addresses are on one host: while it is down, clients cannot bootstrap or rebootstrap"
+                        : "while this host is down, clients cannot bootstrap or rebootstrap, unless the name"
+                                + " resolves to several brokers",
+                "List at least three brokers, one in each rack");
     }
 
     private static void unknownKeys(AuditContext context) {
@@ -185,23 +185,23 @@ final class CommonRules {
                         "C04",
                         Severity.WARNING,
                         key,
-                        "it is a setting of " + article(other.get()) + "; the " + role.lowerCase()
-                                + " ignores it and only logs that",
-                        "Take it out, or give it to the client that it is for");
+                        "it is a setting for " + article(other.get()) + "; the " + role.lowerCase()
+                                + " ignores it and only logs a message",
+                        "Remove it, or move it to the client that it applies to");
             } else if (near.isPresent()) {
                 context.key(
                         "C04",
                         Severity.WARNING,
                         key,
-                        "no " + role.lowerCase() + " of these kafka-clients knows it, so it has no effect",
+                        "it is not a known " + role.lowerCase() + " setting in this version of kafka-clients, so it has no effect",
                         "Did you mean " + near.get() + "?");
             } else {
                 context.key(
                         "C04",
                         Severity.INFO,
                         key,
-                        "it is none of Kafka's settings, so only the application or a plug-in can read it",
-                        "Leave it if one does");
+                        "it is not a Kafka setting, so only the application or a plugin can read it",
+                        "Keep it if one of them does");
             }
         }
     }
@@ -234,7 +234,7 @@ final class CommonRules {
                         "C05",
                         Severity.INFO,
                         most,
-                        "it is less than " + first + "=" + config.number(first) + ", so the back-off never grows",
+                        "it is less than " + first + "=" + config.number(first) + ", so the backoff never grows",
                         "Set it to at least " + first);
             }
         }
@@ -243,7 +243,7 @@ final class CommonRules {
                     "C05",
                     Severity.INFO,
                     "reconnect.backoff.max.ms",
-                    "after an outage, many clients that try again more than once a second are a load of their own",
+                    "after an outage, many clients that reconnect more than once a second add significant load",
                     "Use 1000 or more if there are thousands of clients");
         }
     }

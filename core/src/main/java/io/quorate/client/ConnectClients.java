@@ -92,7 +92,7 @@ final class ConnectClients implements FileClients {
                 findings.add(
                         withoutEffect(name, "a sink has a producer only if errors.deadletterqueue.topic.name is set"));
             } else if (name.startsWith("consumer.override.") && !isSink) {
-                findings.add(withoutEffect(name, "a source reads no topics"));
+                findings.add(withoutEffect(name, "a source connector does not consume from topics"));
             }
         });
         ConnectClients made = new ConnectClients();
@@ -106,7 +106,7 @@ final class ConnectClients implements FileClients {
     }
 
     private static AuditFinding withoutEffect(String name, String reason) {
-        return new AuditFinding("F01", Severity.WARNING, name, "", "it has no effect: " + reason, "Take it out");
+        return new AuditFinding("F01", Severity.WARNING, name, "", "it has no effect: " + reason, "Remove it");
     }
 
     private void put(ClientRole role, Map<String, String> connector, List<AuditFinding> findings) {
@@ -141,8 +141,8 @@ final class ConnectClients implements FileClients {
                 Severity.ERROR,
                 prefix + PROTOCOL,
                 worker.getOrDefault(prefix + PROTOCOL, "null"),
-                "the worker connects with " + ofWorker + ", and the clients of its connectors do not get that from it",
-                "Repeat the settings of security.protocol, sasl and ssl with " + prefix + " before them"));
+                "the worker connects with " + ofWorker + ", but the clients of its connectors do not inherit that",
+                "Repeat the security.protocol, sasl.* and ssl.* settings with the prefix " + prefix));
     }
 
     private static Optional<AuditFinding> replicas(Map<String, String> worker, String topic) {
@@ -155,9 +155,9 @@ final class ConnectClients implements FileClients {
                 Severity.WARNING,
                 key,
                 "1",
-                "with its broker all connectors lose their " + topic + (topic.equals("status") ? "" : "s")
-                        + ", and a topic that exists keeps its replicas",
-                "Set it to 3 before the first start; give an existing topic more replicas by a reassignment"));
+                "if that one broker is lost, all connectors lose their " + topic + (topic.equals("status") ? "" : "s")
+                        + ", and changing the setting does not affect an existing topic",
+                "Set it to 3 before the first start; for an existing topic, add replicas with a reassignment"));
     }
 
     @Override

@@ -11,98 +11,98 @@ public final class ConsumerPreset {
     private ConsumerPreset() {}
 
     /**
-     * Skips nothing: the application commits after processing.
+     * Returns settings that skip no record, provided that the application commits after processing.
      *
-     * @param bootstrapServers {@code host:port} of some brokers, best one in each rack, with commas between
+     * @param bootstrapServers comma-separated {@code host:port} addresses, ideally one broker in each rack
      * @param clientId the name in quotas, logs and metrics
-     * @param groupId the group
-     * @param reset where to begin without a commit
-     * @return the preset, to be changed or built
+     * @param groupId the consumer group id
+     * @param reset where to start if the group has no committed offset
+     * @return a builder with the settings of the preset, which you can override
      */
     public static ClientConfig.Builder zeroLoss(
             String bootstrapServers, String clientId, String groupId, OffsetReset reset) {
         return steady(member(ClientGoal.ZERO_LOSS, bootstrapServers, clientId, groupId), reset)
-                .set("isolation.level", "read_uncommitted", "waits for no transaction", DEFAULT);
+                .set("isolation.level", "read_uncommitted", "does not wait for open transactions", DEFAULT);
     }
 
     /**
-     * Reads what transactions have committed; offsets go into the transaction ({@code sendOffsetsToTransaction}).
+     * Returns settings that read only committed transactions. Commit offsets with {@code sendOffsetsToTransaction}.
      *
-     * @param bootstrapServers {@code host:port} of some brokers, best one in each rack, with commas between
+     * @param bootstrapServers comma-separated {@code host:port} addresses, ideally one broker in each rack
      * @param clientId the name in quotas, logs and metrics
-     * @param groupId the group
-     * @param reset where to begin without a commit
-     * @return the preset, to be changed or built
+     * @param groupId the consumer group id
+     * @param reset where to start if the group has no committed offset
+     * @return a builder with the settings of the preset, which you can override
      */
     public static ClientConfig.Builder exactlyOnce(
             String bootstrapServers, String clientId, String groupId, OffsetReset reset) {
         return steady(member(ClientGoal.EXACTLY_ONCE, bootstrapServers, clientId, groupId), reset)
-                .set("isolation.level", "read_committed", "reads nothing that is aborted later", "KIP-98");
+                .set("isolation.level", "read_committed", "never returns records of aborted transactions", "KIP-98");
     }
 
     /**
-     * Gets records soon.
+     * Returns settings with small polls and short fetch waits for low latency.
      *
-     * @param bootstrapServers {@code host:port} of some brokers, best one in each rack, with commas between
+     * @param bootstrapServers comma-separated {@code host:port} addresses, ideally one broker in each rack
      * @param clientId the name in quotas, logs and metrics
-     * @param groupId the group
-     * @param reset where to begin without a commit
-     * @return the preset, to be changed or built
+     * @param groupId the consumer group id
+     * @param reset where to start if the group has no committed offset
+     * @return a builder with the settings of the preset, which you can override
      */
     public static ClientConfig.Builder lowLatency(
             String bootstrapServers, String clientId, String groupId, OffsetReset reset) {
         return begins(member(ClientGoal.LOW_LATENCY, bootstrapServers, clientId, groupId), reset)
-                .set("max.poll.records", 100, "a poll's records are processed and committed soon", "our choice")
-                .set("fetch.min.bytes", 1, "an answer waits for no second record", DEFAULT)
-                .set("fetch.max.wait.ms", 100, "an empty fetch comes back soon", "our choice")
-                .set("isolation.level", "read_uncommitted", "waits for no transaction", DEFAULT);
+                .set("max.poll.records", 100, "small batches are processed and committed sooner", "our choice")
+                .set("fetch.min.bytes", 1, "the broker responds as soon as it has a record", DEFAULT)
+                .set("fetch.max.wait.ms", 100, "an empty fetch returns quickly", "our choice")
+                .set("isolation.level", "read_uncommitted", "does not wait for open transactions", DEFAULT);
     }
 
     /**
-     * Reads much.
+     * Returns settings with large fetches for high throughput.
      *
-     * @param bootstrapServers {@code host:port} of some brokers, best one in each rack, with commas between
+     * @param bootstrapServers comma-separated {@code host:port} addresses, ideally one broker in each rack
      * @param clientId the name in quotas, logs and metrics
-     * @param groupId the group
-     * @param reset where to begin without a commit
-     * @return the preset, to be changed or built
+     * @param groupId the consumer group id
+     * @param reset where to start if the group has no committed offset
+     * @return a builder with the settings of the preset, which you can override
      */
     public static ClientConfig.Builder highThroughput(
             String bootstrapServers, String clientId, String groupId, OffsetReset reset) {
         return begins(member(ClientGoal.HIGH_THROUGHPUT, bootstrapServers, clientId, groupId), reset)
                 .set("max.poll.records", 2_000, "fewer polls", "our choice")
-                .set("fetch.min.bytes", 65_536, "an answer is worth its request", "MSK: 32 to 128 KiB")
-                .set("fetch.max.wait.ms", 500, "but waits no longer than this", DEFAULT)
-                .set("max.partition.fetch.bytes", 4 << 20, "few partitions can fill a fetch", "our choice")
-                .set("isolation.level", "read_uncommitted", "waits for no transaction", DEFAULT);
+                .set("fetch.min.bytes", 65_536, "fewer, larger fetch responses", "MSK: 32 to 128 KiB")
+                .set("fetch.max.wait.ms", 500, "limits the wait for fetch.min.bytes", DEFAULT)
+                .set("max.partition.fetch.bytes", 4 << 20, "a few partitions can fill a fetch", "our choice")
+                .set("isolation.level", "read_uncommitted", "does not wait for open transactions", DEFAULT);
     }
 
     private static ClientConfig.Builder steady(ClientConfig.Builder builder, OffsetReset reset) {
         return begins(builder, reset)
                 .set("max.poll.records", 500, "lower it if 500 records take longer than max.poll.interval.ms", DEFAULT)
-                .set("fetch.min.bytes", 1, "an answer waits for no second record", DEFAULT)
-                .set("fetch.max.wait.ms", 500, "an empty fetch costs little", DEFAULT);
+                .set("fetch.min.bytes", 1, "the broker responds as soon as it has a record", DEFAULT)
+                .set("fetch.max.wait.ms", 500, "keeps idle fetches infrequent", DEFAULT);
     }
 
     private static ClientConfig.Builder begins(ClientConfig.Builder builder, OffsetReset reset) {
-        return builder.set("auto.offset.reset", reset.toString(), "where to begin without a commit", "the caller")
-                .set("enable.auto.commit", false, "commits come after processing, not by the clock", "our choice")
-                .set("max.poll.interval.ms", 300_000, "how long the records of a poll may take", DEFAULT)
+        return builder.set("auto.offset.reset", reset.toString(), "where to start without a committed offset", "the caller")
+                .set("enable.auto.commit", false, "commit after processing, not on a timer", "our choice")
+                .set("max.poll.interval.ms", 300_000, "time allowed to process the records of one poll", DEFAULT)
                 .set(
                         "request.timeout.ms",
                         10_000,
-                        "a broker that hangs is given up after 10 s, not 30 s",
+                        "a request to a hung broker times out after 10 s instead of 30 s",
                         NetworkSettings.MEASURED);
     }
 
     private static ClientConfig.Builder member(
             ClientGoal goal, String bootstrapServers, String clientId, String groupId) {
         return NetworkSettings.preset(ClientRole.CONSUMER, goal, bootstrapServers, clientId)
-                .set("group.id", groupId, "whose commits they are", "the caller")
+                .set("group.id", groupId, "the group that owns the committed offsets", "the caller")
                 .set(
                         "allow.auto.create.topics",
                         false,
-                        "a name that is spelt wrong does not become a topic",
+                        "a misspelled name does not create a topic",
                         "our choice");
     }
 }

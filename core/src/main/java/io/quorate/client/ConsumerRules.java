@@ -57,7 +57,7 @@ final class ConsumerRules {
                 refused || (context.goal().forbidsLoss() && !maybeGiven) ? Severity.ERROR : Severity.WARNING,
                 GROUP,
                 commits
-                        ? "enable.auto.commit=true without a group makes the consumer refuse to start"
+                        ? "with enable.auto.commit=true and no group, the consumer fails to start"
                         : "without a group, subscribe() and commits throw; only assign() works",
                 maybeGiven ? "Set group.id here, or groupId on each listener" : "Set group.id");
     }
@@ -78,8 +78,8 @@ final class ConsumerRules {
                     "G02",
                     context.goal().forbidsLoss() ? worst : Severity.INFO,
                     AUTO_COMMIT,
-                    "offsets are committed by the clock, so records that were polled and not processed yet are skipped"
-                            + " after a crash" + (maybeOff ? ", unless a listener of Spring turns it off" : ""),
+                    "offsets are committed on a timer, so records that were polled but not yet processed are"
+                            + " skipped after a crash" + (maybeOff ? ", unless a Spring listener container disables it" : ""),
                     "Set it to false and commit after processing");
         }
         if (context.goal().forbidsLoss() && config.text(RESET).equalsIgnoreCase("latest")) {
@@ -87,8 +87,8 @@ final class ConsumerRules {
                     "G03",
                     Severity.WARNING,
                     RESET,
-                    "where there is no commit, or it has expired, everything that was written before is skipped",
-                    "Use earliest, or none and decide yourself");
+                    "if the committed offset is missing or has expired, all earlier records are skipped",
+                    "Use earliest, or use none and handle the missing offset in the application");
         }
         if (context.goal() == ClientGoal.EXACTLY_ONCE
                 && config.text("isolation.level").equalsIgnoreCase("read_uncommitted")) {
@@ -96,7 +96,7 @@ final class ConsumerRules {
                     "G04",
                     Severity.WARNING,
                     "isolation.level",
-                    "it reads records of transactions that are aborted later",
+                    "the consumer also reads records of aborted transactions",
                     "Use read_committed");
         }
     }
@@ -110,8 +110,9 @@ final class ConsumerRules {
                             "G05",
                             Severity.ERROR,
                             key,
-                            "with group.protocol=consumer the brokers decide it, and the consumer refuses to start",
-                            "Take it out; set group.consumer.* on the brokers or on the group");
+                            "with group.protocol=consumer it is controlled by the brokers, so the consumer fails"
+                                    + " to start",
+                            "Remove it; set group.consumer.* on the brokers or on the group");
                 }
             }
             return;
@@ -123,8 +124,8 @@ final class ConsumerRules {
                     "G10",
                     Severity.INFO,
                     ASSIGNORS,
-                    "at each rebalance every member gives up all its partitions, and the group stands still",
-                    "Go to CooperativeStickyAssignor in two rolls, or to group.protocol=consumer");
+                    "on every rebalance all members revoke all their partitions, and the whole group pauses",
+                    "Migrate to CooperativeStickyAssignor with two rolling restarts, or to group.protocol=consumer");
         }
     }
 
@@ -138,14 +139,14 @@ final class ConsumerRules {
                         "G06",
                         Severity.ERROR,
                         HEARTBEAT,
-                        "it is not less than session.timeout.ms=" + session + ", and the consumer refuses to start",
+                        "it is not less than session.timeout.ms=" + session + ", so the consumer fails to start",
                         "Use a third of session.timeout.ms or less");
             } else if (heartbeat > session / 3) {
                 context.report(
                         "G06",
                         Severity.WARNING,
                         HEARTBEAT,
-                        "two lost heartbeats within session.timeout.ms=" + session + " are enough for a rebalance",
+                        "two missed heartbeats within session.timeout.ms=" + session + " can trigger a rebalance",
                         "Use a third of session.timeout.ms or less");
             }
             if (session < 10_000 || session > 300_000) {
@@ -154,8 +155,8 @@ final class ConsumerRules {
                         Severity.WARNING,
                         SESSION,
                         session < 10_000
-                                ? "a pause of the garbage collector or a restarting coordinator costs a rebalance"
-                                : "the partitions of a dead member stand still for that long",
+                                ? "a garbage collection pause or a coordinator restart can trigger a rebalance"
+                                : "the partitions of a dead member are not consumed for that long",
                         "Use 45000");
             }
             if (config.number(POLL_INTERVAL) < session) {
@@ -163,7 +164,7 @@ final class ConsumerRules {
                         "G07",
                         Severity.WARNING,
                         POLL_INTERVAL,
-                        "a member is thrown out for slow processing sooner than for being dead (session.timeout.ms="
+                        "a slow member is removed from the group sooner than a dead one (session.timeout.ms="
                                 + session + ")",
                         "Raise it above session.timeout.ms");
             }
@@ -176,8 +177,8 @@ final class ConsumerRules {
                     Severity.WARNING,
                     POLL_RECORDS,
                     "at " + perRecord.get().toMillis()
-                            + " ms a record, one poll takes longer than max.poll.interval.ms="
-                            + config.number(POLL_INTERVAL) + ", and the member is thrown out",
+                            + " ms per record, processing one poll takes longer than max.poll.interval.ms="
+                            + config.number(POLL_INTERVAL) + ", so the member is removed from the group",
                     "Lower max.poll.records or raise max.poll.interval.ms");
         }
     }
@@ -198,7 +199,7 @@ final class ConsumerRules {
                     "G12",
                     Severity.WARNING,
                     "allow.auto.create.topics",
-                    "where brokers create topics by themselves, a name that is spelt wrong becomes a topic, often with one replica",
+                    "if the brokers auto-create topics, a misspelled name creates a topic, often with one replica",
                     "Set it to false");
         }
     }

@@ -56,7 +56,7 @@ final class EffectiveConfig {
         for (Map.Entry<?, ?> one : given.entrySet()) {
             if (!(one.getKey() instanceof String key)) {
                 refusals.add(new Refusal(
-                        "", "a key is no text but " + (one.getKey() == null ? "null" : Secrets.text(one.getKey()))));
+                        "", "a key is not a string: " + (one.getKey() == null ? "null" : Secrets.text(one.getKey()))));
                 continue;
             }
             Object value = one.getValue() == Missing.VALUE ? null : one.getValue();
@@ -116,7 +116,7 @@ final class EffectiveConfig {
     }
 
     private void refuse(String key, Throwable e) {
-        String message = Secrets.isSecret(key) ? "its value is not of the right kind" : String.valueOf(e.getMessage());
+        String message = Secrets.isSecret(key) ? "its value has the wrong type" : String.valueOf(e.getMessage());
         refusals.add(new Refusal(key, Secrets.without(message, supplied)));
     }
 

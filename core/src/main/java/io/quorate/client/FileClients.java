@@ -34,8 +34,8 @@ interface FileClients {
         if (QuarkusClients.isTheirs(names)) {
             QuarkusClients clients = new QuarkusClients(settings);
             if (hasToBe && !clients.isOfKafka()) {
-                throw new IllegalArgumentException("its channels name no connector, or another than that of Kafka."
-                        + " Set mp.messaging.incoming.CHANNEL.connector=smallrye-kafka if they are of Kafka");
+                throw new IllegalArgumentException("its channels specify no connector, or one other than Kafka's. If they are Kafka channels, set"
+                        + " mp.messaging.incoming.CHANNEL.connector=smallrye-kafka");
             }
             return clients;
         }

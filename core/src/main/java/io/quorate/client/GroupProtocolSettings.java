@@ -12,25 +12,26 @@ final class GroupProtocolSettings {
             builder.set(
                     ConsumerRules.PROTOCOL,
                     "consumer",
-                    "a rebalance stops only the partitions that move; the brokers decide the time-outs",
+                    "a rebalance pauses only the partitions that move; the brokers control the timeouts",
                     "KIP-848; group.version is finalized");
             return;
         }
-        builder.set(ConsumerRules.PROTOCOL, "classic", "every broker understands it", "KIP-848")
+        builder.set(ConsumerRules.PROTOCOL, "classic", "supported by all broker versions", "KIP-848")
                 .set(
                         "session.timeout.ms",
                         45_000,
-                        "a restart of the member or the coordinator costs no rebalance",
+                        "a member or coordinator restart does not trigger a rebalance",
                         "KIP-735")
                 .set(
                         "heartbeat.interval.ms",
                         3_000,
-                        "many heartbeats may be lost before a member counts as dead",
+                        "tolerates many missed heartbeats",
                         "Kafka's default")
                 .set(
                         "partition.assignment.strategy",
                         "org.apache.kafka.clients.consumer.CooperativeStickyAssignor",
-                        "a rebalance stops only the partitions that move; a group that runs Range goes there in two rolls",
+                        "a rebalance pauses only the partitions that move; migrating from RangeAssignor takes"
+                                + " two rolling restarts",
                         "KIP-429");
     }
 }

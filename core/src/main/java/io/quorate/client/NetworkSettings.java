@@ -3,7 +3,7 @@ package io.quorate.client;
 
 /** What every preset has: how to find the brokers, again and again. */
 final class NetworkSettings {
-    static final String MEASURED = "measured, docs/clients.md";
+    static final String MEASURED = "measured, docs/benchmarks.md";
 
     private static final String AZURE = "Azure Event Hubs: idle connections are dropped after 240 s";
 
@@ -14,7 +14,7 @@ final class NetworkSettings {
                 .set(
                         "bootstrap.servers",
                         bootstrapServers,
-                        "where to begin; best three brokers in three racks",
+                        "initial brokers; ideally three, in three racks",
                         "the caller");
         return named(builder, clientId);
     }
@@ -22,18 +22,18 @@ final class NetworkSettings {
     static ClientConfig.Builder named(ClientConfig.Builder builder, String clientId) {
         if (clientId.isBlank()) {
             throw new IllegalArgumentException(
-                    "A client needs a client.id: quotas, logs and metrics know it by that name");
+                    "client.id must not be blank: it identifies the client in quotas, logs and metrics");
         }
-        return builder.set("client.id", clientId, "names the client in quotas, logs and metrics", "the caller")
-                .set("metadata.recovery.strategy", "rebootstrap", "finds brokers that have all moved", "KIP-899")
-                .set("reconnect.backoff.ms", 50, "10 s as the most delayed the fail-over by 3 s", MEASURED)
-                .set("reconnect.backoff.max.ms", 1_000, "a broker that is back is found within a second", MEASURED)
+        return builder.set("client.id", clientId, "identifies the client in quotas, logs and metrics", "the caller")
+                .set("metadata.recovery.strategy", "rebootstrap", "reconnects even if all brokers change their addresses", "KIP-899")
+                .set("reconnect.backoff.ms", 50, "the first reconnect is quick", MEASURED)
+                .set("reconnect.backoff.max.ms", 1_000, "a restarted broker is found within a second; 10000 delayed failover by 3 s", MEASURED)
                 .set("retry.backoff.ms", 50, "a new leader is found soon after its election", MEASURED)
-                .set("retry.backoff.max.ms", 500, "the fail-over ends half a second earlier", MEASURED)
+                .set("retry.backoff.max.ms", 500, "failover completes half a second sooner", MEASURED)
                 .set(
                         "socket.connection.setup.timeout.ms",
                         5_000,
-                        "an address that swallows packets is given up",
+                        "gives up on an address that drops packets",
                         "our choice");
     }
 
@@ -46,7 +46,7 @@ final class NetworkSettings {
             builder.set(
                     "metadata.recovery.rebootstrap.trigger.ms",
                     60_000,
-                    "asks the bootstrap servers again after a minute without an answer, not after five",
+                    "rebootstraps after one minute without a response instead of five",
                     "KIP-1102; the minute is our choice");
         }
     }

@@ -50,7 +50,7 @@ public final class OffsetReset {
      */
     public static OffsetReset byDuration(Duration ago) {
         if (ago.isNegative()) {
-            throw new IllegalArgumentException("A consumer cannot begin in the future: " + ago + " ago");
+            throw new IllegalArgumentException("The offset reset duration must not be negative, found " + ago);
         }
         return new OffsetReset("by_duration:" + ago);
     }

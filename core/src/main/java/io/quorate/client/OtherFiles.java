@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.client;
 
+import io.quorate.internal.Text;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
@@ -16,21 +17,24 @@ final class OtherFiles {
 
     private static final List<Kind> KINDS = List.of(
             new Kind(
-                    "it is for a broker or controller. Look at it with ManifestLint, or the command lint",
+                    "it configures a broker or controller. Check it with ManifestLint or the lint command",
                     List.of("process.roles", "broker.id", "node.id", "log.dirs", "controller.quorum.voters")),
             new Kind(
-                    "it is a resource of Kubernetes. Look at it with ManifestLint, or the command lint",
+                    "it is a Kubernetes resource. Check it with ManifestLint or the lint command",
                     List.of("apiVersion")),
-            new Kind("it is a Compose file. Look at it with ManifestLint, or the command lint", List.of("services.")),
+            new Kind("it is a Compose file. Check it with ManifestLint or the lint command", List.of("services.")),
             new Kind(
-                    "it is for librdkafka (Python, Go, C#, JavaScript), whose settings are others than those of Java",
+                    "it configures librdkafka (Python, Go, C#, JavaScript), whose settings differ from those of"
+                            + " the Java client",
                     List.of("metadata.broker.list", "sasl.username", "ssl.ca.location")),
-            new Kind("it is for MirrorMaker, whose clients are not read", List.of("clusters")),
+            new Kind("it configures MirrorMaker, which the audit does not support", List.of("clusters")),
             new Kind(
-                    "its clients are made by Spring Cloud Stream, whose settings are not read. Audit the maps that they get",
+                    "it configures Spring Cloud Stream, which the audit does not support. Audit the"
+                            + " configuration maps of its clients instead",
                     List.of("spring.cloud.stream.")),
             new Kind(
-                    "it is of Micronaut, whose settings are not read. Audit the maps that the clients get",
+                    "it configures Micronaut, which the audit does not support. Audit the configuration maps of"
+                            + " its clients instead",
                     List.of("micronaut.", "kafka.producers.", "kafka.consumers.")));
 
     private OtherFiles() {}
@@ -60,8 +64,7 @@ final class OtherFiles {
         boolean isAClients = names.stream()
                 .anyMatch(name -> Arrays.stream(ClientRole.values()).anyMatch(role -> KnownKeys.isKnown(role, name)));
         if (!isAClients) {
-            throw new IllegalArgumentException("it has " + names.size() + " settings, and none of a Kafka client:"
-                    + " neither Kafka's own names nor spring.kafka.*, kafka.* or mp.messaging.*");
+            throw new IllegalArgumentException("it has " + Text.count(names.size(), "setting") + ", but none for a Kafka client: expected Kafka's own keys, spring.kafka.*, kafka.* or mp.messaging.*");
         }
     }
 }

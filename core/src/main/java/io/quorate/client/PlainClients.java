@@ -59,7 +59,8 @@ final class PlainClients implements FileClients {
                         Severity.INFO,
                         BOOTSTRAP,
                         "",
-                        "it is not in the file, as for Kafka's tools, which take it from --bootstrap-server",
+                        "it is not in the file, which is normal for Kafka's command-line tools: they take it"
+                                + " from --bootstrap-server",
                         "Set it if an application reads the file"))
                 : List.of();
         Set<String> elsewhere = isGivenElsewhere ? Set.of(BOOTSTRAP) : Set.of();

@@ -2,10 +2,10 @@
 package io.quorate.client;
 
 /**
- * Settings for producers, by purpose. All keep {@code acks=all} and idempotence, and say so: several settings turn
- * idempotence off silently unless it is set. Topics must do their part: three replicas, {@code
- * min.insync.replicas=2}, no unclean leader election; {@link ClientConfig#audit()} checks it if the builder is given
- * the cluster.
+ * Producer settings for common goals. All presets set {@code acks=all} and enable idempotence explicitly, because other
+ * settings can silently disable it otherwise. Durability also depends on the topics: three replicas, {@code
+ * min.insync.replicas=2} and no unclean leader election. {@link ClientConfig#audit()} checks these if you pass the cluster
+ * state to the builder.
  *
  * <pre>{@code
  * ClientConfig orders =
@@ -13,7 +13,7 @@ package io.quorate.client;
  * System.out.println(orders.explain()); // each setting with its reason
  * }</pre>
  *
- * <p>No setting helps an application that does not look at the result of {@code send}.
+ * <p>The application must still check the result of {@code send}.
  */
 public final class ProducerPreset {
     private static final String CONFLUENT = "Confluent, optimizing for throughput";
@@ -22,106 +22,107 @@ public final class ProducerPreset {
     private ProducerPreset() {}
 
     /**
-     * Keeps what was acknowledged and outlasts a rolling restart.
+     * Returns settings that lose no acknowledged record and outlast a rolling restart.
      *
-     * @param bootstrapServers {@code host:port} of some brokers, best one in each rack, with commas between
+     * @param bootstrapServers comma-separated {@code host:port} addresses, ideally one broker in each rack
      * @param clientId the name in quotas, logs and metrics
-     * @return the preset, to be changed or built
+     * @return a builder with the settings of the preset, which you can override
      */
     public static ClientConfig.Builder zeroLoss(String bootstrapServers, String clientId) {
         return durable(ClientGoal.ZERO_LOSS, bootstrapServers, clientId)
                 .set(
                         "delivery.timeout.ms",
                         300_000,
-                        "records outlast the restart of a broker and an election",
+                        "records survive a broker restart and a leader election",
                         "our choice; MSK: 60 s or more")
                 .set(
                         "request.timeout.ms",
                         10_000,
-                        "a broker that hangs is given up after 10 s, not 30 s",
+                        "a request to a hung broker times out after 10 s instead of 30 s",
                         NetworkSettings.MEASURED)
-                .set("linger.ms", 5, "batches fill", "KIP-1030")
-                .set("batch.size", 32_768, "batches fill", "our choice")
-                .set("compression.type", "lz4", "less network and disk for little CPU", CONFLUENT)
-                .set("buffer.memory", 64 * MEBIBYTE, "records wait here during a fail-over", "our choice")
-                .set("max.block.ms", 60_000, "send() waits for room and metadata", "Kafka's default");
+                .set("linger.ms", 5, "lets batches fill", "KIP-1030")
+                .set("batch.size", 32_768, "larger batches", "our choice")
+                .set("compression.type", "lz4", "saves network and disk at little CPU cost", CONFLUENT)
+                .set("buffer.memory", 64 * MEBIBYTE, "buffers records during a failover", "our choice")
+                .set("max.block.ms", 60_000, "how long send() waits for buffer space and metadata", "Kafka's default");
     }
 
     /**
-     * Writes in transactions.
+     * Returns settings for a transactional producer.
      *
-     * @param bootstrapServers {@code host:port} of some brokers, best one in each rack, with commas between
+     * @param bootstrapServers comma-separated {@code host:port} addresses, ideally one broker in each rack
      * @param clientId the name in quotas, logs and metrics
-     * @param transactionalId stable over restarts and different in each instance, so that the old instance is fenced
-     * @return the preset, to be changed or built
+     * @param transactionalId stable across restarts and unique to each instance, so that the previous instance is fenced
+     * @return a builder with the settings of the preset, which you can override
      */
     public static ClientConfig.Builder exactlyOnce(String bootstrapServers, String clientId, String transactionalId) {
         return durable(ClientGoal.EXACTLY_ONCE, bootstrapServers, clientId)
-                .set("transactional.id", transactionalId, "fences the instance that was there before", "the caller")
+                .set("transactional.id", transactionalId, "fences the previous instance", "the caller")
                 .set(
                         "transaction.timeout.ms",
                         120_000,
-                        "the coordinator does not abort while records are still being tried",
+                        "the coordinator does not abort while records are still being retried",
                         "our choice: above delivery.timeout.ms")
-                .set("delivery.timeout.ms", 90_000, "a transaction fails before it is aborted", "our choice")
+                .set("delivery.timeout.ms", 90_000, "a send fails before its transaction times out", "our choice")
                 .set(
                         "request.timeout.ms",
                         10_000,
-                        "a broker that hangs is given up after 10 s, not 30 s",
+                        "a request to a hung broker times out after 10 s instead of 30 s",
                         NetworkSettings.MEASURED)
-                .set("linger.ms", 5, "batches fill", "KIP-1030")
-                .set("batch.size", 32_768, "batches fill", "our choice")
-                .set("compression.type", "lz4", "less network and disk for little CPU", CONFLUENT)
-                .set("buffer.memory", 64 * MEBIBYTE, "records wait here during a fail-over", "our choice")
-                .set("max.block.ms", 60_000, "send() and initTransactions() wait", "Kafka's default");
+                .set("linger.ms", 5, "lets batches fill", "KIP-1030")
+                .set("batch.size", 32_768, "larger batches", "our choice")
+                .set("compression.type", "lz4", "saves network and disk at little CPU cost", CONFLUENT)
+                .set("buffer.memory", 64 * MEBIBYTE, "buffers records during a failover", "our choice")
+                .set("max.block.ms", 60_000, "how long send() and initTransactions() wait", "Kafka's default");
     }
 
     /**
-     * Sends at once and gives up soon. It does not trade durability: {@code with("acks", "1")} does, and the audit says so.
+     * Returns settings that send immediately and fail fast, without reducing durability. {@code with("acks", "1")} does
+     * reduce it, and the audit reports that.
      *
-     * @param bootstrapServers {@code host:port} of some brokers, best one in each rack, with commas between
+     * @param bootstrapServers comma-separated {@code host:port} addresses, ideally one broker in each rack
      * @param clientId the name in quotas, logs and metrics
-     * @return the preset, to be changed or built
+     * @return a builder with the settings of the preset, which you can override
      */
     public static ClientConfig.Builder lowLatency(String bootstrapServers, String clientId) {
         return durable(ClientGoal.LOW_LATENCY, bootstrapServers, clientId)
-                .set("delivery.timeout.ms", 30_000, "gives up soon, but not before a fail-over of 10 s", "our choice")
+                .set("delivery.timeout.ms", 30_000, "fails fast, but outlasts a 10 s failover", "our choice")
                 .set(
                         "request.timeout.ms",
                         10_000,
-                        "a broker that hangs is given up after 10 s, not 30 s",
+                        "a request to a hung broker times out after 10 s instead of 30 s",
                         NetworkSettings.MEASURED)
-                .set("linger.ms", 0, "no record waits for others", "Confluent, optimizing for latency")
-                .set("batch.size", 16_384, "small batches are full sooner", "Kafka's default")
-                .set("compression.type", "none", "no CPU before the network", "Confluent, optimizing for latency")
-                .set("buffer.memory", 32 * MEBIBYTE, "a long queue is no low latency", "Kafka's default")
-                .set("max.block.ms", 5_000, "send() fails soon if there is no room or no metadata", "our choice");
+                .set("linger.ms", 0, "sends without waiting for more records", "Confluent, optimizing for latency")
+                .set("batch.size", 16_384, "small batches fill sooner", "Kafka's default")
+                .set("compression.type", "none", "no compression delay", "Confluent, optimizing for latency")
+                .set("buffer.memory", 32 * MEBIBYTE, "a long queue would add latency", "Kafka's default")
+                .set("max.block.ms", 5_000, "send() fails fast without buffer space or metadata", "our choice");
     }
 
     /**
-     * Writes much.
+     * Returns settings with large, compressed batches for high throughput.
      *
-     * @param bootstrapServers {@code host:port} of some brokers, best one in each rack, with commas between
+     * @param bootstrapServers comma-separated {@code host:port} addresses, ideally one broker in each rack
      * @param clientId the name in quotas, logs and metrics
-     * @return the preset, to be changed or built
+     * @return a builder with the settings of the preset, which you can override
      */
     public static ClientConfig.Builder highThroughput(String bootstrapServers, String clientId) {
         return durable(ClientGoal.HIGH_THROUGHPUT, bootstrapServers, clientId)
-                .set("delivery.timeout.ms", 120_000, "a full queue takes its time", "Kafka's default")
-                .set("request.timeout.ms", 30_000, "a loaded broker may answer late", "Kafka's default")
-                .set("linger.ms", 25, "batches fill", "MSK: 25")
+                .set("delivery.timeout.ms", 120_000, "allows a full buffer to drain", "Kafka's default")
+                .set("request.timeout.ms", 30_000, "a busy broker may respond slowly", "Kafka's default")
+                .set("linger.ms", 25, "lets batches fill", "MSK: 25")
                 .set("batch.size", 131_072, "fewer requests", "MSK: 64 to 128 KiB")
-                .set("compression.type", "zstd", "the most records for the network and the disks", CONFLUENT)
+                .set("compression.type", "zstd", "best compression for network and disk", CONFLUENT)
                 .set("buffer.memory", 128 * MEBIBYTE, "a batch for each of a thousand partitions", "our choice")
-                .set("max.block.ms", 60_000, "send() waits for room", "Kafka's default");
+                .set("max.block.ms", 60_000, "how long send() waits for buffer space", "Kafka's default");
     }
 
     private static ClientConfig.Builder durable(ClientGoal goal, String bootstrapServers, String clientId) {
-        String silent = "set, since other settings silently turn it off";
+        String silent = "set explicitly, because other settings can silently disable it";
         return NetworkSettings.preset(ClientRole.PRODUCER, goal, bootstrapServers, clientId)
-                .set("acks", "all", "what is acknowledged is on every in-sync replica", "KIP-679")
-                .set("enable.idempotence", true, "no retry writes twice; " + silent, "KIP-679")
-                .set("retries", Integer.MAX_VALUE, "only delivery.timeout.ms bounds how long it tries", "KIP-91")
-                .set("max.in.flight.requests.per.connection", 5, "order is kept with up to 5", "KAFKA-5494");
+                .set("acks", "all", "acknowledged records are on every in-sync replica", "KIP-679")
+                .set("enable.idempotence", true, "retries do not create duplicates; " + silent, "KIP-679")
+                .set("retries", Integer.MAX_VALUE, "only delivery.timeout.ms limits retries", "KIP-91")
+                .set("max.in.flight.requests.per.connection", 5, "ordering is preserved with up to 5", "KAFKA-5494");
     }
 }

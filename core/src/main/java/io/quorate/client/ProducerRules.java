@@ -46,16 +46,16 @@ final class ProducerRules {
                     "P01",
                     Severity.ERROR,
                     ACKS,
-                    "nobody says whether a record has arrived; every hiccup loses some, and with idempotence silently off a"
-                            + " retry may write a record twice or out of order",
+                    "records are never acknowledged, so any failure can lose some; idempotence is also silently"
+                            + " disabled, so a retry can duplicate or reorder records",
                     "Use acks=all");
         } else if (acks.equals("1")) {
             context.report(
                     "P01",
                     context.goal().forbidsLoss() ? Severity.ERROR : Severity.WARNING,
                     ACKS,
-                    "what the leader alone had acknowledged is lost with it, and with idempotence silently off a retry may"
-                            + " write a record twice or out of order",
+                    "records that only the leader has acknowledged are lost if it fails; idempotence is also"
+                            + " silently disabled, so a retry can duplicate or reorder records",
                     "Use acks=all");
         }
     }
@@ -78,8 +78,8 @@ final class ProducerRules {
                         "P06",
                         Severity.WARNING,
                         IN_FLIGHT,
-                        "without idempotence a retry can overtake, so records change their order",
-                        "Turn idempotence on, or set it to 1");
+                        "without idempotence, a retry can reorder records",
+                        "Enable idempotence, or set it to 1");
             }
         }
         if (config.isSupplied(RETRIES) && retries < Integer.MAX_VALUE) {
@@ -88,9 +88,10 @@ final class ProducerRules {
                     retries == 0 ? Severity.ERROR : Severity.WARNING,
                     RETRIES,
                     retries == 0
-                            ? "the first election of a leader fails records that a second try would have written"
-                            : "how long it tries depends on how fast it fails; a fail-over can take more tries",
-                    "Leave retries alone; delivery.timeout.ms bounds how long it tries");
+                            ? "any leader election fails records that a retry would have delivered"
+                            : "how long the producer retries depends on how fast each attempt fails; a failover"
+                                    + " can need more attempts",
+                    "Leave retries unset; delivery.timeout.ms limits how long the producer retries");
         }
     }
 
@@ -105,21 +106,22 @@ final class ProducerRules {
                     Severity.ERROR,
                     DELIVERY,
                     "it is less than linger.ms + request.timeout.ms = " + (linger + request)
-                            + ", and the producer refuses to start",
+                            + ", so the producer fails to start",
                     "Raise it, or lower request.timeout.ms");
         } else if (context.goal() != ClientGoal.LOW_LATENCY && delivery < 60_000) {
             context.report(
                     "P04",
                     Severity.WARNING,
                     DELIVERY,
-                    "records are given up while a broker restarts or a controller is elected, which may take longer",
+                    "records can expire during a broker restart or a controller election, which may take longer",
                     "Use 60000 or more, 300000 to outlast a rolling restart");
         } else if (delivery < 15_000) {
             context.report(
                     "P04",
                     Severity.WARNING,
                     DELIVERY,
-                    "a dead broker is noticed after broker.session.timeout.ms (9000 by default), so its records are given up",
+                    "a dead broker is detected only after broker.session.timeout.ms (9000 by default), so"
+                            + " records for it can expire",
                     "Use 15000 or more");
         }
         if (request > 120_000) {
@@ -127,8 +129,8 @@ final class ProducerRules {
                     "P05",
                     Severity.WARNING,
                     REQUEST,
-                    "a broker that hangs holds up its partitions for that long, and the default of delivery.timeout.ms"
-                            + " is stretched to fit",
+                    "a hung broker blocks its partitions for that long, and the default delivery.timeout.ms is"
+                            + " raised to match",
                     "Use 10000 to 30000");
         }
     }
@@ -148,8 +150,8 @@ final class ProducerRules {
                         "P07",
                         Severity.ERROR,
                         TRANSACTIONAL_ID,
-                        "without it there are no transactions, so nothing is exactly once over several records",
-                        "Set it, stable over restarts and different in each instance");
+                        "without it there are no transactions, so writes of several records are not exactly-once",
+                        "Set it to a value that is stable across restarts and unique to each instance");
             }
             return;
         }
@@ -158,9 +160,9 @@ final class ProducerRules {
                     "P07",
                     Severity.WARNING,
                     TRANSACTIONAL_ID + "=" + id,
-                    "it seems to be another one after each restart, so the old instance is not fenced and its open"
-                            + " transaction holds readers back until it times out",
-                    "Make it from the name of the application and the number of the instance");
+                    "it appears to change on every restart, so the previous instance is not fenced and its open"
+                            + " transaction blocks read_committed consumers until it times out",
+                    "Derive it from the application name and the instance number");
         }
         long transaction = config.number(TRANSACTION);
         if (transaction < config.number(DELIVERY) && !context.isInner()) {
@@ -169,8 +171,8 @@ final class ProducerRules {
                     Severity.WARNING,
                     TRANSACTION,
                     "it is less than delivery.timeout.ms=" + config.number(DELIVERY)
-                            + ", so the coordinator aborts a transaction whose records are still being tried",
-                    "Set it to at least delivery.timeout.ms, up to transaction.max.timeout.ms of the brokers");
+                            + ", so the coordinator can abort a transaction whose records are still being retried",
+                    "Set it to at least delivery.timeout.ms, and at most the brokers' transaction.max.timeout.ms");
         }
     }
 
@@ -182,7 +184,7 @@ final class ProducerRules {
                         "P08",
                         Severity.INFO,
                         LINGER,
-                        "with batch.size=" + config.number(BATCH) + " every record goes nearly alone",
+                        "with batch.size=" + config.number(BATCH) + " most batches hold very few records",
                         "Use linger.ms=25 and batch.size=131072");
             }
             if (config.text("compression.type").equals("none")
@@ -191,7 +193,7 @@ final class ProducerRules {
                         "P08",
                         Severity.INFO,
                         "compression.type",
-                        "network and disks carry every byte, three times",
+                        "records are sent, replicated and stored uncompressed",
                         "Use zstd or lz4");
             }
         }
@@ -201,8 +203,8 @@ final class ProducerRules {
                     "P09",
                     Severity.WARNING,
                     BATCH,
-                    "not one batch fits into buffer.memory=" + buffer + ", so send() fails",
-                    "Raise buffer.memory to batch.size for each partition that is written");
+                    "a single batch does not fit into buffer.memory=" + buffer + ", so send() fails",
+                    "Raise buffer.memory to at least batch.size times the number of partitions written to");
         }
         if (config.number("max.request.size") > buffer) {
             context.report(

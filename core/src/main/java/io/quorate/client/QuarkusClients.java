@@ -167,8 +167,8 @@ final class QuarkusClients implements FileClients {
                         Severity.INFO,
                         key,
                         own.getOrDefault(key, ""),
-                        "what this map brings was not looked at",
-                        "Audit the map, too"))
+                        "the settings in this map were not audited",
+                        "Audit that map too"))
                 .toList();
     }
 }

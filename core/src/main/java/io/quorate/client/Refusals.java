@@ -13,8 +13,8 @@ final class Refusals {
                         "R01",
                         Severity.ERROR,
                         refusal.key(),
-                        "the client refuses to start: " + refusal.message(),
-                        "Correct it");
+                        "the client fails to start: " + refusal.message(),
+                        "Correct the setting");
             }
         }
     }

@@ -31,8 +31,8 @@ final class SecurityRules {
                     "C06",
                     credentials && protocol.equals("PLAINTEXT") ? Severity.ERROR : Severity.WARNING,
                     PROTOCOL,
-                    "it makes no use of " + String.join(", ", ignored)
-                            + (credentials ? ", so the client does not log in" : ", so nothing is encrypted"),
+                    "this protocol ignores " + String.join(", ", ignored)
+                            + (credentials ? ", so the client does not authenticate" : ", so nothing is encrypted"),
                     "Set security.protocol=" + (credentials ? "SASL_SSL" : sasl ? "SASL_SSL" : "SSL"));
         }
         if (protocol.equals("SASL_PLAINTEXT")) {
@@ -40,8 +40,8 @@ final class SecurityRules {
                     "C06",
                     Severity.WARNING,
                     PROTOCOL,
-                    "everything can be read on the way"
-                            + (config.text("sasl.mechanism").equals("PLAIN") ? ", the password too" : ""),
+                    "traffic is not encrypted"
+                            + (config.text("sasl.mechanism").equals("PLAIN") ? ", including the password" : ""),
                     "Use SASL_SSL");
         }
         if (tls && config.text(ENDPOINT).isBlank()) {
@@ -50,7 +50,7 @@ final class SecurityRules {
                     Severity.ERROR,
                     ENDPOINT,
                     "anyone with a trusted certificate can intercept the connection to the brokers",
-                    "Leave it at https, and put the brokers' names into their certificates");
+                    "Leave it at https, and add the brokers' host names to their certificates");
         }
         if (sasl && config.text(JAAS).isBlank() && !hasJaasFile()) {
             boolean maybeElsewhere = context.audit().hasOwnClassPath();
@@ -58,9 +58,9 @@ final class SecurityRules {
                     "C09",
                     maybeElsewhere ? Severity.WARNING : Severity.ERROR,
                     JAAS,
-                    "the client does not know who it is, and refuses to start"
+                    "the client has no credentials, and fails to start"
                             + (maybeElsewhere
-                                    ? ", unless java.security.auth.login.config names a file that says it"
+                                    ? ", unless java.security.auth.login.config points to a JAAS file"
                                     : ""),
                     "Set sasl.jaas.config for sasl.mechanism=" + config.text("sasl.mechanism"));
         }

@@ -67,8 +67,8 @@ final class ServerRules {
                     "C01",
                     Severity.WARNING,
                     "bootstrap.servers",
-                    "all of them are in rack " + racks.iterator().next() + "; while it is down, no client starts",
-                    "Name a broker in each of the racks " + racks(brokers));
+                    "all listed brokers are in rack " + racks.iterator().next() + "; while it is down, clients cannot bootstrap",
+                    "List a broker from each of the racks " + racks(brokers));
         }
     }
 
@@ -108,14 +108,14 @@ final class ServerRules {
                     "G09",
                     Severity.INFO,
                     ConsumerRules.PROTOCOL,
-                    "the brokers have group.version=" + version + ", whose rebalances stop nobody",
+                    "the brokers have group.version=" + version + ", whose rebalances do not pause the whole group",
                     "Use group.protocol=consumer");
         } else if (!classic && version < 1) {
             context.report(
                     "G09",
                     Severity.ERROR,
                     ConsumerRules.PROTOCOL,
-                    "the brokers have not finalized group.version=1, so nobody can join the group",
+                    "the brokers have not finalized group.version=1, so the consumer cannot join the group",
                     "Use classic until the cluster has group.version=1");
         }
     }
@@ -131,8 +131,8 @@ final class ServerRules {
                     "G11",
                     Severity.WARNING,
                     ConsumerRules.RACK,
-                    "no broker is in that rack, so it has no effect; there are " + racks,
-                    "Spell it as broker.rack is spelt");
+                    "no broker is in that rack, so it has no effect; the racks are " + racks,
+                    "Use the same value as the brokers' broker.rack");
         }
         if (cluster.brokerConfigs().orElse(Map.of()).isEmpty()) {
             unchecked(context, "replica.selector.class of the brokers", "their configs were not read");
@@ -141,7 +141,7 @@ final class ServerRules {
                     "G11",
                     Severity.WARNING,
                     ConsumerRules.RACK,
-                    "the brokers have no replica.selector.class, so everybody reads from leaders",
+                    "the brokers have no replica.selector.class, so consumers always fetch from the leader",
                     "Set replica.selector.class=org.apache.kafka.common.replica.RackAwareReplicaSelector on the brokers");
         }
     }
@@ -162,8 +162,7 @@ final class ServerRules {
                     "S01",
                     context.goal().forbidsLoss() ? Severity.ERROR : Severity.WARNING,
                     StreamsRules.REPLICATION,
-                    "changelogs and repartition topics get default.replication.factor=" + byDefault.getAsLong()
-                            + " of the brokers",
+                    "changelog and repartition topics use the brokers' default.replication.factor=" + byDefault.getAsLong(),
                     "Set replication.factor=3");
         }
     }
@@ -174,7 +173,7 @@ final class ServerRules {
                 Severity.WARNING,
                 what,
                 "it could not be checked: " + why,
-                "Give the observer the rights, or look yourself");
+                "Grant the observing principal the required ACLs, or check it manually");
     }
 
     static Set<String> userTopics(ClusterState cluster) {

@@ -57,12 +57,12 @@ final class ServiceSettings {
         long needed = PRODUCER_REQUEST_MS + number(prefix + ProducerRules.LINGER, prefix.isEmpty() ? 0 : 100);
         String delivery = prefix + ProducerRules.DELIVERY;
         if (number(delivery, Long.MAX_VALUE) <= PRODUCER_REQUEST_MS) {
-            set(prefix, ProducerRules.DELIVERY, 2 * PRODUCER_REQUEST_MS, "leaves time for a second request");
+            set(prefix, ProducerRules.DELIVERY, 2 * PRODUCER_REQUEST_MS, "leaves time for a retry");
         }
         // With a shorter delivery timeout of the caller's, the producer would refuse to start. The audit names the
         // conflict.
         if (number(delivery, Long.MAX_VALUE) >= needed) {
-            set(prefix, ProducerRules.REQUEST, PRODUCER_REQUEST_MS, "the service may take 20 s to answer");
+            set(prefix, ProducerRules.REQUEST, PRODUCER_REQUEST_MS, "the service may take 20 s to respond");
         }
     }
 
@@ -75,7 +75,7 @@ final class ServiceSettings {
         put(new Setting(
                 "reconnect.backoff.max.ms",
                 2 * ServiceRules.IAM_BACKOFF_MS,
-                "Kafka spreads reconnects only if the back-off can grow",
+                "Kafka adds jitter to reconnects only if the backoff can grow",
                 "our choice"));
     }
 

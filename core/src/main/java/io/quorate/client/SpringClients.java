@@ -111,8 +111,8 @@ final class SpringClients implements FileClients {
                     Severity.ERROR,
                     setting.name(),
                     Secrets.shown(field.key(), text),
-                    "the application does not start: " + e.getMessage(),
-                    field.value() == SpringValue.FILE ? "Write file:" + text : "Correct it"));
+                    "the application fails to start: " + e.getMessage(),
+                    field.value() == SpringValue.FILE ? "Use file:" + text : "Correct the value"));
             return text;
         }
     }

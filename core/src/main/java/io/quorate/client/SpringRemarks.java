@@ -50,8 +50,8 @@ final class SpringRemarks {
         } else if (rest.matches(OF_ADDRESSES)) {
             withoutEffect(
                     setting,
-                    "Spring Boot puts bootstrap-servers over it, or localhost:9092",
-                    "Write " + setting.name().replaceFirst("properties.*", "bootstrap-servers"));
+                    "Spring Boot overrides it with bootstrap-servers, or with localhost:9092",
+                    "Use " + setting.name().replaceFirst("properties.*", "bootstrap-servers"));
         }
     }
 
@@ -61,18 +61,18 @@ final class SpringRemarks {
                 SpringNames.PREFIX + section.map(one -> one.lowerCase() + ".").orElse("");
         String own = setting.parsed().keyAfter(section.isPresent() ? 3 : 2);
         Optional<String> meant = kafkaKey(own)
-                .map(key -> "Write " + prefix + "properties." + key)
+                .map(key -> "Use " + prefix + "properties." + key)
                 .or(() -> SpringNames.near(role, own).map(near -> "Did you mean " + prefix + near + "?"));
         if (meant.isPresent()) {
-            withoutEffect(setting, "Spring Boot has no such setting, and no client gets it", meant.get());
+            withoutEffect(setting, "Spring Boot has no such property, so it is not passed to any client", meant.get());
         } else {
             findings.add(new AuditFinding(
                     "F01",
                     Severity.INFO,
                     setting.name(),
                     "",
-                    "Spring Boot has no such setting, so only the application itself can read it",
-                    "Leave it if it does; what a client is to get stands under " + prefix + "properties"));
+                    "Spring Boot has no such property, so only the application itself can read it",
+                    "Keep it if the application does; client settings belong under " + prefix + "properties"));
         }
     }
 
@@ -102,8 +102,8 @@ final class SpringRemarks {
                     Severity.INFO,
                     "",
                     "profiles " + profiles,
-                    "what stands under them was not looked at",
-                    "Audit the file with the profiles that the application runs with, too"));
+                    "the settings of these profiles were not audited",
+                    "Also audit the file with the profiles that the application runs with"));
         }
     }
 
@@ -113,7 +113,7 @@ final class SpringRemarks {
                 Severity.INFO,
                 "",
                 what,
-                "what it brings was not looked at",
-                "Audit the map that the running client has, too"));
+                "the settings that it adds were not audited",
+                "Also audit the configuration of the running client"));
     }
 }

@@ -24,7 +24,7 @@ enum SpringValue {
             try {
                 return Integer.decode(text).toString();
             } catch (NumberFormatException e) {
-                throw new IllegalArgumentException("it is no whole number", e);
+                throw new IllegalArgumentException("it is not an integer", e);
             }
         }
     },
@@ -42,7 +42,7 @@ enum SpringValue {
     SIZE {
         @Override
         String convert(String text) {
-            return amount(text, SIZES, "B", "it is no size such as 64KB");
+            return amount(text, SIZES, "B", "it is not a size such as 64KB");
         }
     },
     /** {@code 30s} or {@code PT30S}; a number alone is of milliseconds (DurationStyle). */
@@ -53,10 +53,10 @@ enum SpringValue {
                 try {
                     return String.valueOf(Duration.parse(text).toMillis());
                 } catch (DateTimeParseException e) {
-                    throw new IllegalArgumentException("it is no time such as 30s", e);
+                    throw new IllegalArgumentException("it is not a duration such as 30s", e);
                 }
             }
-            return amount(text.toLowerCase(Locale.ROOT), MILLIS, "ms", "it is no time such as 30s");
+            return amount(text.toLowerCase(Locale.ROOT), MILLIS, "ms", "it is not a duration such as 30s");
         }
     },
     ISOLATION {
@@ -75,7 +75,7 @@ enum SpringValue {
         @Override
         String convert(String text) {
             if (text.startsWith("/")) {
-                throw new IllegalArgumentException("without 'file:' it is looked for on the class path");
+                throw new IllegalArgumentException("without the 'file:' prefix, the path is resolved on the class path");
             }
             return text.replaceFirst("^file:(//(?=/))?", "");
         }

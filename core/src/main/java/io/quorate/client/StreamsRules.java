@@ -21,13 +21,13 @@ final class StreamsRules {
                     "S02",
                     Severity.ERROR,
                     "application.id",
-                    "Streams refuses to start without it",
-                    "Name the application");
+                    "Streams fails to start without it",
+                    "Set it to the name of the application");
         }
         for (String key : NUMBERS) {
             if (config.isSupplied(key) && !config.text(key).strip().matches("-?[0-9]{1,18}")) {
                 context.report(
-                        "S02", Severity.ERROR, key, "it is no number, and Streams refuses to start", "Set a number");
+                        "S02", Severity.ERROR, key, "it is not a number, so Streams fails to start", "Set it to a number");
             }
         }
         replication(context);
@@ -36,7 +36,7 @@ final class StreamsRules {
                     "S01",
                     Severity.WARNING,
                     STANDBY,
-                    "group.protocol=streams ignores it: standbys are those of the group's config, none by default",
+                    "group.protocol=streams ignores it: the group's config sets the number of standbys, 0 by default",
                     "Set streams.num.standby.replicas=1 on the group (quorate.configs() with Configs.group(id)),"
                             + " and pass its config to the audit with groupConfig(...)");
         } else if (!brokersAssignStandbys(config) && config.number(STANDBY) == 0) {
@@ -45,7 +45,7 @@ final class StreamsRules {
                     Severity.WARNING,
                     STANDBY,
                     seen(config, STANDBY, "0")
-                            + "when an instance dies, its state is read from the changelog before anything is processed",
+                            + "when an instance fails, processing waits until its state is restored from the changelog",
                     "Use 1");
         }
         String directory = config.text(STATE);
@@ -55,8 +55,8 @@ final class StreamsRules {
                     Severity.WARNING,
                     STATE,
                     seen(config, STATE, "/tmp/kafka-streams")
-                            + "a restart of the machine may empty it, and all state is read from the changelog again",
-                    "Use a directory on a disk that stays");
+                            + "a reboot may clear it, and all state must then be restored from the changelog",
+                    "Use a directory on a persistent disk");
         }
         guarantee(context);
         inner(context);
@@ -90,8 +90,8 @@ final class StreamsRules {
                         "S01",
                         Severity.WARNING,
                         REPLICATION,
-                        "changelogs and repartition topics get default.replication.factor of the brokers, which is 1"
-                                + " unless somebody has set it",
+                        "changelog and repartition topics use the brokers' default.replication.factor, which is"
+                                + " 1 by default",
                         "Set replication.factor=3");
             }
         } else if (replication < 3) {
@@ -99,7 +99,7 @@ final class StreamsRules {
                     "S01",
                     context.goal().forbidsLoss() ? Severity.ERROR : Severity.WARNING,
                     REPLICATION,
-                    "state is lost or stands still with a broker",
+                    "losing one broker can lose state or stop processing",
                     "Set it to 3");
         }
     }
@@ -112,7 +112,7 @@ final class StreamsRules {
                     "S01",
                     Severity.ERROR,
                     GUARANTEE,
-                    "Streams 4.0 and later do not know it and refuse to start",
+                    "Streams 4.0 and later do not support this value and fail to start",
                     "Use exactly_once_v2");
         } else if (context.goal() == ClientGoal.EXACTLY_ONCE && !guarantee.equals("exactly_once_v2")) {
             context.report(

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.client;
 
+import io.quorate.internal.Text;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Topic;
 import java.util.ArrayList;
@@ -25,7 +26,7 @@ final class Survivals {
         boolean starts = context.findings().stream()
                 .noneMatch(finding -> finding.rule().startsWith("R") && finding.severity() == Severity.ERROR);
         if (!starts) {
-            return new Survival(List.of(), List.of("nothing: the client does not start with these settings"));
+            return new Survival(List.of(), List.of("any use: the client fails to start with these settings"));
         }
         switch (config.role()) {
             case PRODUCER -> said.producer(context, config, limit(config, isTransactional(config)));
@@ -42,10 +43,10 @@ final class Survivals {
             outage(config, limit);
         } else {
             suffers.add("the loss of a leader: with acks=" + config.text(ProducerRules.ACKS)
-                    + " acknowledged records may be lost with it");
+                    + " acknowledged records may be lost");
         }
         if (ProducerRules.isIdempotent(config)) {
-            survives.add("lost acknowledgements: a retry writes no record twice and none out of order");
+            survives.add("lost acknowledgements: retries neither duplicate nor reorder records");
         } else if (config.number(ProducerRules.RETRIES) == 0) {
             suffers.add("lost acknowledgements: a record is reported as failed although it was written");
         } else {
@@ -53,7 +54,7 @@ final class Survivals {
         }
         hangingBroker(config);
         if (!isTransactional(config) && !context.isInner()) {
-            suffers.add("its own death: records in its buffer are gone, and what is sent again is written twice");
+            suffers.add("a crash of the producer: buffered records are lost, and records that are sent again are duplicated");
         }
     }
 
@@ -69,30 +70,31 @@ final class Survivals {
     private void outage(EffectiveConfig config, OutageLimit limit) {
         Optional<String> unknown = OutageLimit.unknownSetting(config);
         if (unknown.isPresent()) {
-            suffers.add("an outage: how long records wait depends on " + unknown.get() + ", which is filled in later");
+            suffers.add("an outage: how long records wait depends on " + unknown.get() + ", which is resolved at run time");
             return;
         }
         String setting = limit.key() + "=" + config.number(limit.key());
         if (limit.millis() == 0) {
-            suffers.add("any outage: with " + setting + " records can fail at once, and the callback is told");
+            suffers.add("any outage: with " + setting + " records can fail immediately, with an error to the callback");
             return;
         }
         survives.add("an outage of up to " + duration(limit.millis()) + " (limited by " + setting
                 + (limit.key().equals(ProducerRules.TRANSACTION) ? ", less the age of the open transaction" : "")
-                + "): records wait and are sent afterwards; in a longer one they can fail, and the callback is told");
+                + "): records are buffered and sent afterwards; in a longer outage they can fail, with an error to"
+                        + " the callback");
         suffers.add("an outage that fills buffer.memory=" + config.number("buffer.memory")
-                + ", or hides the metadata of a topic not used yet: send() blocks, and fails after max.block.ms="
+                + ", or prevents fetching metadata for a new topic: send() blocks, and fails after max.block.ms="
                 + seconds(config, OutageLimit.MAX_BLOCK));
     }
 
     private void hangingBroker(EffectiveConfig config) {
-        suffers.add("a broker that hangs stops its partitions for about request.timeout.ms="
-                + seconds(config, ProducerRules.REQUEST) + ", and at least until they have another leader");
+        suffers.add("a hung broker: its partitions stall for about request.timeout.ms="
+                + seconds(config, ProducerRules.REQUEST) + ", and at least until they have a new leader");
     }
 
     /** With acks=all the topics decide what the loss of a leader costs. */
     private void leader(AuditContext context) {
-        String kept = "the loss of a leader: what was acknowledged is on every in-sync replica";
+        String kept = "the loss of a leader: acknowledged records are on every in-sync replica";
         ClusterState cluster = context.audit()
                 .cluster()
                 .filter(state -> state.topics().value().isPresent())
@@ -115,9 +117,9 @@ final class Survivals {
             survives.add(kept + IF_DURABLE);
         } else if (spare == 0) {
             survives.add(kept);
-            suffers.add("the loss of a broker: writes stop, because min.insync.replicas needs every replica");
+            suffers.add("the loss of a broker: writes stop, because min.insync.replicas requires every replica");
         } else {
-            survives.add(kept + "; its topics continue with " + spare + " fewer brokers");
+            survives.add(kept + "; its topics stay writable after losing " + Text.count(spare, "broker"));
         }
     }
 
@@ -154,38 +156,39 @@ final class Survivals {
     private void consumer(EffectiveConfig config) {
         survives.add(
                 ConsumerRules.hasGroup(config)
-                        ? "the loss of a leader or of the group's coordinator: it continues where it was, if the topics"
-                                + " and __consumer_offsets have other in-sync replicas"
-                        : "the loss of a leader: it continues where it was, if the topics have other in-sync replicas");
+                        ? "the loss of a leader or of the group coordinator: it resumes from its position, if the"
+                                + " topics and __consumer_offsets have other in-sync replicas"
+                        : "the loss of a leader: it resumes from its position, if the topics have other in-sync replicas");
         if (ConsumerRules.commitsByItself(config)) {
             suffers.add(
-                    "its own death: records that were polled and handed to other threads may be skipped, others come twice");
+                    "a crash of the consumer: records that were polled and handed to other threads may be"
+                            + " skipped, and others are redelivered");
         } else if (ConsumerRules.hasGroup(config)) {
             survives.add(
-                    "its own death: no record is skipped if it commits after processing; those since the last commit"
-                            + " come again");
+                    "a crash of the consumer: no record is skipped if it commits after processing; records since"
+                            + " the last commit are redelivered");
         }
         if (config.text("auto.offset.reset").equalsIgnoreCase("latest")) {
-            suffers.add("its death before the first commit, or the loss of its commits (offsets.retention.minutes, a"
-                    + " deleted group): it begins at the end and skips what was written before");
+            suffers.add("a crash before the first commit, or the loss of its committed offsets (offsets.retention.minutes, a"
+                    + " deleted group): it starts at the end and skips earlier records");
         }
         String silence = ConsumerRules.isClassic(config)
                 ? "session.timeout.ms=" + seconds(config, "session.timeout.ms")
                 : "the brokers' group.consumer.session.timeout.ms (45 s by default)";
-        suffers.add("a member that dies stops its partitions for " + silence);
+        suffers.add("a dead group member: its partitions stall for " + silence);
         hangingBroker(config);
     }
 
     private void admin(EffectiveConfig config) {
-        survives.add("the loss of a broker: calls go to others, each for at most default.api.timeout.ms="
+        survives.add("the loss of a broker: calls go to other brokers, each for at most default.api.timeout.ms="
                 + seconds(config, "default.api.timeout.ms"));
         if (config.number(ProducerRules.REQUEST) >= config.number("default.api.timeout.ms")) {
             suffers.add(
-                    "a broker that hangs: a call to it fails, because request.timeout.ms leaves no time for another");
+                    "a hung broker: a call to it fails, because request.timeout.ms leaves no time for a retry");
         }
         suffers.add(
                 config.list("bootstrap.controllers").isEmpty()
-                        ? "the loss of all brokers: it cannot ask the controllers (bootstrap.controllers)"
+                        ? "the loss of all brokers: it cannot reach the controllers without bootstrap.controllers"
                         : "the loss of the quorum's majority: nothing can be changed");
     }
 
@@ -195,16 +198,16 @@ final class Survivals {
         if (StreamsRules.hasStandbys(context)) {
             survives.add("the loss of an instance: a standby has its state, if another instance is running");
         } else if (StreamsRules.brokersAssignStandbys(config)) {
-            suffers.add("the loss of an instance, unless the config of its group asks for standbys: another one reads"
-                    + " its state from the changelog before it continues");
+            suffers.add("the loss of an instance, unless the group's config enables standbys: another instance must first"
+                    + " restore its state from the changelog");
         } else {
-            suffers.add("the loss of an instance: another one reads its state from the changelog before it continues");
+            suffers.add("the loss of an instance: another instance must first restore its state from the changelog");
         }
         if (StreamsClients.isExactlyOnce(config)) {
             survives.add(
-                    "any crash of an instance: what it had read is in the output once, for consumers with read_committed");
+                    "any crash of an instance: read_committed consumers see each result exactly once");
         } else {
-            suffers.add("a crash of an instance: what it had read since the last commit is processed again");
+            suffers.add("a crash of an instance: records since the last commit are processed again");
         }
     }
 

@@ -89,7 +89,7 @@ public final class TlsStore {
     Map<String, Object> trustSettings() {
         if (trust.isEmpty()) {
             throw new IllegalArgumentException(
-                    "Nothing to trust: a private key was given. Use pem(...) or pemFile(...).");
+                    "Expected trusted certificates, found a private key. Use pem(...) or pemFile(...).");
         }
         return new LinkedHashMap<>(trust);
     }
@@ -97,7 +97,7 @@ public final class TlsStore {
     Map<String, Object> keySettings() {
         if (key.isEmpty()) {
             throw new IllegalArgumentException(
-                    "No private key: only certificates were given. Use pemKey(...), pemFile(...) or javaStore(...).");
+                    "Expected a private key, found only certificates. Use pemKey(...), pemFile(...) or javaStore(...).");
         }
         return new LinkedHashMap<>(key);
     }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.client;
 
+import io.quorate.internal.Text;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.Gap;
@@ -17,37 +18,37 @@ import java.util.stream.IntStream;
 
 /** Whether the topics keep what {@code acks=all} promises: P10, and P09 where topics take part. */
 final class TopicRules {
-    private static final int NAMED = 5;
+    
     private static final String OFFSETS = "__consumer_offsets";
     private static final String TRANSACTIONS = "__transaction_state";
 
     /** What can be wrong with a topic, in the order of harm. */
     private enum Flaw {
-        MISSING("do not exist", "Create them, or correct the names"),
+        MISSING("not found", "Create what is missing, or correct the name"),
         REPLICATION(
-                "have less than 3 replicas, so one broker is all there is between them and a loss",
+                "fewer than 3 replicas, so losing one broker can lose data or stop writes",
                 "Raise the replication factor to 3"),
         MIN_ISR(
-                "have min.insync.replicas below 2, so acks=all is acknowledged by the leader alone",
+                "min.insync.replicas is below 2, so acks=all is acknowledged by the leader alone",
                 "Set min.insync.replicas=2"),
         ALL_NEEDED(
-                "have min.insync.replicas not below their replication factor, so one broker less stops writes",
+                "min.insync.replicas is at or above the replication factor, so losing one broker stops writes",
                 "Set min.insync.replicas one below the replication factor"),
         UNCLEAN(
-                "allow unclean leader election, which throws acknowledged records away",
+                "unclean leader election is enabled, which can discard acknowledged records",
                 "Set unclean.leader.election.enable=false"),
         TOO_SMALL(
-                "refuse records as large as max.request.size, since their max.message.bytes is less",
+                "records as large as max.request.size are rejected, because max.message.bytes is lower",
                 "Lower max.request.size, or raise max.message.bytes"),
         HIDDEN(
-                "could not be checked: they are not listed, and may be hidden from this principal",
-                "Give the observer DESCRIBE on them; if it has that, create them"),
+                "could not be checked: not listed, and possibly hidden from this principal",
+                "Grant the observing principal DESCRIBE; if it already has that, create what is missing"),
         UNREPORTED(
-                "could not be checked for durability: the cluster does not report their replicas or min.insync.replicas",
+                "could not be checked for durability: the cluster does not report replicas or min.insync.replicas",
                 "Check what the service guarantees"),
         UNREAD(
-                "could not be checked: their configs were not read",
-                "Give the observer DESCRIBE_CONFIGS, or look yourself");
+                "could not be checked: the topic configs were not read",
+                "Grant the observing principal DESCRIBE_CONFIGS, or check manually");
 
         private final String reason;
         private final String fix;
@@ -84,7 +85,7 @@ final class TopicRules {
         });
         boolean severe = named || context.goal().forbidsLoss();
         flaws.forEach((flaw, names) ->
-                context.seen("P10", severity(flaw, severe, writes), shown(names), flaw.reason, flaw.fix));
+                context.seen("P10", severity(flaw, severe, writes), Text.plural(names.size(), "topic ", "topics ") + Text.list(names), flaw.reason, flaw.fix));
         if (named && context.config().role() == ClientRole.PRODUCER) {
             buffer(context, cluster, topics);
         }
@@ -153,11 +154,7 @@ final class TopicRules {
         flaws.computeIfAbsent(flaw, any -> new TreeSet<>()).add(topic);
     }
 
-    private static String shown(Set<String> names) {
-        List<String> first = new ArrayList<>(names).subList(0, Math.min(NAMED, names.size()));
-        return "topics " + String.join(", ", first)
-                + (names.size() > NAMED ? " and " + (names.size() - NAMED) + " more" : "");
-    }
+    
 
     private static void buffer(AuditContext context, ClusterState cluster, Set<String> topics) {
         long partitions = topics.stream()
@@ -170,8 +167,7 @@ final class TopicRules {
                     "P09",
                     Severity.WARNING,
                     "buffer.memory",
-                    "a batch of batch.size=" + batch + " for each of " + partitions
-                            + " partitions does not fit, so send() blocks while others wait",
+                    "a batch of batch.size=" + batch + " for each of " + Text.count(partitions, "partition") + " does not fit, so send() blocks while others wait",
                     "Use at least " + batch * partitions);
         }
     }

@@ -15,8 +15,8 @@ import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * A cluster at one moment: brokers, topics, configs, log dirs, the metadata quorum. Each section says by itself whether
- * it was read completely, partly or not at all ({@link Observed}); nobody has to guess what an empty list means.
+ * A snapshot of a cluster: brokers, topics, configs, log dirs and the metadata quorum. Each section is an {@link Observed},
+ * which says whether it was read completely, partly or not at all, so an empty list is never ambiguous.
  *
  * <pre>{@code
  * ClusterState now = quorate.observe();
@@ -24,7 +24,8 @@ import org.apache.kafka.common.TopicPartition;
  * System.out.println(now.topic("orders").orElseThrow().partitionCount());
  * }</pre>
  *
- * <p>Immutable, and built by hand in tests: {@code ClusterState.builder("id", now).brokers(...).topics(...).build()}.
+ * <p>Immutable and thread-safe. Tests can build one: {@code ClusterState.builder("id",
+ * now).brokers(...).topics(...).build()}.
  */
 public final class ClusterState {
     private final String clusterId;
@@ -60,7 +61,7 @@ public final class ClusterState {
     }
 
     /**
-     * Returns a builder of a state in which nothing was read.
+     * Returns a builder in which all sections are unavailable.
      *
      * @param clusterId the cluster's id
      * @param observedAt when it was read
@@ -75,17 +76,13 @@ public final class ClusterState {
         return clusterId;
     }
 
-    /**
-     * Returns when the cluster was read.
-     *
-     * @return the time at which reading began
-     */
+    /** {@return the time at which the observation started} */
     public Instant observedAt() {
         return observedAt;
     }
 
     /**
-     * Returns the registered brokers, fenced ones too, by node id.
+     * Returns the registered brokers, including fenced ones, by node id.
      *
      * @return the section; partial where the cluster cannot list fenced brokers (before Kafka 4.0)
      */
@@ -93,7 +90,7 @@ public final class ClusterState {
         return brokers;
     }
 
-    /** {@return the controllers and how far each has come} */
+    /** {@return the controller quorum, with the replication progress of each member} */
     public Observed<MetadataQuorum> quorum() {
         return quorum;
     }
@@ -103,12 +100,12 @@ public final class ClusterState {
         return features;
     }
 
-    /** {@return the topics, internal ones too, by name in alphabetical order, with the targets of {@link #reassignments()}} */
+    /** {@return all topics, including internal ones, sorted by name, with the targets of {@link #reassignments()}} */
     public Observed<Map<String, Topic>> topics() {
         return topics;
     }
 
-    /** {@return whether the principal sees every topic; {@link #topics()} has no gap for one that is hidden} */
+    /** {@return whether the principal can see every topic; {@link #topics()} reports no gap for a hidden topic} */
     public TopicVisibility topicVisibility() {
         return topicVisibility;
     }
@@ -120,22 +117,22 @@ public final class ClusterState {
                 .findFirst();
     }
 
-    /** {@return the effective configs of topics that decide about safety, by topic name} */
+    /** {@return the effective topic configs that are relevant to safety, by topic name} */
     public Observed<Map<String, ConfigSet>> topicConfigs() {
         return topicConfigs;
     }
 
-    /** {@return the effective configs of online brokers that decide about safety, by node id} */
+    /** {@return the effective configs of online brokers that are relevant to safety, by node id} */
     public Observed<Map<Integer, ConfigSet>> brokerConfigs() {
         return brokerConfigs;
     }
 
-    /** {@return the configs that were set for all brokers while they run} */
+    /** {@return the dynamic cluster-wide broker defaults} */
     public Observed<ConfigSet> clusterDefaults() {
         return clusterDefaults;
     }
 
-    /** {@return the reassignments that are going on} */
+    /** {@return the reassignments in progress} */
     public Observed<List<OngoingReassignment>> reassignments() {
         return reassignments;
     }
@@ -149,7 +146,7 @@ public final class ClusterState {
      * Finds a topic.
      *
      * @param name its name
-     * @return the topic, or empty if it was not seen
+     * @return the topic, or empty if it was not observed
      */
     public Optional<Topic> topic(String name) {
         return topics.value().map(all -> all.get(name));
@@ -159,7 +156,7 @@ public final class ClusterState {
      * Finds a broker.
      *
      * @param nodeId its node id
-     * @return the broker, fenced or not, or empty if none with that id was seen
+     * @return the broker, fenced or not, or empty if none with that id was observed
      */
     public Optional<Broker> broker(int nodeId) {
         return brokers.orElse(List.of()).stream()
@@ -167,7 +164,7 @@ public final class ClusterState {
                 .findFirst();
     }
 
-    /** {@return the brokers that the controller takes for alive; node ids in ascending order} */
+    /** {@return the ids of the brokers that the controller considers alive, in ascending order} */
     public Set<Integer> onlineBrokers() {
         return brokers.orElse(List.of()).stream()
                 .filter(Broker::isOnline)
@@ -176,7 +173,8 @@ public final class ClusterState {
     }
 
     /**
-     * Returns the {@code min.insync.replicas} that holds for a topic, the highest where brokers have different ones.
+     * Returns the effective {@code min.insync.replicas} of a topic. If it differs between brokers, this is the highest
+     * value.
      *
      * @param topicName the topic
      * @return the effective value, or empty if it was not read
@@ -185,11 +183,7 @@ public final class ClusterState {
         return minIsr.highest(topicName);
     }
 
-    /**
-     * Returns which {@code min.insync.replicas} holds where brokers have different ones.
-     *
-     * @return what was read of topics and brokers
-     */
+    /** {@return the effective {@code min.insync.replicas} for each topic and broker, as far as it was read} */
     public MinIsr minIsr() {
         return minIsr;
     }
@@ -197,14 +191,14 @@ public final class ClusterState {
     /**
      * Returns the size of a partition.
      *
-     * @param partition which
+     * @param partition the partition
      * @return the bytes of its largest replica, or empty if none was read
      */
     public OptionalLong sizeOf(TopicPartition partition) {
         return sizes.of(partition);
     }
 
-    /** {@return a builder with everything this state has} */
+    /** {@return a builder initialized with this state} */
     public Builder toBuilder() {
         Builder builder = new Builder(clusterId, observedAt);
         builder.brokers = brokers;
@@ -220,7 +214,7 @@ public final class ClusterState {
         return builder;
     }
 
-    /** {@return the state as text for people; a line for each section, and what could not be read} */
+    /** {@return human-readable text with a line for each section, and what could not be read} */
     public String describe() {
         return ClusterText.of(this);
     }
@@ -327,7 +321,7 @@ public final class ClusterState {
         }
 
         /**
-         * Sets the configs that were set for all brokers while they run. If not set, the section is unavailable.
+         * Sets the dynamic cluster-wide broker defaults. If not set, the section is unavailable.
          *
          * @param section the configs
          * @return this builder

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.cluster;
 
+import io.quorate.internal.Text;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -33,8 +34,8 @@ final class ClusterText {
                 .gap()
                 .filter(gap -> gap.kind() != Gap.Kind.NOT_ASKED)
                 .ifPresent(gap -> text.lines.add("    " + gap.cause()));
-        text.section("topic configs", state.topicConfigs(), configs -> "of " + configs.size() + " topics");
-        text.section("broker configs", state.brokerConfigs(), configs -> "of brokers " + configs.keySet());
+        text.section("topic configs", state.topicConfigs(), configs -> "for " + Text.count(configs.size(), "topic"));
+        text.section("broker configs", state.brokerConfigs(), configs -> "for " + Text.named("broker", configs.keySet()));
         text.section(
                 "cluster-wide defaults",
                 state.clusterDefaults(),
@@ -49,12 +50,9 @@ final class ClusterText {
                 .filter(gap -> gap.kind() != Gap.Kind.NOT_ASKED)
                 .toList();
         if (section.value().isPresent() || !gaps.isEmpty()) {
-            lines.add("  " + name + ": " + section.value().map(words).orElse("not seen"));
+            lines.add("  " + name + ": " + section.value().map(words).orElse("unknown"));
         }
-        gaps.stream().limit(SHOWN).forEach(gap -> lines.add("    could not see " + gap.describe()));
-        if (gaps.size() > SHOWN) {
-            lines.add("    and " + (gaps.size() - SHOWN) + " more");
-        }
+        lines.addAll(Text.lines(gaps.stream().map(gap -> "could not read " + gap.describe()).toList(), SHOWN, "    "));
     }
 
     private String brokers(List<Broker> brokers) {
@@ -72,7 +70,7 @@ final class ClusterText {
     }
 
     private static String quorum(MetadataQuorum quorum) {
-        return quorum.voters().size() + " voters "
+        return Text.count(quorum.voters().size(), "voter") + " "
                 + some(quorum.voters().stream()
                         .map(QuorumReplica::nodeId)
                         .sorted()
@@ -117,11 +115,11 @@ final class ClusterText {
             }
         }
 
-        return topics.size() + ", " + partitions + " partitions, "
-                + (state.replicaGap().isPresent() ? "replicas not reported" : replicas + " replicas")
+        return Text.count(topics.size(), "topic") + ", " + Text.count(partitions, "partition") + ", "
+                + (state.replicaGap().isPresent() ? "replicas not reported" : Text.count(replicas, "replica"))
                 + bad("without a leader", offline)
                 + bad("under min.insync.replicas", underMinIsr)
-                + bad("with a replica out of sync", underReplicated);
+                + bad("under-replicated", underReplicated);
     }
 
     private static String bad(String what, List<TopicPartition> partitions) {
@@ -129,7 +127,7 @@ final class ClusterText {
     }
 
     private static String reassignments(List<OngoingReassignment> ongoing) {
-        return ongoing.size() + " going on"
+        return ongoing.size() + " in progress"
                 + (ongoing.isEmpty()
                         ? ""
                         : " "
@@ -146,13 +144,12 @@ final class ClusterText {
                 .sum();
         long failed = all.stream().filter(dir -> dir.problem().isPresent()).count();
         long cordoned = all.stream().filter(LogDir::cordoned).count();
-        return all.size() + " on " + byBroker.size() + " brokers with " + Bytes.describe(bytes)
+        return all.size() + " on " + Text.count(byBroker.size(), "broker") + " with " + Text.bytes(bytes)
                 + (failed == 0 ? "" : ", " + failed + " failed")
                 + (cordoned == 0 ? "" : ", " + cordoned + " cordoned");
     }
 
     private static String some(Collection<?> all) {
-        return all.stream().limit(SHOWN).map(String::valueOf).collect(Collectors.joining(", ", "(", ""))
-                + (all.size() > SHOWN ? " and " + (all.size() - SHOWN) + " more)" : ")");
+        return "(" + Text.list(all, SHOWN) + ")";
     }
 }

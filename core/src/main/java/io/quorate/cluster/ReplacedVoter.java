@@ -19,8 +19,8 @@ public record ReplacedVoter(int nodeId, Uuid votingDirectoryId, Uuid currentDire
      *     longer has}
      */
     public String describe() {
-        return "controller " + nodeId + " runs and does not vote: its vote belongs to metadata directory "
-                + votingDirectoryId + ", which it no longer has";
+        return "controller " + nodeId + " is running but is not a voter: the registered voter has metadata directory "
+                + votingDirectoryId + ", which the node no longer has";
     }
 
     /**

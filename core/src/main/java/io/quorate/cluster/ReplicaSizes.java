@@ -122,7 +122,7 @@ final class ReplicaSizes extends AbstractMap<TopicPartition, Long> {
                 @Override
                 public Map.Entry<TopicPartition, Long> next() {
                     if (!hasNext()) {
-                        throw new NoSuchElementException("all " + bytes.length + " replicas were given");
+                        throw new NoSuchElementException("all " + bytes.length + " replicas have been returned");
                     }
                     if (next == starts[topic + 1]) {
                         topic++;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.cluster;
 
+import io.quorate.internal.Text;
 import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -307,7 +308,7 @@ public final class Topic {
 
     @Override
     public String toString() {
-        return "Topic " + name + " (" + id + ", " + partitionCount() + " partitions)";
+        return "Topic " + name + " (" + id + ", " + Text.count(partitionCount(), "partition") + ")";
     }
 
     private final class Partitions extends AbstractList<Partition> implements RandomAccess {
@@ -363,8 +364,8 @@ public final class Topic {
          */
         public Builder partition(Partition partition) {
             if (partition.index() != partitions.size()) {
-                throw new IllegalArgumentException("Did not add partition " + partition.index() + " to topic " + name
-                        + ": the next partition is " + partitions.size() + ". Add them in order.");
+                throw new IllegalArgumentException("Cannot add partition " + partition.index() + " to topic " + name
+                        + ": expected partition " + partitions.size() + ". Add them in order.");
             }
             partitions.add(partition);
             return this;

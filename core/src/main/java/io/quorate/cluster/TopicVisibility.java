@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.cluster;
 
+import io.quorate.internal.Text;
 import java.util.Collections;
 import java.util.Optional;
 import java.util.Set;
@@ -14,7 +15,7 @@ import java.util.stream.Collectors;
  */
 public final class TopicVisibility {
     private static final String SUBJECT = "topics that this principal may not describe";
-    private static final int MAX_NAMES = 5;
+    
 
     /** What is known about the listing. */
     public enum Status {
@@ -55,8 +56,7 @@ public final class TopicVisibility {
         if (hiddenTopics.isEmpty()) {
             throw new IllegalArgumentException("Expected at least one hidden topic");
         }
-        String names = hiddenTopics.stream().sorted().limit(MAX_NAMES).collect(Collectors.joining(", "))
-                + (hiddenTopics.size() > MAX_NAMES ? " and " + (hiddenTopics.size() - MAX_NAMES) + " more" : "");
+        String names = Text.list(hiddenTopics.stream().sorted().toList());
         return new TopicVisibility(
                 Status.PARTIAL,
                 hiddenTopics,

@@ -40,8 +40,8 @@ public final class ComposeFile {
      */
     public static List<RenderedFile> of(ClusterTopology topology) {
         if (topology.quorum() == QuorumKind.ZOOKEEPER) {
-            throw new IllegalArgumentException("No Compose file for " + topology.name()
-                    + ": with ZooKeeper only server.properties are rendered. Declare a KRaft quorum.");
+            throw new IllegalArgumentException("Cannot render a Compose file for " + topology.name()
+                    + ": in ZooKeeper mode only server.properties can be rendered. Declare a KRaft quorum.");
         }
         List<RenderedFile> files = new ArrayList<>();
         files.add(YamlFile.of("compose.yaml", document(topology)));
@@ -66,7 +66,7 @@ public final class ComposeFile {
             }
         }
         YamlMap document = new YamlMap().put("name", topology.name()).put("services", services);
-        document.put("volumes", volumes, "Named, so that docker compose down keeps them.");
+        document.put("volumes", volumes, "Named volumes, so that docker compose down keeps them.");
         if (topology.security().isPresent()) {
             document.put("secrets", secrets(topology));
         }
@@ -81,14 +81,14 @@ public final class ComposeFile {
                 .put(
                         "command",
                         List.of(script(topology, node)),
-                        "Formats a new storage, leaves a formatted one, and becomes the broker, which gets the signals.")
+                        "Formats the storage if it is new, then execs the broker so that it receives signals.")
                 .put("environment", YamlMap.of("KAFKA_HEAP_OPTS", "-Xms512m -Xmx512m"))
                 .put("volumes", mounts(node))
                 .put("restart", "unless-stopped")
                 .put(
                         "stop_grace_period",
                         GRACE,
-                        "A controlled shutdown moves leaders first; ten seconds would kill it.");
+                        "A controlled shutdown moves leaders first; the default of 10 s would cut it short.");
         if (!hasDirOfImage(node)) {
             service.put("user", "root", "New volumes belong to root; the broker itself runs as the image's user.");
         }

@@ -31,6 +31,6 @@ final class DeclaredRules {
                 name,
                 series + " < " + declared,
                 "2m",
-                new Text("Only {{ $value }} of " + declared + " are there", "Start or add what is missing."));
+                new Text("Only {{ $value }} of " + declared + " expected nodes are present", "Start or add the missing nodes."));
     }
 }

@@ -15,21 +15,22 @@ final class GroupRules {
                         in.series("kafka_group_status", "status=\"stalled\"") + " == 1",
                         "10m",
                         new Text(
-                                "Group {{ $labels.group }} has members and commits nothing, while records arrive",
+                                "Group {{ $labels.group }} has members but is not committing offsets, although"
+                                        + " records are arriving",
                                 "Look for a record that it cannot process, or for a processing step that hangs.")),
                 AlertRule.warning(
                         "KafkaGroupStopped",
                         in.series("kafka_group_status", "status=\"stopped\"") + " == 1",
                         "10m",
                         new Text(
-                                "Group {{ $labels.group }} has no member and is behind",
-                                "Start its application, or delete the group if nobody needs it.")),
+                                "Group {{ $labels.group }} has lag and no members",
+                                "Start its application, or delete the group if it is no longer needed.")),
                 AlertRule.info(
                         "KafkaGroupRewound",
                         in.series("kafka_group_status", "status=\"rewound\"") + " == 1",
                         "0m",
                         new Text(
-                                "Group {{ $labels.group }} went back",
-                                "It reads records again. Check whether it was reset on purpose.")));
+                                "The committed offsets of group {{ $labels.group }} moved backwards",
+                                "It is reprocessing records. Check whether its offsets were reset on purpose.")));
     }
 }

@@ -99,7 +99,7 @@ public final class KubernetesManifests {
         String text = rack.toLowerCase(java.util.Locale.ROOT).replaceAll("[^a-z0-9]+", "-");
         if (!LABEL.matcher(text).matches()) {
             throw new IllegalArgumentException(
-                    "Rack \"" + rack + "\" gives no name of a StatefulSet: use letters and digits, at most 42");
+                    "Rack \"" + rack + "\" cannot be used in a StatefulSet name: use letters and digits, at most 42 characters");
         }
         return text;
     }
@@ -110,8 +110,8 @@ public final class KubernetesManifests {
 
     private static ClusterTopology inPods(ClusterTopology topology, String namespace) {
         if (topology.quorum() == QuorumKind.ZOOKEEPER) {
-            throw new IllegalArgumentException("No manifests for " + topology.name()
-                    + ": with ZooKeeper only server.properties are rendered. Declare a KRaft quorum.");
+            throw new IllegalArgumentException("Cannot render manifests for " + topology.name()
+                    + ": in ZooKeeper mode only server.properties can be rendered. Declare a KRaft quorum.");
         }
         String domain = headless(topology) + "." + namespace + ".svc.cluster.local";
         ClusterTopologyBuilder builder = ClusterTopology.builder(topology.clusterId())

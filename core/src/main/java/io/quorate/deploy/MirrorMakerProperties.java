@@ -108,7 +108,7 @@ public final class MirrorMakerProperties {
 
         private Builder(String sourceServers, String targetServers) {
             if (sourceServers.isBlank() || targetServers.isBlank() || sourceServers.equals(targetServers)) {
-                throw new IllegalArgumentException("MirrorMaker needs two clusters: given were \"" + sourceServers
+                throw new IllegalArgumentException("MirrorMaker needs two different clusters, found \"" + sourceServers
                         + "\" as the source and \"" + targetServers + "\" as the target");
             }
             this.sourceServers = sourceServers;
@@ -127,7 +127,7 @@ public final class MirrorMakerProperties {
             if (!ALIAS.matcher(sourceAlias).matches()
                     || !ALIAS.matcher(targetAlias).matches()
                     || sourceAlias.equals(targetAlias)) {
-                throw new IllegalArgumentException("Aliases are two different names of letters, digits, _ and -, not \""
+                throw new IllegalArgumentException("Aliases must be two different names made of letters, digits, _ and -, found \""
                         + sourceAlias + "\" and \"" + targetAlias + "\"");
             }
             this.source = sourceAlias;
@@ -244,7 +244,7 @@ public final class MirrorMakerProperties {
         public Builder brokers(int inSource, int inTarget) {
             if (inSource < 1 || inTarget < 1) {
                 throw new IllegalArgumentException(
-                        "A cluster has at least one broker; given were " + inSource + " and " + inTarget);
+                        "Broker counts must be at least 1, found " + inSource + " and " + inTarget);
             }
             this.sourceBrokers = inSource;
             this.targetBrokers = inTarget;
@@ -277,7 +277,7 @@ public final class MirrorMakerProperties {
          */
         public Builder offsetLagMax(int records) {
             if (records < 0) {
-                throw new IllegalArgumentException("offsetLagMax must not be negative, and is " + records);
+                throw new IllegalArgumentException("offsetLagMax must not be negative, found " + records);
             }
             this.offsetLagMax = records;
             return this;
@@ -342,7 +342,7 @@ public final class MirrorMakerProperties {
 
         private static Duration seconds(String what, Duration interval) {
             if (interval.toSeconds() < 1 || !interval.equals(Duration.ofSeconds(interval.toSeconds()))) {
-                throw new IllegalArgumentException(what + " must be whole seconds and at least one, not " + interval);
+                throw new IllegalArgumentException(what + " must be a whole number of seconds, at least 1, found " + interval);
             }
             return interval;
         }
@@ -356,9 +356,9 @@ public final class MirrorMakerProperties {
             });
             if (!secrets.isEmpty()) {
                 throw new IllegalArgumentException(
-                        "No mm2.properties with secrets in it: " + secrets + " of the " + where
-                                + " have plain values. Keep them in files or variables, add a configProvider, and refer to them, for example"
-                                + " ${secrets:/etc/mm2:password}.");
+                        "Cannot write secrets to mm2.properties: " + secrets + " of the " + where
+                                + " have plaintext values. Keep them in files or variables, add a configProvider,"
+                                        + " and refer to them, for example ${secrets:/etc/mm2:password}.");
             }
             return Map.copyOf(settings);
         }

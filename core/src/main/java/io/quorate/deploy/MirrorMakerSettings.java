@@ -94,8 +94,8 @@ final class MirrorMakerSettings {
     private void put(String key, String value) {
         String before = all.putIfAbsent(key, value);
         if (before != null && !before.equals(value)) {
-            throw new IllegalArgumentException("Did not set " + key + "=" + value + ": it is " + before
-                    + " already. Use the setter that stands for it.");
+            throw new IllegalArgumentException("Cannot set " + key + "=" + value + ": it is already " + before
+                    + ". Use the corresponding builder method.");
         }
     }
 
@@ -110,8 +110,8 @@ final class MirrorMakerSettings {
             }
         });
         if (!unknown.isEmpty()) {
-            throw new IllegalArgumentException("Values refer to config providers that nobody has added: " + unknown
-                    + ". Add them with configProvider, or MirrorMaker takes the reference itself for the value.");
+            throw new IllegalArgumentException("Values refer to unknown config providers: " + unknown
+                    + ". Add them with configProvider, or MirrorMaker uses the reference as a literal value.");
         }
     }
 

@@ -9,46 +9,53 @@ final class MirrorMakerText {
     private static final Map<String, String> WHY = Map.ofEntries(
             Map.entry(
                     "clusters",
-                    "Run one process, or let several find each other: dedicated.mode.enable.internal.rest=true and listeners."),
+                    "Run one process, or for several set dedicated.mode.enable.internal.rest=true and listeners."),
             Map.entry(
                     "config.providers",
-                    "Secrets are read where MirrorMaker runs. Files must not end with a line break."),
+                    "Secrets are read on the host where MirrorMaker runs. Files must not end with a line break."),
             Map.entry(
                     "consumer.isolation.level",
-                    "Else records of aborted transactions are copied, and at the target nothing says that they were aborted."),
+                    "Otherwise records of aborted transactions are copied, and look committed on the target."),
             Map.entry(
                     "replication.policy.class",
-                    "Topics keep their names. Never run a mirror back at the same time: it would copy what it has copied."),
+                    "Topics keep their names. Never mirror in the opposite direction at the same time: records"
+                            + " would loop."),
             Map.entry(
                     "replication.factor",
-                    "Of the topics that are created at the target: three, or as many as it has brokers. MirrorMaker's default is 2."),
+                    "For topics created on the target: 3, or its number of brokers if lower. MirrorMaker's"
+                            + " default is 2."),
             Map.entry(
                     "refresh.topics.interval.seconds",
-                    "A topic, partition or config that is new at the source is copied after this time. The default is 600."),
-            Map.entry("refresh.groups.interval.seconds", "A group that is new at the source. The default is 600."),
+                    "How soon new topics, partitions and configs on the source are copied. The default is 600."),
+            Map.entry("refresh.groups.interval.seconds", "How soon new groups on the source are discovered. The default is 600."),
             Map.entry(
                     "sync.topic.configs.enabled",
-                    "All but min.insync.replicas, unclean.leader.election.enable, message.timestamp.type and throttles: set these yourself."),
+                    "Copies all configs except min.insync.replicas, unclean.leader.election.enable,"
+                            + " message.timestamp.type and throttles: set these yourself."),
             Map.entry(
                     "sync.topic.acls.enabled",
-                    "It would turn ALL into READ and leave out WRITE and all other resources. Take ACLs over from the source's backup."),
+                    "ACL sync would downgrade ALL to READ and omit WRITE and all non-topic resources. Restore"
+                            + " ACLs from a backup of the source instead."),
             Map.entry(
                     "emit.heartbeats.enabled",
-                    "Off in both directions: a heartbeat for the way back is a topic that is written to the source."),
-            Map.entry("emit.checkpoints.enabled", "Translated commits, in a topic at the target."),
-            Map.entry("emit.checkpoints.interval.seconds", "How old a translation may be. The default is 60."),
+                    "Disabled in both directions: heartbeats of the reverse flow would write a topic to the source."),
+            Map.entry("emit.checkpoints.enabled", "Writes translated offsets to a topic on the target."),
+            Map.entry("emit.checkpoints.interval.seconds", "The maximum age of a translated offset. The default is 60."),
             Map.entry(
                     "sync.group.offsets.enabled",
-                    "Writes translated commits into the groups of the target, as long as they have no member there."),
+                    "Commits translated offsets to the groups on the target, while they have no members there."),
             Map.entry(
                     "offset-syncs.topic.location",
-                    "At the target the source is only read; at the source MirrorMaker must be able to create a topic."),
+                    "With target, the source is only read; with source, MirrorMaker must be able to create a"
+                            + " topic there."),
             Map.entry(
                     "offset-syncs.topic.replication.factor",
-                    "Three, or as many as the cluster that keeps it has brokers: with more than that it cannot be created."),
+                    "3, or the number of brokers in the cluster that hosts it if lower; otherwise the topic"
+                            + " cannot be created."),
             Map.entry(
                     "offset.lag.max",
-                    "At least so many records are read again where a commit lies between two translations. The default is 100."),
+                    "At least this many records are reprocessed if a committed offset lies between two offset"
+                            + " syncs. The default is 100."),
             Map.entry(
                     "exactly.once.source.support",
                     "Records and their source offsets are written in one transaction (KIP-618)."));
@@ -56,8 +63,7 @@ final class MirrorMakerText {
     private MirrorMakerText() {}
 
     static String of(String flow, Map<String, String> ordered) {
-        StringBuilder text = new StringBuilder("# MirrorMaker 2, " + flow + ": connect-mirror-maker.sh mm2.properties\n"
-                + "# Rendered: change what it is rendered from.\n");
+        StringBuilder text = new StringBuilder("# MirrorMaker 2, " + flow + ": connect-mirror-maker.sh mm2.properties\n# Generated: edit the definition, not this file.\n");
         ordered.forEach((key, value) -> {
             String why = why(key);
             if (!why.isEmpty()) {

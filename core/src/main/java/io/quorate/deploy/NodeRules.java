@@ -15,16 +15,16 @@ final class NodeRules {
                         in.series("kafka_quorum_available") + " == 0",
                         "1m",
                         new Text(
-                                "The controllers have no leader, or nobody can ask them",
-                                "Nothing can be created, moved or elected, and all else that is shown may be old. Start"
-                                        + " controllers until a majority runs.")),
+                                "The controller quorum has no leader, or is unreachable",
+                                "No topics can be created, replicas moved or leaders elected, and other metrics"
+                                        + " may be stale. Start controllers until a majority is running.")),
                 AlertRule.warning(
                         "KafkaQuorumVoterLagging",
                         in.series("kafka_quorum_voters", "state!=\"caught_up\"") + " > 0",
                         "2m",
                         new Text(
                                 "{{ $value }} voters of the quorum are {{ $labels.state }}",
-                                "Start the controllers that are down. Do not restart one that keeps up.")),
+                                "Start the controllers that are down. Do not restart one that is caught up.")),
                 AlertRule.warning(
                         "KafkaBrokerOffline",
                         in.series("kafka_broker_online") + " == 0",
@@ -43,7 +43,7 @@ final class NodeRules {
                         "1m",
                         new Text(
                                 "Log dir {{ $labels.dir }} of broker {{ $labels.broker_id }} failed",
-                                "Replace the disk and restart the broker, which copies the replicas again.")),
+                                "Replace the disk and restart the broker, which then re-replicates its partitions.")),
                 AlertRule.critical(
                         "KafkaLogDirFull",
                         in.series("kafka_log_dir_usable_ratio") + " < 0.05",
@@ -51,7 +51,7 @@ final class NodeRules {
                         new Text(
                                 "Log dir {{ $labels.dir }} of broker {{ $labels.broker_id }} has"
                                         + " {{ $value | humanizePercentage }} left",
-                                "Make room now: a full log dir takes all its replicas offline.")),
+                                "Free disk space now: a full log dir takes all its replicas offline.")),
                 AlertRule.warning(
                         "KafkaLogDirFilling",
                         in.series("kafka_log_dir_usable_ratio") + " < 0.15",

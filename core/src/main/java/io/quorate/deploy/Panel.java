@@ -54,7 +54,7 @@ record Panel(String title, String type, String unit, List<Line> lines) {
     }
 
     private JsonObject fieldConfig() {
-        JsonObject defaults = JsonObject.of("unit", unit).put("min", 0).put("noValue", "not known");
+        JsonObject defaults = JsonObject.of("unit", unit).put("min", 0).put("noValue", "unknown");
         return JsonObject.of("defaults", defaults).put("overrides", List.of());
     }
 

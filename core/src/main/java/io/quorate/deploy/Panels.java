@@ -23,7 +23,7 @@ final class Panels {
                         "Under-replicated",
                         "short",
                         new Line(in.total("kafka_under_replicated_partitions"), "partitions")),
-                Panel.stat("Age of this", "s", new Line(in.series("kafka_health_snapshot_age_seconds"), "snapshot")));
+                Panel.stat("Snapshot age", "s", new Line(in.series("kafka_health_snapshot_age_seconds"), "snapshot")));
     }
 
     static List<Panel> graphs(Selector in) {
@@ -46,7 +46,7 @@ final class Panels {
                                         + ")",
                                 "{{topic}}")),
                 Panel.lines(
-                        "ISR changes a second",
+                        "ISR changes per second",
                         "short",
                         new Line("rate(" + in.total("kafka_isr_shrink_events_total") + "[5m])", "shrank"),
                         new Line("rate(" + in.total("kafka_isr_expand_events_total") + "[5m])", "expanded")),
@@ -56,16 +56,16 @@ final class Panels {
                         "s",
                         new Line(in.series("kafka_quorum_fetch_age_seconds"), "{{role}} {{node_id}}")),
                 Panel.lines(
-                        "Group lag, the largest",
+                        "Largest group lag",
                         "short",
                         new Line("topk(10, " + in.series("kafka_group_lag") + ")", "{{group}}")),
                 Panel.lines(
-                        "Group lag in seconds, the largest",
+                        "Largest group lag in seconds",
                         "s",
                         new Line("topk(10, " + in.series("kafka_group_lag_seconds") + ")", "{{group}}")),
                 Panel.lines("Groups by status", "short", new Line(in.series("kafka_groups"), "{{status}}")),
                 Panel.lines(
-                        "Log dirs, usable",
+                        "Free space in log dirs",
                         "percentunit",
                         new Line(in.series("kafka_log_dir_usable_ratio"), "{{broker_id}} {{dir}}")),
                 Panel.lines(

@@ -23,21 +23,21 @@ final class PartitionRules {
                         "2m",
                         new Text(
                                 "{{ $value }} partitions refuse writes with acks=all",
-                                "Bring their replicas back. Do not lower min.insync.replicas: it protects what is"
-                                        + " written.")),
+                                "Bring their replicas back online. Do not lower min.insync.replicas: it protects"
+                                        + " acknowledged records.")),
                 AlertRule.warning(
                         "KafkaPartitionsAtMinIsr",
                         in.total("kafka_at_min_isr_partitions") + " > 0",
                         "10m",
                         new Text(
-                                "{{ $value }} partitions refuse writes once one more replica is gone",
-                                "Restart nothing. Bring the missing replicas back first.")),
+                                "{{ $value }} partitions will refuse writes if one more replica is lost",
+                                "Do not restart any broker. Bring the missing replicas back online first.")),
                 AlertRule.warning(
                         "KafkaPartitionsUnderReplicated",
                         in.total("kafka_under_replicated_partitions") + " > 0",
                         "15m",
                         new Text(
-                                "{{ $value }} partitions have lacked a replica for longer than a restart takes",
+                                "{{ $value }} partitions have been under-replicated for longer than a restart takes",
                                 "Read the monitor's diagnosis: a broker, a log dir, a throttle, or a replica far"
                                         + " behind.")),
                 AlertRule.warning(
@@ -46,7 +46,7 @@ final class PartitionRules {
                         "30m",
                         new Text(
                                 "ISRs have kept shrinking for half an hour",
-                                "Look for a slow disk, long pauses of a JVM, or a network that loses packets.")),
+                                "Look for a slow disk, long JVM pauses or packet loss.")),
                 AlertRule.warning(
                         "KafkaReassignmentLasts",
                         in.total("kafka_reassigning_partitions") + " > 0",
@@ -59,7 +59,7 @@ final class PartitionRules {
                         in.series("kafka_health_findings", "finding=\"throttles-left-behind\"") + " > 0",
                         "30m",
                         new Text(
-                                "A replication throttle is set and nothing is being moved",
+                                "A replication throttle is set, but no reassignment is in progress",
                                 "Remove it: replicas that fall behind cannot catch up under it.")));
     }
 }

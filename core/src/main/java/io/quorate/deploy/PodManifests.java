@@ -37,7 +37,7 @@ final class PodManifests {
             if (!node.logDirs().equals(first.logDirs()) || node.storage() != first.storage()) {
                 throw new IllegalArgumentException("Nodes " + first.nodeId() + " and " + node.nodeId()
                         + " would be pods of " + name + ", but their disks differ: " + first.logDirs() + " and "
-                        + node.logDirs() + ". Pods of one StatefulSet are alike.");
+                        + node.logDirs() + ". All pods of a StatefulSet must have the same disks.");
             }
         }
     }
@@ -63,7 +63,7 @@ final class PodManifests {
                 .put(
                         "podManagementPolicy",
                         "Parallel",
-                        "The first pod is not ready before there is a quorum, so pods must not wait for each other.")
+                        "No pod is ready before there is a quorum, so pods must start in parallel.")
                 .put(
                         "updateStrategy",
                         YamlMap.of("type", "OnDelete"),
@@ -97,11 +97,11 @@ final class PodManifests {
 
     private YamlMap podSpec() {
         YamlMap spec = new YamlMap()
-                .put("enableServiceLinks", false, "Else every service adds KAFKA_* variables, if its name begins so.")
+                .put("enableServiceLinks", false, "Otherwise every Service whose name starts with kafka adds KAFKA_* variables.")
                 .put(
                         "terminationGracePeriodSeconds",
                         GRACE_SECONDS,
-                        "A controlled shutdown moves leaders first; a killed broker recovers its log for long.")
+                        "A controlled shutdown moves leaders first; a killed broker needs a long log recovery.")
                 .put(
                         "securityContext",
                         new YamlMap()
@@ -148,7 +148,7 @@ final class PodManifests {
         return new YamlMap()
                 .put("maxSkew", 1)
                 .put("topologyKey", ZONE)
-                .put("whenUnsatisfiable", "ScheduleAnyway", "Machines may have no zones.")
+                .put("whenUnsatisfiable", "ScheduleAnyway", "Kubernetes nodes may have no zone label.")
                 .put("labelSelector", YamlMap.of("matchLabels", podLabels()));
     }
 
@@ -161,7 +161,8 @@ final class PodManifests {
                 .put(
                         "command",
                         List.of("sh", "-c", "exec " + script),
-                        "At each start: a formatted storage is left as it is, one of another cluster is refused.")
+                        "Runs on every start: formatted storage is left unchanged, and storage of another"
+                                + " cluster is rejected.")
                 .put("volumeMounts", mounts());
     }
 
@@ -197,11 +198,11 @@ final class PodManifests {
                                                 .put("cpu", settings.milliCpus() + "m")
                                                 .put("memory", settings.memoryMebibytes() + "Mi"))
                                 .put("limits", YamlMap.of("memory", settings.memoryMebibytes() + "Mi")))
-                .put("startupProbe", probe(tcp, PATIENCE), "A broker opens its port only when its log is recovered.")
+                .put("startupProbe", probe(tcp, PATIENCE), "A broker opens its port only after log recovery.")
                 .put(
                         "readinessProbe",
                         probe(tcp, 3),
-                        "There is no liveness probe: it would kill a broker that recovers, again and again.")
+                        "There is no liveness probe: it would repeatedly kill a broker during log recovery.")
                 .put("volumeMounts", mounts());
     }
 

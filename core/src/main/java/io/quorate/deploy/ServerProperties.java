@@ -20,23 +20,25 @@ import java.util.stream.Collectors;
 public final class ServerProperties {
     private static final Map<String, String> WHY = Map.of(
             "process.roles",
-            "What this node does. Ids of brokers and controllers share one range, and never change once formatted.",
+            "The roles of this node. Brokers and controllers share one id space, and an id never changes after"
+                    + " formatting.",
             "controller.quorum.voters",
-            "All controllers, the same list on every node. To change it, every node restarts.",
+            "All controllers, identical on every node. Changing it requires a restart of every node.",
             "controller.quorum.bootstrap.servers",
-            "Where to ask for the controllers. Who votes is in the metadata log, and may change while it runs.",
+            "Used to discover the controllers. The voters are stored in the metadata log, and can change at run time.",
             "advertised.listeners",
-            "Where others are told to connect: it must be true from their side.",
+            "The addresses that clients and other nodes connect to: they must be reachable from there.",
             "broker.rack",
-            "Replicas of a partition are spread over racks; only if every broker has one.",
+            "Replicas are spread over racks only if every broker has a rack.",
             "log.dirs",
-            "Below the mount, not the mount itself: a lost+found in it would stop the broker.",
+            "Use a subdirectory of the mount point: a lost+found directory would stop the broker.",
             "min.insync.replicas",
-            "One less than the replicas: acks=all goes on while one broker is down, and two have each record.",
+            "One less than the replication factor: acks=all writes continue with one broker down, and each"
+                    + " record is on two brokers.",
             "config.providers",
             "Passwords are read from files when the node starts. They must not end with a line break.",
             "zookeeper.connect",
-            "The metadata of releases before 4.0.");
+            "Stores the metadata in releases before 4.0.");
 
     private ServerProperties() {}
 
@@ -60,7 +62,7 @@ public final class ServerProperties {
      */
     public static String file(ClusterTopology topology, int nodeId) {
         StringBuilder text = new StringBuilder("# Node " + nodeId + " of " + topology.name() + ", Kafka "
-                + topology.release() + ". Rendered from the topology: change that.\n");
+                + topology.release() + ". Generated: edit the topology, not this file.\n");
         ordered(topology, topology.node(nodeId)).forEach((key, value) -> {
             String why = WHY.get(key);
             if (why != null) {

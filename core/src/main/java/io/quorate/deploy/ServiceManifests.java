@@ -28,7 +28,7 @@ final class ServiceManifests {
                 .put(
                         "publishNotReadyAddresses",
                         true,
-                        "Nodes must find each other before they are ready, or none ever is.")
+                        "Nodes must resolve each other before they are ready, or none becomes ready.")
                 .put("selector", Labels.of(topology))
                 .put("ports", ports(all));
         YamlMap bootstrap = new YamlMap()
@@ -82,7 +82,7 @@ final class ServiceManifests {
                                 .put(
                                         "maxUnavailable",
                                         1,
-                                        "Over all racks: a drain of two nodes at once would stop writes.")
+                                        "Applies across all racks: draining two nodes at once would stop writes.")
                                 .put("selector", YamlMap.of("matchLabels", Labels.of(topology, role))));
     }
 
@@ -105,7 +105,8 @@ final class ServiceManifests {
                                 .put(
                                         "ingress",
                                         rules,
-                                        "Nodes reach each other; everybody else reaches listeners for clients only."));
+                                        "Kafka nodes can reach all listeners; other pods can reach only the"
+                                                + " client listeners."));
     }
 
     private static List<Object> policyPorts(List<Listener> listeners) {

@@ -17,7 +17,7 @@ final class SightRules {
                         "absent(" + in.series("kafka_health_snapshot_age_seconds") + ")",
                         "5m",
                         new Text(
-                                "Nothing reports the health of the cluster",
+                                "No health metrics are reported for the cluster",
                                 "Check whether the application that runs the monitor is up and is scraped.")),
                 AlertRule.critical(
                         "KafkaHealthBlind",
@@ -25,14 +25,14 @@ final class SightRules {
                         "1m",
                         new Text(
                                 "The monitor took its last snapshot {{ $value | humanizeDuration }} ago",
-                                "Look at the log and the threads of the application that runs the monitor.")),
+                                "Check the log and the threads of the application that runs the monitor.")),
                 AlertRule.critical(
                         "KafkaHealthUnknown",
                         in.series(STATUS, "status=\"unknown\"") + " == 1",
                         "2m",
                         new Text(
-                                "The cluster cannot be seen well enough to be judged",
-                                "Take it for down until it answers. Look at the brokers, the network and the"
+                                "The health of the cluster is unknown",
+                                "Treat it as down until it responds. Check the brokers, the network and the"
                                         + " permissions of the monitor's principal.")),
                 AlertRule.critical(
                         "KafkaHealthCritical",
@@ -47,6 +47,6 @@ final class SightRules {
                         "1h",
                         new Text(
                                 "{{ $value }} series of {{ $labels.metric }} are over the limit and not shown",
-                                "Raise the limit in ClusterMetrics, or look at the totals only.")));
+                                "Raise the limit in ClusterMetrics, or use only the totals.")));
     }
 }

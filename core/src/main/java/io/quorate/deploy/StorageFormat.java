@@ -59,8 +59,8 @@ public record StorageFormat(List<String> arguments, Optional<ScramUser> scramUse
      */
     public static StorageFormat of(ClusterTopology topology, int nodeId, String config) {
         if (topology.quorum() == QuorumKind.ZOOKEEPER) {
-            throw new IllegalArgumentException("Storage of node " + nodeId
-                    + " is not formatted: with ZooKeeper, brokers make what they need themselves");
+            throw new IllegalArgumentException("Cannot format the storage of node " + nodeId
+                    + ": in ZooKeeper mode, brokers initialize their storage themselves");
         }
         topology.node(nodeId);
         List<String> arguments = new ArrayList<>(

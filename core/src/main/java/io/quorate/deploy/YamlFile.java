@@ -13,7 +13,7 @@ final class YamlFile {
     }
 
     static RenderedFile of(String path, List<YamlMap> documents) {
-        OptionalJar.SNAKEYAML_ENGINE.require("Did not render " + path);
+        OptionalJar.SNAKEYAML_ENGINE.require("Cannot render " + path);
         return new RenderedFile(path, YamlText.write(documents));
     }
 }

@@ -22,8 +22,8 @@ record BootstrapServers(ClusterTopology topology, String network) {
                 .collect(Collectors.joining(","));
         if (servers.isEmpty()) {
             throw new IllegalArgumentException(
-                    "No broker of " + topology.name() + " is reached from network \"" + network
-                            + "\". Networks of its listeners for clients: "
+                    "No broker of " + topology.name() + " is reachable from network \"" + network
+                            + "\". Networks with a client listener: "
                             + topology.listeners().stream()
                                     .filter(listener -> listener.use() == Listener.Use.CLIENTS)
                                     .map(Listener::network)

@@ -15,8 +15,8 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 
 /**
- * The declared shape of a cluster: the one typed place that says which nodes there are, what they do, where they stand, how
- * they are reached and how durable topics are. Files are rendered from it, and a live cluster is compared with it.
+ * The declared layout of a cluster: its nodes, roles, racks, listeners and durability defaults. Use it to generate
+ * deployment files, to find out which failures the cluster tolerates, and to compare it with a running cluster.
  *
  * <pre>{@code
  * ClusterTopology topology = ClusterTopology.builder(ClusterTopology.randomClusterId())
@@ -28,8 +28,9 @@ import org.apache.kafka.common.Uuid;
  * System.out.println(topology.failureTolerance().table()); // what it survives
  * }</pre>
  *
- * <p>A topology is consistent (ids are unique, listeners do not collide, properties exist in the release), which
- * {@link ClusterTopologyBuilder#build()} enforces; whether it is wise is what {@link #check()} and {@link #failureTolerance()} say. Immutable.
+ * <p>{@link ClusterTopologyBuilder#build()} enforces consistency: node ids are unique, listeners do not collide, and
+ * properties exist in the release. {@link #check()} and {@link #failureTolerance()} report the risks of a valid topology.
+ * Immutable and thread-safe.
  */
 public final class ClusterTopology {
     private final String name;
@@ -61,77 +62,62 @@ public final class ClusterTopology {
     /**
      * Returns a builder.
      *
-     * @param clusterId the cluster's id, once and for all: {@link #randomClusterId()} makes one
+     * @param clusterId the permanent id of the cluster; {@link #randomClusterId()} generates one
      * @return the builder
-     * @throws IllegalArgumentException if it is no id as Kafka makes them; brokers would take any text
+     * @throws IllegalArgumentException if the id is not a valid Kafka UUID, although brokers would accept any string
      */
     public static ClusterTopologyBuilder builder(String clusterId) {
         return new ClusterTopologyBuilder(clusterId);
     }
 
     /**
-     * Returns a new cluster id, as {@code kafka-storage random-uuid} does. Keep it: it never changes.
+     * Generates a cluster id, as {@code kafka-storage random-uuid} does. Store it: the id of a cluster never changes.
      *
-     * @return 22 characters
+     * @return an id of 22 characters
      */
     public static String randomClusterId() {
         return Uuid.randomUuid().toString();
     }
 
     /**
-     * Returns the topology of a running cluster, as far as brokers tell it: nodes, roles, racks, the listener that was asked,
-     * the quorum and durability. Listeners of other networks, secrets and what controllers alone are told cannot be seen.
+     * Derives the topology of a running cluster from what its brokers report: nodes, roles, racks, the listener that was
+     * used to connect, the quorum and the durability defaults. Listeners of other networks, secrets and controller-only
+     * settings are not included.
      *
-     * @param state what was seen, with brokers, quorum, features and broker configs
+     * @param state the observed state, with brokers, quorum, features and broker configs
      * @return the topology
-     * @throws IllegalArgumentException if one of these was not seen
+     * @throws IllegalArgumentException if one of these sections could not be read
      */
     public static ClusterTopology of(ClusterState state) {
         return new LiveTopology(state).read();
     }
 
-    /**
-     * Returns its name, which prefixes what is rendered.
-     *
-     * @return a name, {@code kafka} unless set
-     */
+    /** {@return the name that prefixes generated resources; {@code kafka} by default} */
     public String name() {
         return name;
     }
 
-    /**
-     * Returns the cluster id.
-     *
-     * @return 22 characters
-     */
+    /** {@return the cluster id, 22 characters long} */
     public String clusterId() {
         return clusterId;
     }
 
-    /** {@return the release that it is declared for} */
+    /** {@return the Kafka release that the topology is declared for} */
     public Release release() {
         return release;
     }
 
-    /**
-     * Returns who keeps the metadata.
-     *
-     * @return the kind of the quorum
-     */
+    /** {@return how the metadata is managed: by a static or dynamic KRaft quorum, or by ZooKeeper} */
     public QuorumKind quorum() {
         return quorum;
     }
 
-    /**
-     * Returns where ZooKeeper is.
-     *
-     * @return {@code zookeeper.connect}, or empty with KRaft
-     */
+    /** {@return the value of {@code zookeeper.connect}, or empty in KRaft mode} */
     public Optional<String> zooKeeper() {
         return zooKeeper;
     }
 
-    /** {@return all nodes; by id} */
+    /** {@return all nodes, by id} */
     public SortedMap<Integer, TopologyNode> nodes() {
         return nodes;
     }
@@ -139,46 +125,42 @@ public final class ClusterTopology {
     /**
      * Returns a node.
      *
-     * @param nodeId its id
+     * @param nodeId the node id
      * @return the node
-     * @throws IllegalArgumentException if there is none
+     * @throws IllegalArgumentException if there is no such node
      */
     public TopologyNode node(int nodeId) {
         TopologyNode node = nodes.get(nodeId);
         if (node == null) {
-            throw new IllegalArgumentException("No node " + nodeId + " in " + name + ", which has " + nodes.keySet());
+            throw new IllegalArgumentException("No node " + nodeId + " in topology " + name + "; its nodes are " + nodes.keySet());
         }
         return node;
     }
 
-    /** {@return the nodes that keep records; by id} */
+    /** {@return the nodes with the broker role, ordered by id} */
     public List<TopologyNode> brokers() {
         return nodes.values().stream().filter(TopologyNode::isBroker).toList();
     }
 
-    /** {@return the nodes that vote; by id} */
+    /** {@return the nodes with the controller role, ordered by id} */
     public List<TopologyNode> controllers() {
         return nodes.values().stream().filter(TopologyNode::isController).toList();
     }
 
-    /**
-     * Returns the racks that brokers or controllers stand in.
-     *
-     * @return in alphabetical order
-     */
+    /** {@return the racks of all brokers and controllers, in alphabetical order} */
     public SortedSet<String> racks() {
         return nodes.values().stream()
                 .flatMap(node -> node.rack().stream())
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
-    /** {@return the listeners, those for clients first; at least one for clients} */
+    /** {@return all listeners, client listeners first; there is at least one client listener} */
     public List<Listener> listeners() {
         return listeners;
     }
 
     /**
-     * Returns the listeners that a node has: those of its roles, in networks in which it has a host.
+     * Returns the listeners of a node: those that match its roles, in the networks in which it has a host.
      *
      * @param node a node
      * @return its listeners
@@ -190,11 +172,7 @@ public final class ClusterTopology {
                 .toList();
     }
 
-    /**
-     * Returns the listener through which brokers reach each other.
-     *
-     * @return the one for replication, or else the first for clients
-     */
+    /** {@return the inter-broker listener: the replication listener, or else the first client listener} */
     public Listener interBrokerListener() {
         return listeners.stream()
                 .filter(listener -> listener.use() == Listener.Use.REPLICATION)
@@ -202,11 +180,7 @@ public final class ClusterTopology {
                 .orElseGet(() -> listeners.get(0));
     }
 
-    /**
-     * Returns the listener of the controllers.
-     *
-     * @return the first one, or empty with ZooKeeper
-     */
+    /** {@return the first controller listener, or empty in ZooKeeper mode} */
     public Optional<Listener> controllerListener() {
         return listeners.stream()
                 .filter(listener -> listener.use() == Listener.Use.CONTROLLER)
@@ -214,7 +188,7 @@ public final class ClusterTopology {
     }
 
     /**
-     * Returns where a node is reached through a listener.
+     * Returns the advertised address of a node for a listener.
      *
      * @param node the node
      * @param listener one of its listeners
@@ -226,28 +200,25 @@ public final class ClusterTopology {
                 node.port(listener.name()).orElse(listener.port()));
     }
 
-    /** {@return what topics are unless they say otherwise} */
+    /** {@return the default durability settings of topics} */
     public Durability durability() {
         return durability;
     }
 
-    /**
-     * Returns how listeners are secured.
-     *
-     * @return the settings, or empty if all are PLAINTEXT
-     */
+    /** {@return the security settings, or empty if all listeners are PLAINTEXT} */
     public Optional<TopologySecurity> security() {
         return security;
     }
 
-    /** {@return further properties of every node; by key} */
+    /** {@return the additional properties of every node, by key} */
     public SortedMap<String, String> properties() {
         return properties;
     }
 
     /**
-     * Returns the id of a controller's metadata log dir, with which the first voters of a dynamic quorum are formatted. It
-     * is made from the cluster id and the node id, unless the node sets it, so that the same topology is always rendered alike.
+     * Returns the id of a controller's metadata log directory, which is used to format the initial voters of a dynamic
+     * quorum. Unless the node sets it, it is derived from the cluster id and the node id, so the same topology always
+     * generates the same files.
      *
      * @param node a controller
      * @return the id
@@ -257,50 +228,50 @@ public final class ClusterTopology {
     }
 
     /**
-     * Returns what clients of a network are told: every broker that is known there, brokers of different racks first.
+     * Returns the bootstrap servers for clients in a network: every broker with a host there, alternating between racks.
      *
      * @param network the network, such as {@link Listener#INTERNAL}
-     * @return {@code bootstrap.servers}
-     * @throws IllegalArgumentException if no broker is reached from that network
+     * @return the value for {@code bootstrap.servers}
+     * @throws IllegalArgumentException if no broker is reachable from that network
      */
     public String bootstrapServers(String network) {
         return new BootstrapServers(this, network).join();
     }
 
-    /** {@return what it survives} */
+    /** {@return which failures the cluster tolerates} */
     public FailureTolerance failureTolerance() {
         return FailureTolerance.of(this);
     }
 
     /**
-     * Returns what is unwise about it.
+     * Checks the topology for risks to availability, durability and security.
      *
-     * @return findings, the worst first; empty if there is none
+     * @return the findings, most severe first; empty if there are none
      */
     public List<TopologyFinding> check() {
         return TopologyChecks.of(this);
     }
 
     /**
-     * Compares it with what runs.
+     * Compares this topology with a running cluster.
      *
-     * @param live what was seen of the cluster
-     * @return every difference, and what could not be seen
+     * @param live the observed state of the cluster
+     * @return all differences, and what could not be read
      */
     public TopologyDiff difference(ClusterState live) {
         return TopologyDiff.between(this, live);
     }
 
-    /** {@return a builder that holds what this topology is, to derive the next} */
+    /** {@return a builder initialized with this topology} */
     public ClusterTopologyBuilder toBuilder() {
         return new ClusterTopologyBuilder(this);
     }
 
     /**
-     * Returns this topology with more brokers.
+     * Returns a copy with additional brokers.
      *
-     * @param added the nodes
-     * @return the next topology
+     * @param added the nodes to add
+     * @return the new topology
      */
     public ClusterTopology withBrokers(TopologyNode... added) {
         ClusterTopologyBuilder next = toBuilder();
@@ -309,16 +280,15 @@ public final class ClusterTopology {
     }
 
     /**
-     * Returns this topology without a node.
+     * Returns a copy without a broker.
      *
-     * @param nodeId a broker
-     * @return the next topology
+     * @param nodeId the id of the broker
+     * @return the new topology
      * @throws IllegalArgumentException if there is no such broker
      */
     public ClusterTopology withoutBroker(int nodeId) {
         if (!node(nodeId).isBroker()) {
-            throw new IllegalArgumentException("Node " + nodeId + " is no broker, but a controller: remove it from the"
-                    + " quorum first, and then declare the rest.");
+            throw new IllegalArgumentException("Node " + nodeId + " is a controller, not a broker: remove it from the quorum first, then declare the remaining nodes.");
         }
         ClusterTopologyBuilder next = toBuilder();
         next.nodes.removeIf(node -> node.nodeId() == nodeId);
@@ -326,25 +296,22 @@ public final class ClusterTopology {
     }
 
     /**
-     * Returns this topology for another release. Properties that it does not know are refused.
+     * Returns a copy for another Kafka release.
      *
-     * @param next a release
-     * @return the next topology
+     * @param next the release, such as {@code 4.4.0}
+     * @return the new topology
+     * @throws IllegalArgumentException if that release does not support a property or the quorum of this topology
      */
     public ClusterTopology withRelease(String next) {
         return toBuilder().release(next).build();
     }
 
-    /**
-     * Returns the topology as a small picture in text: racks side by side, nodes with their roles, and what it survives.
-     *
-     * @return lines for people
-     */
+    /** {@return a human-readable diagram of the racks, nodes and roles, followed by the failure tolerance and the findings} */
     public String describe() {
         return new TopologyText(this).write();
     }
 
-    /** {@return the topology as a page with a picture, which needs no other file and no network} */
+    /** {@return a self-contained HTML page with a diagram of the topology} */
     public String html() {
         return new TopologyPage(this).write();
     }

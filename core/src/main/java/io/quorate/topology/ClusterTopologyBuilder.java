@@ -16,7 +16,10 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.jspecify.annotations.Nullable;
 
-/** Describes a cluster. {@code build()} refuses what cannot work, with all reasons at once. */
+/**
+ * Builds a {@link ClusterTopology}. {@link #build()} rejects an invalid topology and reports all problems at once. Not
+ * thread-safe.
+ */
 public final class ClusterTopologyBuilder {
     private static final int USUAL_REPLICAS = 3;
     private static final Pattern NAME = Pattern.compile("[a-z]([a-z0-9-]{0,38}[a-z0-9])?");
@@ -91,32 +94,32 @@ public final class ClusterTopologyBuilder {
         } catch (IllegalArgumentException e) {
             // said below
         }
-        throw new IllegalArgumentException("Not a cluster id: \"" + clusterId
-                + "\". Brokers take any text, and two clusters with the same text join each other's mistakes. Make one"
-                + " with ClusterTopology.randomClusterId() or kafka-storage random-uuid, once.");
+        throw new IllegalArgumentException("Invalid cluster id \"" + clusterId
+                + "\". Brokers accept any string, but a unique id keeps nodes from joining the wrong cluster."
+                        + " Generate one, once, with ClusterTopology.randomClusterId() or kafka-storage random-uuid.");
     }
 
     /**
-     * Names the cluster. If not set, {@code kafka}.
+     * Sets the name of the cluster. If not set, {@code kafka}.
      *
-     * @param text small letters, digits and dashes, at most 40
-     * @return this
+     * @param text lowercase letters, digits and hyphens, at most 40 characters
+     * @return this builder
      */
     public ClusterTopologyBuilder name(String text) {
         if (!NAME.matcher(text).matches()) {
             throw new IllegalArgumentException(
-                    "Cluster name \"" + text + "\" does not match " + NAME + ", which names of services and pods must");
+                    "Cluster name \"" + text + "\" does not match " + NAME + ", which is required for Service and pod names");
         }
         this.name = text;
         return this;
     }
 
     /**
-     * Says which release it is for. If not set, 4.3.1, also in later versions of Quorate: files that are generated again must not
-     * upgrade a cluster unasked.
+     * Sets the Kafka release. If not set, 4.3.1. This default stays the same in later versions of Quorate, so that
+     * regenerating files never upgrades a cluster by accident.
      *
      * @param version such as {@code 3.9.2}
-     * @return this
+     * @return this builder
      */
     public ClusterTopologyBuilder release(String version) {
         this.release = Release.of(version);
@@ -124,10 +127,10 @@ public final class ClusterTopologyBuilder {
     }
 
     /**
-     * Says how controllers are known. If not set, statically.
+     * Sets the kind of controller quorum. If not set, the quorum is static.
      *
      * @param kind static or dynamic; for ZooKeeper see {@link #zooKeeper(String)}
-     * @return this
+     * @return this builder
      */
     public ClusterTopologyBuilder quorum(QuorumKind kind) {
         this.quorum = kind;
@@ -135,10 +138,10 @@ public final class ClusterTopologyBuilder {
     }
 
     /**
-     * Lets ZooKeeper keep the metadata, for releases before 4.0. If not set, KRaft does.
+     * Selects ZooKeeper mode, for releases before 4.0. If not set, the cluster uses KRaft.
      *
      * @param connect {@code zookeeper.connect}
-     * @return this
+     * @return this builder
      */
     public ClusterTopologyBuilder zooKeeper(String connect) {
         this.quorum = QuorumKind.ZOOKEEPER;
@@ -147,10 +150,10 @@ public final class ClusterTopologyBuilder {
     }
 
     /**
-     * Adds a node. If not set, there is none, and nothing can be built.
+     * Adds a node. If not set, there are no nodes; a topology needs at least one broker.
      *
      * @param node the node
-     * @return this
+     * @return this builder
      */
     public ClusterTopologyBuilder node(TopologyNode node) {
         nodes.add(node);
@@ -158,10 +161,10 @@ public final class ClusterTopologyBuilder {
     }
 
     /**
-     * Adds nodes with both roles. If not set, there is none.
+     * Adds nodes that are both broker and controller. If not set, there are none.
      *
      * @param nodeIds their ids
-     * @return this
+     * @return this builder
      */
     public ClusterTopologyBuilder combined(int... nodeIds) {
         for (int id : nodeIds) {
@@ -171,10 +174,10 @@ public final class ClusterTopologyBuilder {
     }
 
     /**
-     * Adds controllers. If not set, there is none but combined nodes.
+     * Adds dedicated controllers. If not set, only combined nodes are controllers.
      *
      * @param nodeIds their ids
-     * @return this
+     * @return this builder
      */
     public ClusterTopologyBuilder controllers(int... nodeIds) {
         for (int id : nodeIds) {
@@ -184,10 +187,10 @@ public final class ClusterTopologyBuilder {
     }
 
     /**
-     * Adds brokers. If not set, there is none but combined nodes.
+     * Adds dedicated brokers. If not set, only combined nodes are brokers.
      *
      * @param nodeIds their ids
-     * @return this
+     * @return this builder
      */
     public ClusterTopologyBuilder brokers(int... nodeIds) {
         for (int id : nodeIds) {
@@ -197,11 +200,11 @@ public final class ClusterTopologyBuilder {
     }
 
     /**
-     * Puts the nodes that were added so far into racks, in turn, controllers and brokers each. If not set, nodes are where
-     * they say themselves.
+     * Assigns the nodes added so far to racks, round-robin, separately for controllers and brokers. If not set, each node
+     * keeps its own rack.
      *
      * @param racks the racks
-     * @return this
+     * @return this builder
      */
     public ClusterTopologyBuilder spreadOver(String... racks) {
         Map<Set<NodeRole>, Integer> next = new HashMap<>();
@@ -216,7 +219,7 @@ public final class ClusterTopologyBuilder {
      * Adds a listener. If not set, {@code CLIENT} on 9092 and {@code CONTROLLER} on 9093, both PLAINTEXT.
      *
      * @param listener the listener
-     * @return this
+     * @return this builder
      */
     public ClusterTopologyBuilder listener(Listener listener) {
         listeners.add(listener);
@@ -224,11 +227,11 @@ public final class ClusterTopologyBuilder {
     }
 
     /**
-     * Sets what topics are unless they say otherwise. If not set, three replicas (or as many as there are brokers) of which
-     * all but one must be in sync.
+     * Sets the default durability of topics. If not set, the replication factor is 3 (or the number of brokers, if lower),
+     * and all replicas but one must be in sync.
      *
      * @param defaults the defaults
-     * @return this
+     * @return this builder
      */
     public ClusterTopologyBuilder durability(Durability defaults) {
         this.durability = defaults;
@@ -236,11 +239,11 @@ public final class ClusterTopologyBuilder {
     }
 
     /**
-     * Sets how soon a dead broker's partitions get new leaders, as properties of every node. If not set, {@link
-     * LeaderFailover#USUAL}. Needs KRaft.
+     * Sets how quickly the partitions of a dead broker get new leaders, through properties of every node. If not set, {@link
+     * LeaderFailover#USUAL}. Requires KRaft.
      *
-     * @param choice how soon
-     * @return this
+     * @param choice the failover speed
+     * @return this builder
      */
     public ClusterTopologyBuilder leaderFailover(LeaderFailover choice) {
         choice.configs().forEach(this::property);
@@ -248,10 +251,10 @@ public final class ClusterTopologyBuilder {
     }
 
     /**
-     * Secures listeners. If not set, they must all be PLAINTEXT.
+     * Sets the TLS and SASL settings. If not set, all listeners must be PLAINTEXT.
      *
      * @param settings the settings
-     * @return this
+     * @return this builder
      */
     public ClusterTopologyBuilder security(TopologySecurity settings) {
         this.security = Optional.of(settings);
@@ -259,11 +262,11 @@ public final class ClusterTopologyBuilder {
     }
 
     /**
-     * Adds a property of every node. If not set, brokers have their own defaults.
+     * Adds a property to every node. If not set, Kafka's default applies.
      *
      * @param key a property that brokers of the release define
      * @param value its value
-     * @return this
+     * @return this builder
      */
     public ClusterTopologyBuilder property(String key, String value) {
         String before = properties.putIfAbsent(key, value);
@@ -298,10 +301,10 @@ public final class ClusterTopologyBuilder {
     }
 
     /**
-     * Builds.
+     * Validates and builds the topology.
      *
      * @return the topology
-     * @throws IllegalArgumentException if it cannot be a cluster, with every reason
+     * @throws IllegalArgumentException if the topology is invalid; the message lists all problems
      */
     public ClusterTopology build() {
         List<String> problems = Stream.of(nodeProblems(), modeProblems(), listenerProblems(), propertyProblems())
@@ -309,7 +312,7 @@ public final class ClusterTopologyBuilder {
                 .toList();
         if (!problems.isEmpty()) {
             throw new IllegalArgumentException(
-                    "Topology " + name + " cannot be a cluster:\n- " + String.join("\n- ", problems));
+                    "Invalid topology " + name + ":\n- " + String.join("\n- ", problems));
         }
         return new ClusterTopology(this);
     }
@@ -320,7 +323,7 @@ public final class ClusterTopologyBuilder {
         nodes.stream()
                 .filter(node -> !ids.add(node.nodeId()))
                 .forEach(node -> problems.add("two nodes have the id " + node.nodeId()
-                        + ": brokers and controllers share one range of ids, so give each its own"));
+                        + ": brokers and controllers share one id space, so give each node a unique id"));
         if (nodes.stream().noneMatch(TopologyNode::isBroker)) {
             problems.add("no node is a broker");
         }
@@ -335,10 +338,10 @@ public final class ClusterTopologyBuilder {
                 problems.add("Kafka " + release + " has no ZooKeeper mode: 4.0 removed it. Declare controllers");
             }
             if (controllers) {
-                problems.add("ZooKeeper and controllers: one of them keeps the metadata");
+                problems.add("both ZooKeeper and controllers are declared: choose one");
             }
             if (zooKeeper.isEmpty()) {
-                problems.add("ZooKeeper mode without zookeeper.connect: call zooKeeper(connect)");
+                problems.add("ZooKeeper mode requires zookeeper.connect: call zooKeeper(connect)");
             }
         } else {
             if (!controllers) {
@@ -348,10 +351,10 @@ public final class ClusterTopologyBuilder {
                 problems.add("zookeeper.connect is set, but the quorum is " + quorum);
             }
             if (!release.isAtLeast(3, 3)) {
-                problems.add("Kafka " + release + ": KRaft is for production from 3.3 on. Use zooKeeper(connect)");
+                problems.add("Kafka " + release + ": KRaft is production-ready only from 3.3. Use zooKeeper(connect)");
             }
             if (quorum == QuorumKind.DYNAMIC && !release.isAtLeast(3, 9)) {
-                problems.add("Kafka " + release + " has no dynamic quorum: it came with 3.9 (KIP-853)");
+                problems.add("Kafka " + release + " does not support a dynamic quorum: it requires 3.9 or later (KIP-853)");
             }
         }
         return problems;
@@ -364,14 +367,13 @@ public final class ClusterTopologyBuilder {
     private List<String> propertyProblems() {
         List<String> problems = new ArrayList<>();
         if (quorum == QuorumKind.ZOOKEEPER && properties.containsKey("broker.session.timeout.ms")) {
-            problems.add("broker.session.timeout.ms has no effect with ZooKeeper: there a broker is dead after"
-                    + " zookeeper.session.timeout.ms");
+            problems.add("broker.session.timeout.ms has no effect in ZooKeeper mode, where zookeeper.session.timeout.ms applies");
         }
         properties.forEach((key, value) -> {
             if (OWN.contains(key)) {
-                problems.add(key + " is what the topology itself says: use its own method, not property()");
+                problems.add(key + " is derived from the topology: use the corresponding builder method, not property()");
             } else if (!BrokerKeys.isKnown(key, release.major(), release.minor())) {
-                problems.add("brokers of " + release + " do not know " + key
+                problems.add("Kafka " + release + " has no broker property " + key
                         + BrokerKeys.nearest(key)
                                 .filter(near -> !near.equals(key))
                                 .map(near -> ": did you mean " + near + "?")

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.topology;
 
+import io.quorate.internal.Text;
+
 /** A risk in the replication or storage settings of a topology. */
 public sealed interface DurabilityFinding extends TopologyFinding {
     /**
@@ -19,13 +21,13 @@ public sealed interface DurabilityFinding extends TopologyFinding {
         @Override
         public String reason() {
             return "with default.replication.factor=" + replicationFactor + " over " + racks
-                    + " racks, the loss of one leaves some partitions fewer than min.insync.replicas="
+                    + " racks, losing one rack leaves some partitions below min.insync.replicas="
                     + minInSyncReplicas;
         }
 
         @Override
         public String remedy() {
-            return "Use a third rack, more replicas, or accept that writes stop then.";
+            return "Add a third rack or more replicas, or accept that writes stop when a rack is lost.";
         }
     }
 
@@ -43,13 +45,13 @@ public sealed interface DurabilityFinding extends TopologyFinding {
 
         @Override
         public String reason() {
-            return "default.replication.factor=" + replicationFactor + " is more than the " + racks
-                    + " racks: some rack has two replicas of a partition";
+            return "default.replication.factor=" + replicationFactor + " exceeds the number of racks (" + racks
+                    + "): some replicas of a partition share a rack";
         }
 
         @Override
         public String remedy() {
-            return "Nothing, if that is meant.";
+            return "No action is needed if this is intended.";
         }
     }
 
@@ -68,13 +70,12 @@ public sealed interface DurabilityFinding extends TopologyFinding {
 
         @Override
         public String reason() {
-            return key + "=" + replicationFactor + ", but there are " + brokers
-                    + " brokers: such topics cannot be created";
+            return key + "=" + replicationFactor + ", but the topology has " + Text.count(brokers, "broker") + ": such topics cannot be created";
         }
 
         @Override
         public String remedy() {
-            return "Declare more brokers, or a lower " + key + ".";
+            return "Declare more brokers, or lower " + key + ".";
         }
     }
 
@@ -94,13 +95,13 @@ public sealed interface DurabilityFinding extends TopologyFinding {
 
         @Override
         public String reason() {
-            return key + "=" + minInSyncReplicas + " of " + replicationFactor
-                    + " replicas: every restart of a broker stops writes";
+            return key + "=" + minInSyncReplicas + " with replication factor " + replicationFactor
+                    + ": every broker restart stops writes";
         }
 
         @Override
         public String remedy() {
-            return "Set " + key + " to one less than the replicas.";
+            return "Set " + key + " to one less than the replication factor.";
         }
     }
 
@@ -117,12 +118,12 @@ public sealed interface DurabilityFinding extends TopologyFinding {
 
         @Override
         public String reason() {
-            return key + "=1: a record is acknowledged while one broker has it, and lost with that broker";
+            return key + "=1: a record can be acknowledged while only one broker has it, and is lost if that broker fails";
         }
 
         @Override
         public String remedy() {
-            return "Set " + key + "=2, with three replicas.";
+            return "Set " + key + "=2, with replication factor 3.";
         }
     }
 
@@ -141,7 +142,8 @@ public sealed interface DurabilityFinding extends TopologyFinding {
         @Override
         public String reason() {
             return key + "=" + replicationFactor
-                    + ": less than three replicas cannot be both safe and available while a broker restarts";
+                    + ": with fewer than three replicas, a partition cannot be both durable and available during a"
+                            + " broker restart";
         }
 
         @Override
@@ -161,12 +163,13 @@ public sealed interface DurabilityFinding extends TopologyFinding {
 
         @Override
         public String reason() {
-            return "unclean.leader.election.enable=true: a replica that is not in sync may lead, and what it has not got is lost silently";
+            return "unclean.leader.election.enable=true: an out-of-sync replica can become leader, which silently loses"
+                    + " the records that it lacks";
         }
 
         @Override
         public String remedy() {
-            return "Refuse unclean elections; allow one by hand where being offline is worse.";
+            return "Disable unclean leader election; trigger one manually only if downtime is worse than data loss.";
         }
     }
 
@@ -181,7 +184,7 @@ public sealed interface DurabilityFinding extends TopologyFinding {
 
         @Override
         public String reason() {
-            return "auto.create.topics.enable=true: a misspelt name becomes a topic, with default settings";
+            return "auto.create.topics.enable=true: a misspelled name creates a topic with default settings";
         }
 
         @Override

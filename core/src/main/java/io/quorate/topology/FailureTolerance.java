@@ -179,14 +179,14 @@ public final class FailureTolerance {
                 : " If a rack is lost, " + after(Losses.racks(1)).describe() + ".";
         return "Writes survive the loss of "
                 + Losses.brokers(brokersForWrites()).describe()
-                + "; acknowledged data that of "
+                + "; acknowledged data survives the loss of "
                 + Losses.brokers(brokersForData()).describe()
-                + " with its disks at any time, and of "
+                + " (including disks) at any time, and of "
                 + Losses.brokers(replicas - 1).describe()
                 + " if every ISR was full"
                 + (controllers == 0
                         ? ""
-                        : "; the quorum that of "
+                        : "; the quorum survives the loss of "
                                 + Losses.controllers(controllersForQuorum()).describe())
                 + "." + racks;
     }
@@ -202,7 +202,7 @@ public final class FailureTolerance {
                 "writes",
                 "data safe without the lost disks",
                 "quorum",
-                "with one broker down before: writes, data, quorum"));
+                "with one broker already down: writes, data, quorum"));
         text.append("|---|---|---|---|---|\n");
         rows().forEach((losses, outcome) -> {
             Outcome degraded = after(losses.withOneBrokerDown());

@@ -32,7 +32,7 @@ final class ListenerRules {
                         .filter(listener -> listener.use() == Listener.Use.REPLICATION)
                         .count()
                 > 1) {
-            problems.add("two listeners for replication: brokers reach each other through one");
+            problems.add("more than one replication listener: brokers use a single inter-broker listener");
         }
         nodes.forEach(node -> ports(node));
         return problems;
@@ -40,18 +40,18 @@ final class ListenerRules {
 
     private void secured(Listener listener) {
         if (listener.usesTls() && security.isEmpty()) {
-            problems.add("listener " + listener.name() + " is " + listener.protocol()
-                    + ", but no security says where keys are: call security()");
+            problems.add("listener " + listener.name() + " uses " + listener.protocol()
+                    + ", but no key store is configured: call security()");
         }
         boolean mechanism = security.flatMap(TopologySecurity::saslMechanism).isPresent();
         if (listener.usesSasl() && !mechanism) {
-            problems.add("listener " + listener.name() + " is " + listener.protocol()
+            problems.add("listener " + listener.name() + " uses " + listener.protocol()
                     + ", but no SASL mechanism is set: call security() with scram()");
         }
         if (listener.usesSasl() && listener.use() == Listener.Use.CONTROLLER) {
-            problems.add("listener " + listener.name() + " of controllers is " + listener.protocol()
-                    + ": controllers cannot look SCRAM users up before they have read the log that keeps them. Use SSL,"
-                    + " with certificates on both sides");
+            problems.add("controller listener " + listener.name() + " uses " + listener.protocol()
+                    + ": controllers cannot authenticate SCRAM users before they have read the metadata log that"
+                            + " stores them. Use SSL with client certificates");
         }
     }
 

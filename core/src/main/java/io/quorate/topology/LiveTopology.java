@@ -21,7 +21,8 @@ import org.apache.kafka.common.security.auth.SecurityProtocol;
 /** Reads the topology of a cluster that was seen. */
 final class LiveTopology {
     private static final String ALTERNATIVE =
-            " If the cluster does not offer it, declare the topology and use difference(), which reports what is unknown.";
+            " If the cluster does not expose this information, declare the topology and use difference(), which"
+                    + " reports what is unknown.";
 
     private final ClusterState state;
 
@@ -36,7 +37,7 @@ final class LiveTopology {
         ConfigSet any = configs.values().stream()
                 .findFirst()
                 .orElseThrow(() -> new IllegalArgumentException(
-                        "No topology was read of cluster " + state.clusterId() + ": no broker told its configs: "
+                        "Cannot read the topology of cluster " + state.clusterId() + ": no broker returned its configs: "
                                 + state.brokerConfigs().gaps().stream()
                                         .map(Gap::describe)
                                         .toList() + "." + ALTERNATIVE));
@@ -70,9 +71,9 @@ final class LiveTopology {
 
     private <T> T need(Observed<T> section, String what) {
         return section.value()
-                .orElseThrow(() -> new IllegalArgumentException("No topology was read of cluster " + state.clusterId()
-                        + ": its " + what + " were not seen: " + section.gaps()
-                        + ". Observe with that section, while the cluster answers." + ALTERNATIVE));
+                .orElseThrow(() -> new IllegalArgumentException("Cannot read the topology of cluster " + state.clusterId()
+                        + ": its " + what + " could not be read: " + section.gaps()
+                        + ". Include that section in the observation, and check that the cluster is reachable." + ALTERNATIVE));
     }
 
     private void dirs(int nodeId, TopologyNode.Builder node) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.topology;
 
+import io.quorate.internal.Text;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -21,8 +22,8 @@ public record Losses(int brokers, int controllers, int racks) {
      */
     public Losses {
         if (brokers < 0 || controllers < 0 || racks < 0) {
-            throw new IllegalArgumentException("Losses of " + brokers + " brokers, " + controllers + " controllers and "
-                    + racks + " racks: none can be negative");
+            throw new IllegalArgumentException("Losses must not be negative, found brokers=" + brokers + ", controllers=" + controllers + ", racks="
+                    + racks);
         }
     }
 
@@ -75,12 +76,12 @@ public record Losses(int brokers, int controllers, int racks) {
         add(parts, brokers, "broker");
         add(parts, controllers, "controller");
         add(parts, racks, "rack");
-        return parts.isEmpty() ? "nothing" : String.join(" and ", parts);
+        return parts.isEmpty() ? "nothing" : Text.and(parts);
     }
 
     private static void add(List<String> parts, int count, String what) {
         if (count > 0) {
-            parts.add(count + " " + what + (count == 1 ? "" : "s"));
+            parts.add(Text.count(count, what));
         }
     }
 }

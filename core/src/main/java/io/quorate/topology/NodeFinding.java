@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.topology;
 
+import io.quorate.internal.Text;
 import java.util.List;
 
 /** A risk in the nodes of a topology or their addresses. */
@@ -27,12 +28,12 @@ public sealed interface NodeFinding extends TopologyFinding {
 
         @Override
         public String reason() {
-            return "brokers " + nodeIds + " have no rack, others have: Kafka then spreads no replica over racks";
+            return "no rack is set on " + Text.named("broker", nodeIds) + ", unlike the others: Kafka then ignores racks when it places replicas";
         }
 
         @Override
         public String remedy() {
-            return "Give every broker its rack.";
+            return "Set a rack on every broker.";
         }
     }
 
@@ -58,13 +59,13 @@ public sealed interface NodeFinding extends TopologyFinding {
 
         @Override
         public String reason() {
-            return "nodes " + nodeIds
-                    + " lose their disks when they are moved or recreated: acknowledged records and votes go with them";
+            return "storage is ephemeral on " + Text.named("node", nodeIds) + ": acknowledged records and quorum state are lost when a node is moved"
+                            + " or recreated";
         }
 
         @Override
         public String remedy() {
-            return "Give them persistent storage.";
+            return "Use persistent storage.";
         }
     }
 
@@ -87,7 +88,7 @@ public sealed interface NodeFinding extends TopologyFinding {
 
         @Override
         public String remedy() {
-            return "Use SSL or SASL_SSL for networks beyond the internal one.";
+            return "Use SSL or SASL_SSL outside the internal network.";
         }
     }
 
@@ -115,8 +116,8 @@ public sealed interface NodeFinding extends TopologyFinding {
 
         @Override
         public String reason() {
-            return "brokers " + nodeIds + " are not reached from network " + network
-                    + ", others are: clients there fail on every partition that these lead";
+            return Text.named("broker", nodeIds) + Text.plural(nodeIds.size(), " is", " are") + " not reachable from network " + network
+                    + ", but others are: clients in that network fail on every partition that these brokers lead";
         }
 
         @Override

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.topology;
 
+import io.quorate.internal.Text;
 import java.util.List;
 
 /** A risk in the number or placement of controllers. */
@@ -19,13 +20,13 @@ public sealed interface QuorumFinding extends TopologyFinding {
         @Override
         public String reason() {
             return count == 1
-                    ? "one controller: the cluster stands still while it restarts"
-                    : count + " controllers: neither may fail, so two are worse than one";
+                    ? "one controller: no leader elections or metadata changes are possible while it restarts"
+                    : count + " controllers: losing either one loses the quorum, so two are worse than one";
         }
 
         @Override
         public String remedy() {
-            return "Declare three controllers, or five.";
+            return "Declare three or five controllers.";
         }
     }
 
@@ -42,7 +43,7 @@ public sealed interface QuorumFinding extends TopologyFinding {
 
         @Override
         public String reason() {
-            return count + " controllers survive the loss of " + (count - 1) / 2 + ", as " + (count - 1) + " do";
+            return count + " controllers survive the loss of " + (count - 1) / 2 + ", the same as " + (count - 1) + " controllers";
         }
 
         @Override
@@ -73,13 +74,13 @@ public sealed interface QuorumFinding extends TopologyFinding {
 
         @Override
         public String reason() {
-            return "nodes " + nodeIds
-                    + " are brokers and controllers: a loss is a loss of both, and load of one slows the other; Kafka's documentation advises against it for production";
+            return "broker and controller roles are combined on " + Text.named("node", nodeIds) + ": a failure affects both roles, and load on one slows"
+                            + " the other; Kafka's documentation advises against this in production";
         }
 
         @Override
         public String remedy() {
-            return "Declare controllers of their own where load matters.";
+            return "Use dedicated controllers for clusters under significant load.";
         }
     }
 
@@ -111,7 +112,7 @@ public sealed interface QuorumFinding extends TopologyFinding {
 
         @Override
         public String remedy() {
-            return "Put controllers, at least, into a third rack.";
+            return "Add a third rack, at least for the controllers.";
         }
     }
 
@@ -130,7 +131,7 @@ public sealed interface QuorumFinding extends TopologyFinding {
 
         @Override
         public String reason() {
-            return "rack " + rack + " has " + count + " of " + of + " controllers: its loss is the loss of the quorum";
+            return "rack " + rack + " has " + count + " of " + of + " controllers: losing it loses the quorum";
         }
 
         @Override

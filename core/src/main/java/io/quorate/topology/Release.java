@@ -29,7 +29,7 @@ public record Release(int major, int minor, int patch) implements Comparable<Rel
         Matcher matcher = FORM.matcher(text);
         if (!matcher.matches()) {
             throw new IllegalArgumentException(
-                    "Not a Kafka release: \"" + text + "\". Give two or three numbers, for example 4.3.1.");
+                    "Invalid Kafka release \"" + text + "\". Expected two or three numbers, for example 4.3.1.");
         }
         String patch = matcher.group(3);
         return new Release(

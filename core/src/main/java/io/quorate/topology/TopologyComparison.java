@@ -67,7 +67,7 @@ final class TopologyComparison {
             Broker broker = byId.remove(node.nodeId());
             String subject = "broker " + node.nodeId();
             if (broker == null) {
-                differ(Kind.MISSING_BROKER, subject, "a broker", "not registered");
+                differ(Kind.MISSING_BROKER, subject, "registered", "not registered");
                 continue;
             }
             if (broker.fenced()) {
@@ -86,7 +86,7 @@ final class TopologyComparison {
                 differ(Kind.ENDPOINT, "address of " + subject, String.join(" or ", declared), endpoint);
             }
         }
-        byId.keySet().forEach(id -> differ(Kind.UNEXPECTED_BROKER, "broker " + id, "none", "registered"));
+        byId.keySet().forEach(id -> differ(Kind.UNEXPECTED_BROKER, "broker " + id, "not registered", "registered"));
     }
 
     private void voters(MetadataQuorum quorum) {
@@ -99,7 +99,7 @@ final class TopologyComparison {
         }
         quorum.replacedVoters()
                 .forEach(voter ->
-                        differ(Kind.VOTERS, "vote of controller " + voter.nodeId(), "votes", voter.describe()));
+                        differ(Kind.VOTERS, "voter status of controller " + voter.nodeId(), "a voter", "that " + voter.describe()));
         if (topology.quorum() != QuorumKind.DYNAMIC) {
             return;
         }

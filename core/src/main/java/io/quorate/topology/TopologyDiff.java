@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.topology;
 
+import io.quorate.result.Finding;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.Gap;
@@ -37,7 +38,7 @@ public record TopologyDiff(List<Difference> differences, List<Gap> gaps) {
      * @param source who set it, for configs
      */
     public record Difference(
-            Kind kind, String subject, String declared, String live, Optional<ConfigValue.Source> source) {
+            Kind kind, String subject, String declared, String live, Optional<ConfigValue.Source> source) implements Finding {
         /**
          * What may differ.
          *
@@ -64,9 +65,21 @@ public record TopologyDiff(List<Difference> differences, List<Gap> gaps) {
             CONFIG
         }
 
+        /** {@return {@code ERROR}, because any difference means that the cluster does not match the topology} */
+        @Override
+        public Level level() { return Level.ERROR; }
+
+        /** {@return the same as {@link #describe()}} */
+        @Override
+        public String message() { return describe(); }
+
+        /** {@return an empty string, because either the cluster or the topology may need to change} */
+        @Override
+        public String remedy() { return ""; }
+
         /** {@return the difference as a sentence} */
         public String describe() {
-            return subject + ": declared " + declared + ", live " + live
+            return subject + ": expected " + declared + ", found " + live
                     + source.map(who -> " (" + who + ")").orElse("");
         }
     }
@@ -87,11 +100,11 @@ public record TopologyDiff(List<Difference> differences, List<Gap> gaps) {
     /** {@return the comparison as text; a line for each difference and each gap} */
     public String describe() {
         if (isEmpty()) {
-            return "What runs is as declared.";
+            return "The cluster matches the declared topology.";
         }
         return Stream.concat(
                         differences.stream().map(Difference::describe),
-                        gaps.stream().map(gap -> "not seen: " + gap.describe()))
+                        gaps.stream().map(gap -> "unknown: " + gap.describe()))
                 .collect(Collectors.joining(System.lineSeparator()));
     }
 }

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.topology;
 
+import io.quorate.result.Finding;
+
 /** Something that works now and will cause trouble later. */
-public sealed interface TopologyFinding permits QuorumFinding, DurabilityFinding, NodeFinding {
+public sealed interface TopologyFinding extends Finding permits QuorumFinding, DurabilityFinding, NodeFinding {
     /** How bad it is. The worst comes first. */
     enum Severity {
         /** Records or the cluster are at risk in ordinary operation. */
@@ -20,7 +22,16 @@ public sealed interface TopologyFinding permits QuorumFinding, DurabilityFinding
     String reason();
 
     /** {@return what to do about it} */
+    @Override
     String remedy();
+
+    /** {@return the level with the same name as the severity} */
+    @Override
+    default Level level() { return Level.valueOf(severity().name()); }
+
+    /** {@return the same as {@link #reason()}} */
+    @Override
+    default String message() { return reason(); }
 
     /** {@return the finding on one line} */
     default String describe() {

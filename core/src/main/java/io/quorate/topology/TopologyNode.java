@@ -211,7 +211,8 @@ public final class TopologyNode {
         public Builder rack(String name) {
             if (name.isBlank()) {
                 throw new IllegalArgumentException(
-                        "Node " + nodeId + ": an empty rack is a rack of its own to Kafka. Leave it out.");
+                        "Node " + nodeId + ": the rack must not be blank, because Kafka treats an empty name as a separate rack."
+                                + " Omit it instead.");
             }
             this.rack = Optional.of(name);
             return this;
@@ -237,7 +238,7 @@ public final class TopologyNode {
         public Builder host(String network, String host) {
             if (host.isBlank() || host.equals("0.0.0.0")) {
                 throw new IllegalArgumentException("Node " + nodeId + ": host \"" + host
-                        + "\" cannot be connected to. Give the name under which others reach it.");
+                        + "\" is not a connectable address. Use the name by which other nodes and clients reach it.");
             }
             hosts.put(network, host);
             return this;

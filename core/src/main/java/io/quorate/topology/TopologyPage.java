@@ -63,7 +63,7 @@ final class TopologyPage {
                                         h1("Topology of " + topology.name()),
                                         p(TopologyText.summary(topology)).withClass("soft"),
                                         picture(),
-                                        h2("What it survives"),
+                                        h2("Failure tolerance"),
                                         p(topology.failureTolerance().describe()),
                                         rows(),
                                         h2("Findings"),

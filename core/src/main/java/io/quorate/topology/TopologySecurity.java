@@ -110,11 +110,11 @@ public final class TopologySecurity {
         private Builder(String secretsDirectory) {
             if (!secretsDirectory.startsWith("/")) {
                 throw new IllegalArgumentException(
-                        "Directory for secrets: \"" + secretsDirectory + "\" is not absolute. Give a path from /.");
+                        "Secrets directory \"" + secretsDirectory + "\" is not an absolute path.");
             }
             if (secretsDirectory.matches("(?s).*[:,}].*")) {
-                throw new IllegalArgumentException("Directory for secrets: \"" + secretsDirectory
-                        + "\" contains ':', ',' or '}', at which Kafka's config provider would split it.");
+                throw new IllegalArgumentException("Secrets directory \"" + secretsDirectory
+                        + "\" contains ':', ',' or '}', which Kafka's config provider treats as separators.");
             }
             this.secretsDirectory = secretsDirectory;
         }
@@ -153,7 +153,7 @@ public final class TopologySecurity {
         public Builder user(String name) {
             if (name.contains(",")) {
                 throw new IllegalArgumentException(
-                        "User \"" + name + "\" contains a comma, at which kafka-storage --add-scram would split it.");
+                        "User \"" + name + "\" contains a comma, which kafka-storage --add-scram treats as a separator.");
             }
             this.user = name;
             return this;
@@ -169,7 +169,7 @@ public final class TopologySecurity {
         public Builder superUser(String principal) {
             if (!principal.startsWith("User:")) {
                 throw new IllegalArgumentException(
-                        "Super user \"" + principal + "\": a principal begins with its type, for example User:admin");
+                        "Super user \"" + principal + "\": a principal must start with its type, for example User:admin");
             }
             superUsers.add(principal);
             return this;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.topology;
 
+import io.quorate.internal.Text;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -45,10 +46,7 @@ final class TopologyText {
                     case DYNAMIC -> "dynamic quorum";
                     case ZOOKEEPER -> "ZooKeeper";
                 }
-                + ", " + topology.brokers().size() + " brokers, "
-                + topology.controllers().size() + " controllers, "
-                + topology.durability().replicationFactor() + " replicas of which "
-                + topology.durability().minInSyncReplicas() + " in sync";
+                + ", " + Text.count(topology.brokers().size(), "broker") + ", " + Text.count(topology.controllers().size(), "controller") + ", replication factor " + topology.durability().replicationFactor() + ", min.insync.replicas=" + topology.durability().minInSyncReplicas();
     }
 
     String write() {

@@ -7,7 +7,7 @@ groups:
     labels:
       severity: critical
     annotations:
-      summary: "Nothing reports the health of the cluster"
+      summary: "No health metrics are reported for the cluster"
       action: "Check whether the application that runs the monitor is up and is scraped."
   - alert: KafkaHealthBlind
     expr: "kafka_health_snapshot_age_seconds > 60"
@@ -16,15 +16,15 @@ groups:
       severity: critical
     annotations:
       summary: "The monitor took its last snapshot {{ $value | humanizeDuration }} ago"
-      action: "Look at the log and the threads of the application that runs the monitor."
+      action: "Check the log and the threads of the application that runs the monitor."
   - alert: KafkaHealthUnknown
     expr: "kafka_health_status{status=\"unknown\"} == 1"
     for: "2m"
     labels:
       severity: critical
     annotations:
-      summary: "The cluster cannot be seen well enough to be judged"
-      action: "Take it for down until it answers. Look at the brokers, the network and the permissions of the monitor's principal."
+      summary: "The health of the cluster is unknown"
+      action: "Treat it as down until it responds. Check the brokers, the network and the permissions of the monitor's principal."
   - alert: KafkaHealthCritical
     expr: "kafka_health_status{status=\"critical\"} == 1"
     for: "5m"
@@ -40,15 +40,15 @@ groups:
       severity: info
     annotations:
       summary: "{{ $value }} series of {{ $labels.metric }} are over the limit and not shown"
-      action: "Raise the limit in ClusterMetrics, or look at the totals only."
+      action: "Raise the limit in ClusterMetrics, or use only the totals."
   - alert: KafkaQuorumUnavailable
     expr: "kafka_quorum_available == 0"
     for: "1m"
     labels:
       severity: critical
     annotations:
-      summary: "The controllers have no leader, or nobody can ask them"
-      action: "Nothing can be created, moved or elected, and all else that is shown may be old. Start controllers until a majority runs."
+      summary: "The controller quorum has no leader, or is unreachable"
+      action: "No topics can be created, replicas moved or leaders elected, and other metrics may be stale. Start controllers until a majority is running."
   - alert: KafkaQuorumVoterLagging
     expr: "kafka_quorum_voters{state!=\"caught_up\"} > 0"
     for: "2m"
@@ -56,7 +56,7 @@ groups:
       severity: warning
     annotations:
       summary: "{{ $value }} voters of the quorum are {{ $labels.state }}"
-      action: "Start the controllers that are down. Do not restart one that keeps up."
+      action: "Start the controllers that are down. Do not restart one that is caught up."
   - alert: KafkaBrokerOffline
     expr: "kafka_broker_online == 0"
     for: "2m"
@@ -80,7 +80,7 @@ groups:
       severity: critical
     annotations:
       summary: "Log dir {{ $labels.dir }} of broker {{ $labels.broker_id }} failed"
-      action: "Replace the disk and restart the broker, which copies the replicas again."
+      action: "Replace the disk and restart the broker, which then re-replicates its partitions."
   - alert: KafkaLogDirFull
     expr: "kafka_log_dir_usable_ratio < 0.05"
     for: "2m"
@@ -88,7 +88,7 @@ groups:
       severity: critical
     annotations:
       summary: "Log dir {{ $labels.dir }} of broker {{ $labels.broker_id }} has {{ $value | humanizePercentage }} left"
-      action: "Make room now: a full log dir takes all its replicas offline."
+      action: "Free disk space now: a full log dir takes all its replicas offline."
   - alert: KafkaLogDirFilling
     expr: "kafka_log_dir_usable_ratio < 0.15"
     for: "10m"
@@ -112,22 +112,22 @@ groups:
       severity: critical
     annotations:
       summary: "{{ $value }} partitions refuse writes with acks=all"
-      action: "Bring their replicas back. Do not lower min.insync.replicas: it protects what is written."
+      action: "Bring their replicas back online. Do not lower min.insync.replicas: it protects acknowledged records."
   - alert: KafkaPartitionsAtMinIsr
     expr: "kafka_at_min_isr_partitions{topic=\"__total__\"} > 0"
     for: "10m"
     labels:
       severity: warning
     annotations:
-      summary: "{{ $value }} partitions refuse writes once one more replica is gone"
-      action: "Restart nothing. Bring the missing replicas back first."
+      summary: "{{ $value }} partitions will refuse writes if one more replica is lost"
+      action: "Do not restart any broker. Bring the missing replicas back online first."
   - alert: KafkaPartitionsUnderReplicated
     expr: "kafka_under_replicated_partitions{topic=\"__total__\"} > 0"
     for: "15m"
     labels:
       severity: warning
     annotations:
-      summary: "{{ $value }} partitions have lacked a replica for longer than a restart takes"
+      summary: "{{ $value }} partitions have been under-replicated for longer than a restart takes"
       action: "Read the monitor's diagnosis: a broker, a log dir, a throttle, or a replica far behind."
   - alert: KafkaIsrUnstable
     expr: "rate(kafka_isr_shrink_events_total{topic=\"__total__\"}[10m]) > 0"
@@ -136,7 +136,7 @@ groups:
       severity: warning
     annotations:
       summary: "ISRs have kept shrinking for half an hour"
-      action: "Look for a slow disk, long pauses of a JVM, or a network that loses packets."
+      action: "Look for a slow disk, long JVM pauses or packet loss."
   - alert: KafkaReassignmentLasts
     expr: "kafka_reassigning_partitions{topic=\"__total__\"} > 0"
     for: "6h"
@@ -151,7 +151,7 @@ groups:
     labels:
       severity: warning
     annotations:
-      summary: "A replication throttle is set and nothing is being moved"
+      summary: "A replication throttle is set, but no reassignment is in progress"
       action: "Remove it: replicas that fall behind cannot catch up under it."
   - alert: KafkaGroupStalled
     expr: "kafka_group_status{status=\"stalled\"} == 1"
@@ -159,7 +159,7 @@ groups:
     labels:
       severity: warning
     annotations:
-      summary: "Group {{ $labels.group }} has members and commits nothing, while records arrive"
+      summary: "Group {{ $labels.group }} has members but is not committing offsets, although records are arriving"
       action: "Look for a record that it cannot process, or for a processing step that hangs."
   - alert: KafkaGroupStopped
     expr: "kafka_group_status{status=\"stopped\"} == 1"
@@ -167,13 +167,13 @@ groups:
     labels:
       severity: warning
     annotations:
-      summary: "Group {{ $labels.group }} has no member and is behind"
-      action: "Start its application, or delete the group if nobody needs it."
+      summary: "Group {{ $labels.group }} has lag and no members"
+      action: "Start its application, or delete the group if it is no longer needed."
   - alert: KafkaGroupRewound
     expr: "kafka_group_status{status=\"rewound\"} == 1"
     for: "0m"
     labels:
       severity: info
     annotations:
-      summary: "Group {{ $labels.group }} went back"
-      action: "It reads records again. Check whether it was reset on purpose."
+      summary: "The committed offsets of group {{ $labels.group }} moved backwards"
+      action: "It is reprocessing records. Check whether its offsets were reset on purpose."

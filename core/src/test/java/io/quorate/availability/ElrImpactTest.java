@@ -43,8 +43,8 @@ class ElrImpactTest {
     @Test
     void aWriteToTheBrokersConcernsEveryTopic() {
         assertThat(ElrImpact.ofBrokers(state(1)).describe())
-                .isEqualTo("the controller would forget eligible leader replicas, and 2 partitions have no leader or a"
-                        + " shrunken ISR (leaderless-0, shrunken-1); wait until every ISR is full");
+                .isEqualTo("the controller would clear eligible leader replicas, and 2 partitions have no leader or a"
++ " shrunken ISR (leaderless-0, shrunken-1); wait until every ISR is full");
     }
 
     @Test
@@ -86,6 +86,6 @@ class ElrImpactTest {
                 .isEmpty();
         assertThat(ElrImpact.objection(state(1), new ConfigResource(ConfigResource.Type.BROKER_LOGGER, "1"), minIsr))
                 .isEmpty();
-        assertThat(ElrImpact.ofBrokers(state(0)).describe()).isEqualTo("no eligible leader replica would be forgotten");
+        assertThat(ElrImpact.ofBrokers(state(0)).describe()).isEqualTo("no eligible leader replicas would be cleared");
     }
 }

@@ -35,8 +35,8 @@ class FailureImpactTest {
         assertThat(impact.quorum()).isEqualTo(new QuorumImpact(QuorumImpact.Outcome.KEPT, List.of(2, 3), 3, 2));
         assertThat(impact.isHarmless()).isFalse();
         assertThat(impact.describe())
-                .isEqualTo("If nodes [1] go away: 1 partitions offline (one-0), 1 partitions under min.insync.replicas"
-                        + " (two-0), quorum kept (2 of 3 voters caught up and left, 2 needed).");
+                .isEqualTo("Without node 1: 1 partition offline (one-0), 1 partition under min.insync.replicas"
++ " (two-0), quorum kept (2 of 3 voters remain caught up, 2 needed).");
     }
 
     @Test
@@ -61,7 +61,8 @@ class FailureImpactTest {
 
         assertThat(impact.isHarmless()).isFalse();
         assertThat(impact.describe())
-                .endsWith(" Not seen, so it may be worse: topic payments: UNREACHABLE (TimeoutException: no answer).");
+                .endsWith(" The impact may be worse, because this could not be read: topic payments: UNREACHABLE"
++ " (TimeoutException: no answer).");
     }
 
     @Test

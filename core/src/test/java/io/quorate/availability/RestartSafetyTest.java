@@ -103,7 +103,7 @@ class RestartSafetyTest {
                 Set.of());
 
         assertThat(RestartSafety.check(state, Set.of(12)).describe())
-                .contains("quorum would keep [11, 13, 14] of 5 voters caught up, 3 are needed: the next failure would");
+                .contains("quorum would have 3 of 5 voters caught up [11, 13, 14], and a majority is 3: one more failure would");
         assertThat(RestartSafety.check(state, Set.of(12), Set.of(), majority).isSafe())
                 .isTrue();
         assertThat(RestartSafety.check(state, Set.of(15)).isSafe()).isTrue();
@@ -250,8 +250,8 @@ class RestartSafetyTest {
 
         assertThat(verdict.reasons()).containsExactly(new UnsafeReason.UnknownNode(9));
         assertThat(verdict.describe())
-                .isEqualTo("Unsafe:\n- node 9 is neither a registered broker nor a controller of the quorum. Check the"
-                        + " id.");
+                .isEqualTo("Unsafe:\n- node 9 is neither a registered broker nor a member of the controller quorum."
++ " Check the node id.");
     }
 
     @Test
@@ -281,7 +281,7 @@ class RestartSafetyTest {
 
         assertThat(new Verdict.Unsafe(reasons).describe()).isEqualTo("""
                         Unsafe:
-                        - orders-0 has ISR [1], so nobody could read or write it. Raise its replication factor, or wait \
+                        - orders-0 has ISR [1], so it would go offline. Raise its replication factor, or wait \
                         until another replica is in the ISR.
                         - orders-0 has ISR [1, 2] and min.insync.replicas=2, so acks=all producers would stall. Wait \
                         until another replica has joined the ISR, or raise the replication factor.

@@ -28,7 +28,7 @@ class ClientAuditOfClusterTest {
         AuditReport report = producer(cluster(3, 2, Map.of()).build(), "acks=all", "orders");
 
         assertThat(report.findings()).as(report.describe()).noneMatch(finding -> finding.severity() != Severity.INFO);
-        assertThat(report.survival().survives()).anyMatch(sentence -> sentence.contains("1 fewer brokers"));
+        assertThat(report.survival().survives()).anyMatch(sentence -> sentence.contains("after losing 1 broker"));
     }
 
     @Test
@@ -313,7 +313,7 @@ class ClientAuditOfClusterTest {
             AuditReport report = producer(cluster.build(), "acks=all", "orders");
             assertFinding(report, "P10", Severity.INFO, "service");
             assertThat(report.findings()).allMatch(finding -> finding.severity() == Severity.INFO);
-            assertThat(report.survival().survives()).noneMatch(sentence -> sentence.contains("fewer brokers"));
+            assertThat(report.survival().survives()).noneMatch(sentence -> sentence.contains("stay writable"));
         }
     }
 }

@@ -171,7 +171,7 @@ class ClientAuditTest {
                 .singleElement()
                 .satisfies(error -> {
                     assertThat(error.key()).isEqualTo("acks");
-                    assertThat(error.reason()).contains("idempotence silently off");
+                    assertThat(error.reason()).contains("idempotence is also silently disabled");
                 });
         assertThat(report.survival().suffers()).anyMatch(sentence -> sentence.contains("acks=1"));
     }
@@ -292,7 +292,7 @@ class ClientAuditTest {
     @Test
     void slowRecordsDoNotFitIntoAPoll() {
         AuditReport report = ClientAudit.builder(ClientRole.CONSUMER)
-                .recordTime(Duration.ofSeconds(1))
+                .processingTimePerRecord(Duration.ofSeconds(1))
                 .build()
                 .audit(map(THREE + ";group.id=g"));
 
@@ -345,7 +345,7 @@ class ClientAuditTest {
 
     static Stream<Arguments> everyRoleIsToldWhatItSurvives() {
         return Stream.of(
-                arguments(ClientRole.PRODUCER, "acks=all", "what was acknowledged", "request.timeout.ms=30 s"),
+                arguments(ClientRole.PRODUCER, "acks=all", "acknowledged records are on every", "request.timeout.ms=30 s"),
                 arguments(ClientRole.PRODUCER, "enable.idempotence=false", "outage", "twice"),
                 arguments(ClientRole.CONSUMER, "group.id=g", "coordinator", "may be skipped"),
                 arguments(
@@ -358,7 +358,7 @@ class ClientAuditTest {
                         "group.id=g;group.protocol=consumer",
                         "coordinator",
                         "group.consumer.session"),
-                arguments(ClientRole.ADMIN, "client.id=a", "calls go to others", "controllers"),
+                arguments(ClientRole.ADMIN, "client.id=a", "calls go to other brokers", "controllers"),
                 arguments(ClientRole.STREAMS, "application.id=a;num.standby.replicas=1", "standby", "processed again"),
                 arguments(
                         ClientRole.STREAMS,

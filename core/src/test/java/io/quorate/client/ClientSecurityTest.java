@@ -101,9 +101,9 @@ class ClientSecurityTest {
         TlsStore key = TlsStore.pemKey(SECRET, "chain");
         ClientSecurity open = ClientSecurity.plain("me", SECRET).withoutTls();
 
-        assertThatThrownBy(() -> ClientSecurity.mutualTls(certificates)).hasMessageContaining("No private key");
+        assertThatThrownBy(() -> ClientSecurity.mutualTls(certificates)).hasMessageContaining("Expected a private key");
         assertThatThrownBy(() -> ClientSecurity.tls().trusting(key)).hasMessageContaining("private key");
-        assertThatThrownBy(() -> open.trusting(certificates)).hasMessageContaining("without TLS");
+        assertThatThrownBy(() -> open.trusting(certificates)).hasMessageContaining("requires TLS");
         assertThatThrownBy(() -> ClientSecurity.tls().withoutTls()).isInstanceOf(IllegalStateException.class);
         assertThatThrownBy(() -> ClientSecurity.tls().clientCallbackHandler(OptionsCallbackHandler.class))
                 .hasMessageContaining("does not use SASL");

@@ -282,7 +282,7 @@ class ClientsInFilesTest {
                 .containsExactly("input.topic.name", "output.topic.name", "schema.registry.url");
         assertThat(report.describe())
                 .contains("Did you mean num.standby.replicas?")
-                .doesNotContain("Take it out");
+                .doesNotContain("Remove it");
     }
 
     @ParameterizedTest
@@ -358,17 +358,17 @@ class ClientsInFilesTest {
                 "Producer | Properties p = new Properties();\\np.put(\"acks\", 0); | code, markup or something else",
                 "pom.xml | <project/> | it is XML",
                 "client.properties | <beans><bean id=\"a\"/></beans> | code, markup or something else",
-                "server.properties | process.roles=broker\\nlog.dirs=/d | it is for a broker",
+                "server.properties | process.roles=broker\\nlog.dirs=/d | it configures a broker",
                 "application.yml | spring.cloud.stream.kafka.binder.brokers: k1 | Spring Cloud Stream",
                 "application.yml | micronaut.application.name: a\\nkafka.bootstrap.servers: k | Micronaut",
-                "application.yml | server.port: 80 | none of a Kafka client",
-                "kafka.yaml | apiVersion: kafka.strimzi.io/v1\\nkind: Kafka | it is a resource of Kubernetes",
+                "application.yml | server.port: 80 | none for a Kafka client",
+                "kafka.yaml | apiVersion: kafka.strimzi.io/v1\\nkind: Kafka | it is a Kubernetes resource",
                 "compose.yml | services: {kafka: {image: apache/kafka}} | it is a Compose file",
-                "python.config | bootstrap.servers=k1:1\\nsasl.username=a | it is for librdkafka",
-                "application.properties | mp.messaging.incoming.a.queue.name=b | its channels name no connector",
-                "application.properties | mp.messaging.incoming.a.connector=smallrye-amqp | its channels name no connector",
+                "python.config | bootstrap.servers=k1:1\\nsasl.username=a | it configures librdkafka",
+                "application.properties | mp.messaging.incoming.a.queue.name=b | its channels specify no connector",
+                "application.properties | mp.messaging.incoming.a.connector=smallrye-amqp | its channels specify no connector",
                 "empty.properties | # nothing | it has no settings",
-                "own.properties | colour=red | none of a Kafka client",
+                "own.properties | colour=red | none for a Kafka client",
                 "connector.json | {\"name\": | line 1 is not valid JSON",
                 "some.env | what is this | line 1 is no NAME=value"
             })

@@ -23,7 +23,7 @@ import org.apache.kafka.common.TopicPartition;
 /**
  * Measures what back-offs and time-outs of clients do to the gap that a stopping, a dead and a hung broker makes. Three
  * combined nodes with Kafka's own time-outs; node 3 leads every partition and suffers. All candidates run at the same time,
- * on topics of their own, so that one fault is the same for all. Prints a table for {@code docs/clients.md}.
+ * on topics of their own, so that one fault is the same for all. Prints a table for {@code docs/benchmarks.md}.
  *
  * <p>Argument: how many rounds, or none for 1. A round takes about three minutes.
  */

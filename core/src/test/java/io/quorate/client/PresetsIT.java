@@ -125,7 +125,7 @@ class PresetsIT {
         AuditReport hollow = audit.topics(Set.of(weak)).build().audit(config);
 
         assertThat(sound.errors()).as(sound.describe()).isEmpty();
-        assertThat(sound.survival().survives()).anyMatch(sentence -> sentence.contains("1 fewer brokers"));
+        assertThat(sound.survival().survives()).anyMatch(sentence -> sentence.contains("after losing 1 broker"));
         assertThat(hollow.errors()).hasSize(2).allMatch(error -> error.seen().contains(weak));
     }
 

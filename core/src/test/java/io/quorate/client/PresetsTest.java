@@ -117,7 +117,7 @@ class PresetsTest {
 
         assertThat(config.asMap()).doesNotContainKey("key.of.kafka.9");
         assertThat(config.leftOut()).containsExactly("key.of.kafka.9");
-        assertThat(config.explain()).contains("left out: key.of.kafka.9");
+        assertThat(config.explain()).contains("omitted: key.of.kafka.9");
     }
 
     @Test
@@ -129,7 +129,7 @@ class PresetsTest {
                 .hasMessageContaining("1")
                 .hasMessageContaining("2");
         assertThatThrownBy(() -> ProducerPreset.zeroLoss(SERVERS, " ")).hasMessageContaining("client.id");
-        assertThatThrownBy(() -> OffsetReset.byDuration(Duration.ofMillis(-1))).hasMessageContaining("future");
+        assertThatThrownBy(() -> OffsetReset.byDuration(Duration.ofMillis(-1))).hasMessageContaining("must not be negative");
     }
 
     @Test

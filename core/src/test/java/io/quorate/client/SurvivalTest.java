@@ -79,8 +79,8 @@ class SurvivalTest {
     @Test
     void anAdminWithoutTimeForASecondRequestSuffersAHangingBroker() {
         assertThat(survival(ClientRole.ADMIN, "request.timeout.ms=60000").suffers())
-                .anyMatch(line -> line.contains("hangs"));
-        assertThat(survival(ClientRole.ADMIN, "client.id=a").suffers()).noneMatch(line -> line.contains("hangs"));
+                .anyMatch(line -> line.contains("hung broker"));
+        assertThat(survival(ClientRole.ADMIN, "client.id=a").suffers()).noneMatch(line -> line.contains("hung broker"));
     }
 
     private static Survival survival(ClientRole role, String config) {

@@ -46,7 +46,7 @@ class ReassignmentTargetsTest {
         assertThat(orders.partition(0).isUnderReplicated()).isFalse();
         assertThat(orders.without(Set.of(2)).partition(0).targetReplicas()).isEqualTo(TARGET);
         assertThat(orders.without(Set.of(2)).partition(0).isUnderReplicated()).isTrue();
-        assertThat(moving.describe()).doesNotContain("out of sync");
+        assertThat(moving.describe()).doesNotContain("under-replicated");
     }
 
     @Test

@@ -46,7 +46,7 @@ class ReplicaSizesTest {
         entries.next();
         entries.next();
         entries.next();
-        assertThatThrownBy(entries::next).hasMessage("all 3 replicas were given");
+        assertThatThrownBy(entries::next).hasMessage("all 3 replicas have been returned");
     }
 
     @Test

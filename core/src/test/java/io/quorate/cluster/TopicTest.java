@@ -59,7 +59,7 @@ class TopicTest {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> orders.partition(third))
                 .withMessageContaining("partition 2 to topic orders")
-                .withMessageContaining("next partition is 0");
+                .withMessageContaining("expected partition 0");
     }
 
     @Test

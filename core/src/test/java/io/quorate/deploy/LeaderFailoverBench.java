@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 
-/** Measures a column of the table on fail-over in {@code docs/topology.md}. The argument is {@code USUAL} or {@code FAST}. */
+/** Measures a column of the table on fail-over in {@code docs/benchmarks.md}. The argument is {@code USUAL} or {@code FAST}. */
 final class LeaderFailoverBench {
     private static final int RUNS = 3;
 

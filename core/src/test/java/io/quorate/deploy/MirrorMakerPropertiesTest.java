@@ -56,10 +56,10 @@ class MirrorMakerPropertiesTest {
         assertThat(move.delivery(MirrorMakerProperties.Delivery.EXACTLY_ONCE)
                         .build()
                         .file())
-                .contains("aborted transactions are copied, and at the target nothing says that they were aborted.\n"
+                .contains("aborted transactions are copied, and look committed on the target.\n"
                         + "source.consumer.isolation.level=read_committed")
                 .contains("(KIP-618).\ntarget.exactly.once.source.support=enabled")
-                .contains("two translations. The default is 100.\noffset.lag.max=0");
+                .contains("two offset syncs. The default is 100.\noffset.lag.max=0");
     }
 
     @Test
@@ -135,7 +135,7 @@ class MirrorMakerPropertiesTest {
     void aPropertyThatIsSetAlreadyIsNotChangedByTheWay() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> move.property("replication.factor", "1").build())
-                .withMessage("Did not set replication.factor=1: it is 3 already. Use the setter that stands for it.");
+                .withMessage("Did not set replication.factor=1: it is 3 Use the corresponding builder method.");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> MirrorMakerProperties.builder("a", "b").brokers(1, 0))
                 .withMessageContaining("1 and 0");

@@ -76,7 +76,7 @@ class ClusterTopologyTest {
                 .hasMessageContaining("both listen on port 9092")
                 .hasMessageContaining("did you mean num.partitions?")
                 .hasMessageContaining("num.io.threads=many: expected a whole number")
-                .hasMessageContaining("node.id is what the topology itself says")
+                .hasMessageContaining("node.id is derived from the topology")
                 .hasMessageContaining("do not know zookeeper.session.timeout.ms");
     }
 
@@ -88,7 +88,7 @@ class ClusterTopologyTest {
                 Arguments.of(builder().release("3.9.2").zooKeeper("zk:2181").combined(1), "one of them"),
                 Arguments.of(
                         builder().release("3.9.2").quorum(QuorumKind.ZOOKEEPER).brokers(1),
-                        "without zookeeper.connect"),
+                        "requires zookeeper.connect"),
                 Arguments.of(
                         builder()
                                 .release("3.9.2")
@@ -96,7 +96,7 @@ class ClusterTopologyTest {
                                 .quorum(QuorumKind.STATIC)
                                 .combined(1),
                         "the quorum is STATIC"),
-                Arguments.of(builder().release("2.8.2").combined(1), "KRaft is for production from 3.3"),
+                Arguments.of(builder().release("2.8.2").combined(1), "KRaft is production-ready only from 3.3"),
                 Arguments.of(
                         builder().release("3.8.0").quorum(QuorumKind.DYNAMIC).combined(1), "KIP-853"),
                 Arguments.of(
@@ -110,7 +110,7 @@ class ClusterTopologyTest {
                                 .combined(1)
                                 .listener(Listener.replication("A", 1, SecurityProtocol.PLAINTEXT))
                                 .listener(Listener.replication("B", 2, SecurityProtocol.PLAINTEXT)),
-                        "two listeners for replication"),
+                        "more than one replication listener"),
                 Arguments.of(
                         builder()
                                 .combined(1)
@@ -118,7 +118,7 @@ class ClusterTopologyTest {
                                 .security(TopologySecurity.builder("/s")
                                         .scram("SCRAM-SHA-256")
                                         .build()),
-                        "controllers cannot look SCRAM users up"),
+                        "controllers cannot authenticate SCRAM users"),
                 Arguments.of(
                         builder().combined(1).listener(Listener.clients("C", 1, SecurityProtocol.SASL_PLAINTEXT)),
                         "no SASL mechanism"),
@@ -166,7 +166,7 @@ class ClusterTopologyTest {
         assertThatThrownBy(() -> TopologyNode.broker(-1)).hasMessageContaining("-1");
         assertThatThrownBy(() -> TopologyNode.broker(1).rack(" ")).hasMessageContaining("Leave it out");
         assertThatThrownBy(() -> TopologyNode.broker(1).host("0.0.0.0")).hasMessageContaining("0.0.0.0");
-        assertThatThrownBy(() -> TopologyNode.broker(1).host("")).hasMessageContaining("cannot be connected to");
+        assertThatThrownBy(() -> TopologyNode.broker(1).host("")).hasMessageContaining("is not a connectable address");
         assertThatThrownBy(() -> builder().name("Big")).hasMessageContaining("Big");
         assertThatThrownBy(() -> TopologySecurity.builder("x")).hasMessageContaining("absolute");
         assertThatThrownBy(() -> TopologySecurity.builder("/x").scram("PLAIN")).hasMessageContaining("PLAIN");
@@ -418,7 +418,7 @@ class ClusterTopologyTest {
                 builder().release("3.9.2").zooKeeper("zk:2181").brokers(1, 2, 3).build();
 
         assertThat(old.failureTolerance().after(Losses.brokers(1)).quorumKept()).isTrue();
-        assertThat(old.failureTolerance().describe()).doesNotContain("quorum that");
+        assertThat(old.failureTolerance().describe()).doesNotContain("quorum survives");
         assertThat(old.check()).isEmpty();
         assertThat(old.describe()).contains("ZooKeeper");
         assertThat(old.controllerListener()).isEmpty();
@@ -436,7 +436,7 @@ class ClusterTopologyTest {
                         "| 2 controllers | accepted | yes | lost |",
                         "| 1 rack |");
         assertThat(topology.html())
-                .contains("<svg", "1  controller", "kafka-4", "What it survives")
+                .contains("<svg", "1  controller", "kafka-4", "Failure tolerance")
                 .doesNotContain("http");
         assertThat(builder().combined(1, 2, 3).build().html()).contains("no: only on the lost disks", "no rack");
         assertThat(Losses.brokers(0).describe()).isEqualTo("nothing");

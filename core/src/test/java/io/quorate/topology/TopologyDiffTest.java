@@ -99,7 +99,7 @@ class TopologyDiffTest {
 
         assertThat(diff.differences()).isEmpty();
         assertThat(diff.isEmpty()).isTrue();
-        assertThat(diff.describe()).isEqualTo("What runs is as declared.");
+        assertThat(diff.describe()).isEqualTo("The cluster matches the declared topology.");
     }
 
     @Test
@@ -286,6 +286,6 @@ class TopologyDiffTest {
                 .hasMessageContaining("brokers were not seen");
         assertThatThrownBy(() -> ClusterTopology.of(
                         live().brokerConfigs(Observed.present(Map.of())).build()))
-                .hasMessageContaining("no broker told its configs");
+                .hasMessageContaining("no broker returned its configs");
     }
 }

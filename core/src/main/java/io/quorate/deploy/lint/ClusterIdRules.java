@@ -19,7 +19,7 @@ final class ClusterIdRules implements Rules {
             "r4zt_wrqTRuT7W2NJsB_GA",
             "Some_Cluster_Id_1234567");
 
-    private static final String OWN = "Make one with kafka-storage random-uuid, once, and write it down";
+    private static final String OWN = "Generate an id once with kafka-storage random-uuid, and set it on all nodes";
 
     @Override
     public void check(Cluster cluster, Findings findings) {
@@ -42,8 +42,8 @@ final class ClusterIdRules implements Rules {
                 findings.error(
                         LintRule.K03,
                         id.get().place(),
-                        "nodes have different cluster ids, " + String.join(" and ", all) + ": they refuse each other",
-                        "Set the same one on all nodes");
+                        "nodes have different cluster ids, " + String.join(" and ", all) + ": they reject each other",
+                        "Set the same id on all nodes");
                 return;
             }
         }
@@ -59,15 +59,14 @@ final class ClusterIdRules implements Rules {
                     LintRule.K03,
                     node,
                     node.place,
-                    KEY + " is not set: the image takes the one that everybody has who left it out, so nodes of two"
-                            + " clusters do not notice when they mix",
+                    KEY + " is not set: the image uses a well-known default, so a node can join the wrong cluster unnoticed",
                     OWN);
         } else if (node.image.isBitnami() && nodes > 1) {
             findings.error(
                     LintRule.K03,
                     node,
                     node.place,
-                    "KAFKA_KRAFT_CLUSTER_ID is not set: each node makes one of its own, and they refuse each other",
+                    "KAFKA_KRAFT_CLUSTER_ID is not set: each node generates its own, and the nodes reject each other",
                     OWN);
         }
     }
@@ -78,8 +77,8 @@ final class ClusterIdRules implements Rules {
                     LintRule.K03,
                     node,
                     setting.place(),
-                    "a new cluster id is generated at each start: nodes get different ones, and a node that was formatted"
-                            + " refuses its own disk",
+                    "a new cluster id is generated on every start: nodes get different ids, and a formatted node"
+                            + " rejects its own storage",
                     OWN);
         } else if (SAMPLES.contains(value)) {
             findings.warning(
@@ -87,14 +86,13 @@ final class ClusterIdRules implements Rules {
                     node,
                     setting.place(),
                     setting.key() + "=" + value
-                            + " is a sample that many clusters have: nodes of two of them do not notice"
-                            + " when they mix",
+                            + " is a sample id that many clusters use: a node can join the wrong cluster unnoticed",
                     OWN);
         } else if (!isUuid(value)) {
             // StorageTool of 3.8.1 refuses it, that of 3.9.2 does not.
             boolean isRefused =
                     node.image.kafka().filter(kafka -> kafka.isBefore(3, 9)).isPresent();
-            String what = setting.key() + "=" + value + " is no id as Kafka makes them";
+            String what = setting.key() + "=" + value + " is not a valid Kafka UUID";
             if (isRefused) {
                 findings.error(LintRule.K03, node, setting.place(), what + ": the node does not start with it", OWN);
             } else {

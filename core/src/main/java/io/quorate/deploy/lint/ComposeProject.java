@@ -41,12 +41,13 @@ record ComposeProject(String file, Map<String, Yaml> services) {
             if (bases.isEmpty()) {
                 found.notRead(
                         document.place(),
-                        "it only changes services of another Compose file, which is not among the files. Add that one, too");
+                        "it only overrides services of another Compose file, which is not among the files. Add"
+                                + " that file, too");
             } else if (bases.size() > 1 || changesOf(parts, bases.get(0), file) > 1) {
                 found.notRead(
                         document.place(),
-                        "it changes " + bases.get(0)
-                                + " as others do, and only you know which are started together. Name just those files");
+                        "it is one of several possible overrides of " + bases.get(0)
+                                + ", and it is unknown which are used together. Pass only those files");
             } else {
                 parts.getOrDefault(bases.get(0), new ArrayList<>()).add(document);
             }

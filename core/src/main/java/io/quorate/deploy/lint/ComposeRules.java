@@ -19,8 +19,9 @@ final class ComposeRules implements Rules {
                         LintRule.K28,
                         node,
                         depends.place(),
-                        "depends_on waits until other containers are started, not until Kafka in them is",
-                        "Leave it out: nodes look for each other; or use condition: service_healthy with a health check");
+                        "depends_on waits only until the other containers have started, not until Kafka is ready",
+                        "Remove it, since nodes retry until they find each other, or use condition:"
+                                + " service_healthy with a health check");
             }
             Yaml replicas = node.service.at("deploy", "replicas");
             if (replicas.number().orElse(1) > 1) {
@@ -29,15 +30,15 @@ final class ComposeRules implements Rules {
                         node,
                         replicas.place(),
                         "all replicas of a service have the same id and the same disk",
-                        "Write a service for each node");
+                        "Define a separate service for each node");
             }
             if (node.service.at("stop_grace_period").isMissing()) {
                 findings.warning(
                         LintRule.K26,
                         node,
                         node.place,
-                        "stop_grace_period is not set, so Kafka is killed after ten seconds: if it needs longer to stop, it"
-                                + " recovers its log at the next start",
+                        "stop_grace_period is not set, so Kafka is killed after 10 s: a slower shutdown causes"
+                                + " log recovery on the next start",
                         "Set stop_grace_period: 2m");
             }
         }
@@ -58,7 +59,7 @@ final class ComposeRules implements Rules {
                         port.place(),
                         node.name + " and " + other + " both publish port " + published
                                 + ": the second one does not start",
-                        "Publish each node on a port of its own");
+                        "Publish each node on a different port");
             }
         }
     }

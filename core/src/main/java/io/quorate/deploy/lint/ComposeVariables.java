@@ -84,7 +84,7 @@ final class ComposeVariables {
                 value = matcher.group(3);
             }
             if (value == null) {
-                found.unknown.add("variable " + name + " of Compose");
+                found.unknown.add("Compose variable " + name);
                 return Optional.empty();
             }
             matcher.appendReplacement(out, Matcher.quoteReplacement(found.expansion.text(value, place)));

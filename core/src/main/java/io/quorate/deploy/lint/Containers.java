@@ -73,24 +73,23 @@ final class Containers {
     static String unclear(String name, KafkaImage image) {
         if (image.isOther()) {
             return name + " runs " + image.name.repository()
-                    + ", which speaks Kafka's protocol and is another program: it has"
-                    + " other settings, and no rule here is for them. Look at it with its own tools";
+                    + ", which implements Kafka's protocol but is a different product, so no lint rule applies."
+                            + " Check it with its own tools";
         }
-        return name + " may be a node of Kafka, and nothing tells its properties: " + unknownImage(name, image);
+        return name + " may be a Kafka node, but its properties cannot be determined: " + unknownImage(name, image);
     }
 
     /** Says what is not known of an image. */
     static String unknownImage(String name, KafkaImage image) {
         if (image.name.isMissing()) {
-            return name + " has an image that is built, and only its variables are known, not what the image adds."
-                    + " Look at the server.properties that it makes, too";
+            return name + " uses a locally built image, so only its variables are known, not the image's defaults. Also lint"
+                    + " the server.properties that it generates";
         }
         if (image.name.text().contains("$")) {
             return "the image of " + name + " is " + image.name.text()
-                    + ", and nothing here gives the variable a value. Write the image's name, or add the .env file";
+                    + ", and the variable has no value in these files. Specify the image name, or add the .env file";
         }
         return "image " + image.name.text() + " of " + name
-                + " is not known, and so is what it does where nothing is set. Look at the server.properties that it makes,"
-                + " too";
+                + " is unknown, and so are its defaults. Also lint the server.properties that it generates";
     }
 }

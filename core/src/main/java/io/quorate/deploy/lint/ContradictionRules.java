@@ -34,7 +34,7 @@ final class ContradictionRules implements Rules {
                         node,
                         BETWEEN,
                         BETWEEN + " is a controller listener: Kafka does not start",
-                        "Give brokers a listener of their own");
+                        "Use a separate listener for inter-broker traffic");
             }
         }
     }
@@ -82,16 +82,16 @@ final class ContradictionRules implements Rules {
                     LintRule.K10,
                     node,
                     node.isSet("listeners") ? "listeners" : CONTROLLERS,
-                    CONTROLLERS + " has " + String.join(" and ", missing) + ", and listeners "
-                            + (node.isSet("listeners") ? "has not" : "is not set") + ": Kafka does not start",
+                    CONTROLLERS + " contains " + String.join(" and ", missing) + ", but listeners "
+                            + (node.isSet("listeners") ? "does not" : "is not set") + ": Kafka does not start",
                     "Add " + missing.get(0) + "://:9093 to listeners");
         } else if (!node.isController() && missing.size() < names.size()) {
             findings.error(
                     LintRule.K10,
                     node,
                     "listeners",
-                    "a broker that is no controller has the controllers' listener in listeners: Kafka does not start",
-                    "Remove it from listeners, and leave it in " + CONTROLLERS);
+                    "a broker-only node has the controller listener in listeners: Kafka does not start",
+                    "Remove it from listeners, but keep it in " + CONTROLLERS);
         }
         boolean advertised = node.listeners(ADVERTISED).keySet().stream().anyMatch(names::contains);
         if (node.isBroker()
@@ -101,7 +101,7 @@ final class ContradictionRules implements Rules {
                     LintRule.K10,
                     node,
                     ADVERTISED,
-                    ADVERTISED + " has the controllers' listener: Kafka does not start before release 3.9",
+                    ADVERTISED + " contains the controller listener: Kafka does not start before release 3.9",
                     "Remove it from " + ADVERTISED);
         }
     }
@@ -123,7 +123,7 @@ final class ContradictionRules implements Rules {
                     LintRule.K10,
                     node,
                     node.isSet(MECHANISM) ? MECHANISM : key,
-                    MECHANISM + " is " + used + (node.isSet(MECHANISM) ? "" : " since it is not set") + ", but " + key
+                    MECHANISM + " is " + used + (node.isSet(MECHANISM) ? "" : " by default") + ", but " + key
                             + " has only " + String.join(", ", enabled) + ": the broker does not start",
                     "Add " + used + " to " + key + ", or set " + MECHANISM + "="
                             + (enabled.isEmpty() ? "" : enabled.get(0)));

@@ -23,13 +23,13 @@ final class ControllerRules implements Rules {
             findings.error(
                     LintRule.K08,
                     controllers.get(0).placeOf(ROLES),
-                    "there are two controllers: neither may fail, which is worse than one",
-                    "Run three controllers, or five");
+                    "there are two controllers: losing either one loses the quorum, which is worse than having one",
+                    "Run three or five controllers");
         } else if (count % 2 == 0) {
             findings.warning(
                     LintRule.K08,
                     controllers.get(0).placeOf(ROLES),
-                    count + " controllers survive no more losses than " + (count - 1),
+                    count + " controllers tolerate no more failures than " + (count - 1),
                     "Run " + (count - 1) + " controllers, or " + (count + 1));
         } else {
             zones(controllers, findings);
@@ -42,9 +42,11 @@ final class ControllerRules implements Rules {
                 LintRule.K08,
                 cluster.controllers().get(0).placeOf(ROLES),
                 alone
-                        ? "there is one node: nothing can be read or written while it restarts, and all is lost with its disk"
-                        : "there is one controller: the cluster stands still while it restarts, and is lost with its disk",
-                alone ? "Run three nodes, unless it is for development only" : "Run three controllers, or five");
+                        ? "there is one node: nothing can be read or written while it restarts, and losing its"
+                                + " disk loses all data"
+                        : "there is one controller: no leader elections or metadata changes are possible while it"
+                                + " restarts, and losing its disk loses the cluster",
+                alone ? "Run three nodes, unless it is for development only" : "Run three or five controllers");
     }
 
     private static void zones(List<KafkaNode> controllers, Findings findings) {
@@ -55,7 +57,7 @@ final class ControllerRules implements Rules {
             findings.warning(
                     LintRule.K08,
                     controllers.get(0).place,
-                    "all controllers are in zone " + zones.iterator().next() + ": the cluster is lost with it",
+                    "all controllers are in zone " + zones.iterator().next() + ": a zone outage loses the quorum",
                     "Spread the controllers over three zones");
         }
     }

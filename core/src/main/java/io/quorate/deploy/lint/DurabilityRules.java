@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.deploy.lint;
 
+import io.quorate.internal.Text;
 import java.util.OptionalInt;
 
 /** How many brokers have a record: K11, K12, K16, K32. What to write depends on how many brokers there are. */
@@ -20,8 +21,8 @@ final class DurabilityRules implements Rules {
                         node,
                         UNCLEAN,
                         UNCLEAN
-                                + "=true: a replica that is not in sync may lead, and acknowledged records that it has not"
-                                + " got are lost",
+                                + "=true: an out-of-sync replica can become leader, which loses the acknowledged"
+                                        + " records that it lacks",
                         "Set " + UNCLEAN + "=false");
             }
             if (tooMany(node, brokers, findings)) {
@@ -45,8 +46,8 @@ final class DurabilityRules implements Rules {
                 LintRule.K32,
                 node,
                 REPLICAS,
-                REPLICAS + " is " + replicas + ", but there " + Words.brokers(brokers.getAsInt())
-                        + ": topics that do not say how many replicas they want cannot be created",
+                REPLICAS + " is " + replicas + ", but the cluster has " + Text.count(brokers.getAsInt(), "broker")
+                        + ": topics that use the default replication factor cannot be created",
                 "Run " + replicas + " brokers, or set " + REPLICAS + "=" + brokers.getAsInt()
                         + (node.number(MIN_ISR).orElse(1) >= Math.max(2, brokers.getAsInt())
                                 ? " and " + MIN_ISR + "=" + Math.max(1, brokers.getAsInt() - 1)
@@ -61,7 +62,8 @@ final class DurabilityRules implements Rules {
                     LintRule.K12,
                     node,
                     node.place,
-                    "there is one broker: nothing can be read or written while it restarts, and all records are lost with its disk",
+                    "there is one broker: nothing can be read or written while it restarts, and losing its disk"
+                            + " loses all records",
                     "Run three brokers, unless it is for development only");
         }
     }
@@ -75,7 +77,7 @@ final class DurabilityRules implements Rules {
                     node,
                     REPLICAS,
                     node.says(REPLICAS, replicas.getAsInt())
-                            + ": topics that do not ask for more are lost with one broker",
+                            + ": topics that use the default replication factor can be lost with a single broker",
                     (brokers.isPresent() ? "Set " : "If there are three brokers or more, set ") + REPLICAS + "="
                             + wanted);
         }
@@ -97,7 +99,7 @@ final class DurabilityRules implements Rules {
                             + (most == 1
                                     ? ", but there is one broker: writes with acks=all fail up to Kafka 3.6, and later it has"
                                             + " no effect"
-                                    : " of " + most + " replicas: each restart of a broker stops writes with acks=all"),
+                                    : " of " + most + " replicas: every broker restart stops writes with acks=all"),
                     "Set " + MIN_ISR + "=" + Math.max(1, most - 1));
         } else if (minIsr.getAsInt() < 2 && brokers.orElse(USUAL) >= USUAL) {
             findings.warning(
@@ -105,7 +107,7 @@ final class DurabilityRules implements Rules {
                     node,
                     MIN_ISR,
                     node.says(MIN_ISR, minIsr.getAsInt())
-                            + ": a record is acknowledged though only one broker may have it",
+                            + ": a record can be acknowledged while only one broker has it",
                     (brokers.isPresent() ? "Set " : "If there are three brokers or more, set ") + MIN_ISR
                             + "=2, once topics have three replicas");
         }

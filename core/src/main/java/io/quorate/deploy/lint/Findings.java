@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.deploy.lint;
 
+import io.quorate.internal.Text;
 import io.quorate.deploy.lint.LintFinding.Place;
 import io.quorate.deploy.lint.LintFinding.Severity;
 import java.util.ArrayList;
@@ -12,7 +13,7 @@ import java.util.Set;
 
 /** Where rules put what they find. What is said of several nodes in the same words stands once, with their names. */
 final class Findings {
-    private static final int MOST_NAMES = 5;
+    
 
     private final List<KafkaNode> nodes;
     private final List<LintFinding> ofPlaces = new ArrayList<>();
@@ -80,10 +81,6 @@ final class Findings {
     }
 
     static String names(Set<String> names) {
-        if (names.size() <= MOST_NAMES) {
-            return String.join(", ", names);
-        }
-        return String.join(", ", List.copyOf(names).subList(0, MOST_NAMES - 1)) + " and "
-                + (names.size() - MOST_NAMES + 1) + " more";
+        return Text.list(names);
     }
 }

@@ -33,11 +33,11 @@ final class IdentityRules implements Rules {
                 findings.error(
                         LintRule.K01,
                         node.placeOf(key),
-                        key + " of " + node.name + " is \"" + id.get() + "\", and must be a number: it does not start",
+                        key + " of " + node.name + " is \"" + id.get() + "\", but must be a number: the node does not start",
                         node.workload.isPresent()
-                                ? "Take the number of the pod, from the label apps.kubernetes.io/pod-index or"
+                                ? "Use the pod's ordinal, from the label apps.kubernetes.io/pod-index or"
                                         + " ${HOSTNAME##*-} in a shell"
-                                : "Write a number");
+                                : "Set it to a number");
             }
             return;
         }
@@ -50,14 +50,14 @@ final class IdentityRules implements Rules {
                     LintRule.K01,
                     node.placeOf(key),
                     "all pods of " + node.workload.get().name() + " have " + key + "=" + id.get()
-                            + ": the second one is refused by the controllers, or takes the first one's place",
+                            + ": the second pod is rejected by the controllers, or replaces the first",
                     "Give each pod its own id");
         } else {
             findings.error(
                     LintRule.K31,
                     node.placeOf(key),
                     node.name + " and " + other.name + " both have " + key + "=" + id.get()
-                            + ": ids of brokers and controllers share one range",
+                            + ": brokers and controllers share one id space",
                     "Give each node its own id");
         }
     }
@@ -76,7 +76,7 @@ final class IdentityRules implements Rules {
                         "process.roles",
                         String.join(" and ", missing) + (missing.size() == 1 ? " is" : " are")
                                 + " not set: Kafka does not" + " start"
-                                + (replaced ? ", since variables replace all that the image has set itself" : ""),
+                                + (replaced ? ", because variables replace the image's entire default configuration" : ""),
                         "Set " + String.join(" and ", missing));
             }
         } else if (replaced && !node.usesZooKeeper() && node.leavesOut("process.roles")) {
@@ -84,8 +84,8 @@ final class IdentityRules implements Rules {
                     LintRule.K04,
                     node,
                     node.place,
-                    "process.roles is not set: a KAFKA_* variable makes the image drop all that it has set itself, so Kafka"
-                            + " does not start",
+                    "process.roles is not set: any KAFKA_* variable makes the image drop its default"
+                            + " configuration, so Kafka does not start",
                     "Set process.roles, " + String.join(", ", NEEDED) + " and controller.quorum.voters, or no KAFKA_*"
                             + " variable at all");
         }

@@ -52,8 +52,8 @@ final class ImageRules implements Rules {
                     node,
                     image.place(),
                     "image " + name.text()
-                            + " is whatever is newest: a restart may upgrade a node, and it cannot go back",
-                    "Name a release");
+                            + " is not pinned to a release: a restart may upgrade a node, which cannot be rolled back",
+                    "Pin the image to a release");
         }
     }
 
@@ -63,10 +63,10 @@ final class ImageRules implements Rules {
                 node,
                 "zookeeper.connect",
                 "image " + node.image.name.text()
-                        + " has no ZooKeeper mode any more: it stops, since KAFKA_PROCESS_ROLES is not set",
+                        + " no longer supports ZooKeeper mode: it exits because KAFKA_PROCESS_ROLES is not set",
                 "Set node.id, process.roles, controller.listener.names and " + Voter.KEY + " instead of ZooKeeper"
                         + (node.image.name.isOf("confluentinc/cp-kafka")
-                                ? ", or use release 7.9, the last one with it"
+                                ? ", or use release 7.9, the last with ZooKeeper mode"
                                 : ""));
     }
 
@@ -79,7 +79,7 @@ final class ImageRules implements Rules {
                             node,
                             key,
                             key + " belongs to ZooKeeper mode, which image " + node.image.name.text()
-                                    + " does not have: it has no effect",
+                                    + " does not support: it has no effect",
                             "Remove it"));
         }
     }
@@ -116,7 +116,7 @@ final class ImageRules implements Rules {
                         node,
                         variable.place(),
                         name + " is ignored: the image sets it itself, from " + instead,
-                        "Write " + instead);
+                        "Use " + instead);
             }
         });
         String file = node.image.facts.text("file");
@@ -131,7 +131,7 @@ final class ImageRules implements Rules {
                     node.place,
                     Findings.names(deaf) + (deaf.size() == 1 ? " is" : " are") + " ignored: the image reads only "
                             + file,
-                    "Mount a file of your own there, with the properties in it");
+                    "Mount your own properties file at that path");
         }
     }
 
@@ -150,8 +150,8 @@ final class ImageRules implements Rules {
                 node,
                 first.place(),
                 Findings.names(names) + (names.size() == 1 ? " is " : " are ") + renaming.wrong(),
-                "Write " + first.key().replaceFirst(renaming.begins(), renaming.should())
-                        + (names.size() == 1 ? "" : " instead of " + first.key() + ", and the others likewise"));
+                "Use " + first.key().replaceFirst(renaming.begins(), renaming.should())
+                        + (names.size() == 1 ? "" : " instead of " + first.key() + ", and rename the others likewise"));
     }
 
     /** It is a property, but not one that Bitnami's image takes without CFG. */
@@ -200,11 +200,11 @@ final class ImageRules implements Rules {
                     node,
                     node.place,
                     String.join(", ", missing) + (missing.size() == 1 ? " is" : " are")
-                            + " not set: the image stops at once",
+                            + " not set: the image exits at startup",
                     "Set "
                             + String.join(", ", missing)
                                     .replace("KAFKA_OPTS", "KAFKA_OPTS=-Djava.security.auth.login.config=<file>")
-                            + (clusterId ? "; kafka-storage random-uuid makes an id, once for all nodes" : ""));
+                            + (clusterId ? "; generate one id for all nodes with kafka-storage random-uuid" : ""));
         }
         Stream<String> refused = node.image.facts.words("refuses").stream();
         if (node.isSet("process.roles") && !node.isBroker()) {
@@ -217,7 +217,7 @@ final class ImageRules implements Rules {
                         node.variables
                                 .getOrDefault(name, Setting.of(name, "", node.place))
                                 .place(),
-                        "the image stops at once if " + name + " is set",
+                        "the image exits at startup if " + name + " is set",
                         "Remove it"));
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.deploy.lint;
 
+import io.quorate.internal.Text;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -65,8 +66,8 @@ final class InternalTopicRules implements Rules {
                         LintRule.K15,
                         node,
                         AUTO_CREATE,
-                        AUTO_CREATE + (node.isSet(AUTO_CREATE) ? "=true" : " is not set, so true")
-                                + ": a misspelled name makes a new topic",
+                        AUTO_CREATE + (node.isSet(AUTO_CREATE) ? "=true" : " is true by default")
+                                + ": a misspelled name creates a new topic",
                         "Set " + AUTO_CREATE + "=false");
             }
             cluster.size().ifPresent(brokers -> topics(node, brokers, findings));
@@ -108,16 +109,11 @@ final class InternalTopicRules implements Rules {
     }
 
     private static String says(KafkaNode node, List<String> keys) {
-        String first = keys.get(0);
-        String said = node.says(first, node.number(first).orElse(USUAL_REPLICAS));
-        return keys.size() == 1
-                ? said
-                : said.replace(first + " is ", String.join(" and ", keys) + " are ")
-                        .replace("makes it", "makes them");
+        return node.says(keys, node.number(keys.get(0)).orElse(USUAL_REPLICAS));
     }
 
     private static String users(List<InternalTopic> topics) {
-        return topics.stream().map(InternalTopic::users).collect(Collectors.joining(" and "));
+        return Text.and(topics.stream().map(InternalTopic::users).toList());
     }
 
     private static void tooMany(KafkaNode node, List<InternalTopic> topics, int brokers, Findings findings) {
@@ -132,8 +128,8 @@ final class InternalTopicRules implements Rules {
             }
         }
         String breaks =
-                says(node, keys) + ", but there " + Words.brokers(brokers) + ": " + users(topics) + " never work";
-        String fix = "Set " + Words.joined(fixes) + ", or run " + replicas + " brokers";
+                says(node, keys) + ", but the cluster has " + Text.count(brokers, "broker") + ": " + users(topics) + " cannot work";
+        String fix = "Set " + Text.and(fixes) + ", or run " + replicas + " brokers";
         if (topics.stream().allMatch(topic -> topic.isRare() && !node.isSet(topic.replicas()))) {
             findings.warning(LintRule.K14, node, keys.get(0), breaks, fix);
         } else {
@@ -147,7 +143,7 @@ final class InternalTopicRules implements Rules {
                 node,
                 topic.minIsr(),
                 node.says(topic.minIsr(), topic.minIsr(node).orElse(USUAL_MIN_ISR)) + ", but the topic has "
-                        + Words.counted(replicas, "replica") + ": " + topic.users() + " never work before Kafka 3.7",
+                        + Text.count(replicas, "replica") + ": " + topic.users() + " cannot work before Kafka 3.7",
                 "Set " + topic.minIsr() + "=" + Math.max(1, replicas - 1));
     }
 
@@ -170,7 +166,7 @@ final class InternalTopicRules implements Rules {
                 node,
                 keys.get(0),
                 says(node, keys) + ": the loss of one broker breaks " + users(topics),
-                "Set " + Words.joined(fixes)
-                        + (exist ? "; a topic that exists needs more replicas by a reassignment" : ""));
+                "Set " + Text.and(fixes)
+                        + (exist ? "; for an existing topic, add replicas with a reassignment" : ""));
     }
 }

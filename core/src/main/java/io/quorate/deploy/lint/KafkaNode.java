@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.deploy.lint;
 
+import io.quorate.internal.Text;
 import io.quorate.deploy.lint.LintFinding.Place;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -98,11 +99,17 @@ final class KafkaNode {
 
     /** How a number that counts came to be, for example "x is not set, so 3". */
     String says(String key, int number) {
-        Setting setting = settings.get(key);
+        return says(List.of(key), number);
+    }
+
+    /** The same for several keys, which are set, or not set, like the first. */
+    String says(List<String> keys, int number) {
+        Setting setting = settings.get(keys.get(0));
+        String subject = Text.and(keys) + Text.plural(keys.size(), " is ", " are ");
         if (setting == null) {
-            return key + " is not set, so " + number;
+            return subject + number + " by default";
         }
-        return setting.ofImage() ? key + " is not set, and the image makes it " + number : key + " is " + number;
+        return subject + number + (setting.ofImage() ? " by default in this image" : "");
     }
 
     List<String> list(String key) {

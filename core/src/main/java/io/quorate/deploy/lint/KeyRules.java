@@ -42,7 +42,7 @@ final class KeyRules implements Rules {
                 LintRule.K29,
                 node,
                 key,
-                (once ? "brokers of this release do not know " : "brokers do not know ") + key + ": it has no effect",
+                (once ? "this Kafka release has no broker property " : "Kafka has no broker property ") + key + ": it has no effect",
                 BrokerKeys.nearest(key)
                         .filter(near -> !near.equals(key))
                         .map(near -> "Did you mean " + near + "?")
@@ -58,7 +58,7 @@ final class KeyRules implements Rules {
                 && "\"'".indexOf(value.get().charAt(0)) >= 0
                 && value.get().charAt(0) == value.get().charAt(value.get().length() - 1);
         Optional<String> complaint = quoted
-                ? Optional.of("the same without quotes, which Kafka takes for a part of it")
+                ? Optional.of("unquoted, because Kafka treats the quotes as part of the value")
                 : BrokerKeys.complaint(key, value.get());
         boolean said = key.equals("node.id") || key.equals("broker.id");
         if (complaint.isPresent() && !said) {
@@ -66,8 +66,8 @@ final class KeyRules implements Rules {
                     LintRule.K34,
                     node,
                     key,
-                    key + " is " + value.get() + ", and must be " + complaint.get() + ": Kafka does not start",
-                    "Write " + (quoted ? value.get().substring(1, value.get().length() - 1) : complaint.get()));
+                    key + " is " + value.get() + ", but must be " + complaint.get() + ": Kafka does not start",
+                    "Use " + (quoted ? value.get().substring(1, value.get().length() - 1) : complaint.get()));
         }
     }
 }

@@ -65,7 +65,8 @@ final class KubernetesReader {
             found.notRead(
                     container.place(),
                     resource.kind() + " " + resource.name()
-                            + " has a container without an image, as in a patch. Look at what kubectl kustomize writes");
+                            + " has a container without an image, as in a patch. Lint the output of kubectl"
+                                    + " kustomize instead");
         }
     }
 
@@ -108,9 +109,8 @@ final class KubernetesReader {
         if (node || ofOperator) {
             found.notRead(
                     resource.document().at("kind").place(),
-                    "kind " + resource.kind() + (ofOperator ? " of " + api : "") + " is not known here, so "
-                            + resource.name() + " was not looked at. Look at the StatefulSet or the server.properties"
-                            + " that become of it");
+                    "kind " + resource.kind() + (ofOperator ? " of " + api : "") + " is not supported, so "
+                            + resource.name() + " was not checked. Lint the StatefulSet or server.properties that is generated from it");
         }
     }
 
@@ -192,7 +192,7 @@ final class KubernetesReader {
                 Severity.ERROR,
                 place,
                 "\"" + text + "\" refers to " + variable
-                        + ", which is not defined before it: the kubelet leaves it as it is, and Kafka reads it literally",
+                        + ", which is not defined before it: the kubelet does not expand it, and Kafka reads it literally",
                 "Define " + variable + " earlier in env, or use a shell"));
     }
 }

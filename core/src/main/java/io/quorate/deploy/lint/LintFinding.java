@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.deploy.lint;
 
+import io.quorate.result.Finding;
+
 /**
  * A problem in a file: something that will break at run time.
  *
@@ -10,7 +12,7 @@ package io.quorate.deploy.lint;
  * @param breaks what happens at run time, with the values
  * @param fix what to write
  */
-public record LintFinding(LintRule rule, Severity severity, Place place, String breaks, String fix) {
+public record LintFinding(LintRule rule, Severity severity, Place place, String breaks, String fix) implements Finding {
     /** How bad it is. */
     public enum Severity {
         /** Records, or the whole cluster, are lost or never come up. */
@@ -40,4 +42,16 @@ public record LintFinding(LintRule rule, Severity severity, Place place, String 
     public String describe() {
         return place + ": " + severity + " " + rule + ": " + breaks + ". " + fix + (fix.endsWith("?") ? "" : ".");
     }
+
+    /** {@return the level with the same name as the severity} */
+    @Override
+    public Level level() { return Level.valueOf(severity.name()); }
+
+    /** {@return the place, and what will break} */
+    @Override
+    public String message() { return place + ": " + breaks; }
+
+    /** {@return the same as {@link #fix()}} */
+    @Override
+    public String remedy() { return fix; }
 }

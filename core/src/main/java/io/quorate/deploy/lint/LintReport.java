@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.deploy.lint;
 
+import io.quorate.result.Finding;
+import io.quorate.internal.Text;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -15,7 +17,7 @@ import java.util.stream.Stream;
  */
 public record LintReport(
         List<LintFinding> findings, List<Unreadable> unreadable, List<String> nodes, List<String> unknown) {
-    private static final int UNKNOWN_IN_SHORT = 5;
+    
 
     /**
      * A file, or a part of one, that could not be read or was not understood.
@@ -23,7 +25,19 @@ public record LintReport(
      * @param place where it begins
      * @param reason why, and what to do
      */
-    public record Unreadable(LintFinding.Place place, String reason) {
+    public record Unreadable(LintFinding.Place place, String reason) implements Finding {
+        /** {@return {@code ERROR}, because a report with an unreadable file has errors} */
+        @Override
+        public Level level() { return Level.ERROR; }
+
+        /** {@return the same as {@link #describe()}} */
+        @Override
+        public String message() { return describe(); }
+
+        /** {@return an empty string, because the message says what to do} */
+        @Override
+        public String remedy() { return ""; }
+
         /** {@return it on one line} */
         public String describe() {
             return place + ": not read: " + reason;
@@ -74,8 +88,8 @@ public record LintReport(
         long errors = findings.stream()
                 .filter(finding -> finding.severity() == LintFinding.Severity.ERROR)
                 .count();
-        String last = Words.counted(nodes.size(), "Kafka node") + ", " + Words.counted(errors, "error") + ", "
-                + Words.counted(findings.size() - errors, "warning")
+        String last = Text.count(nodes.size(), "Kafka node") + ", " + Text.count(errors, "error") + ", "
+                + Text.count(findings.size() - errors, "warning")
                 + (unreadable.isEmpty() ? "" : ", " + unreadable.size() + " not read");
         return Stream.of(
                         ShortList.of(unreadable, Unreadable::place, one -> "not read", Unreadable::describe),
@@ -92,12 +106,7 @@ public record LintReport(
 
     /** On one line: a file may use more variables than a screen has lines. */
     private Stream<String> unknownInShort() {
-        if (unknown.isEmpty()) {
-            return Stream.of();
-        }
-        int more = unknown.size() - UNKNOWN_IN_SHORT;
-        String first = String.join(", ", unknown.subList(0, Math.min(unknown.size(), UNKNOWN_IN_SHORT)));
-        return Stream.of("unknown: " + first + (more > 0 ? " and " + more + " more" : ""));
+        return unknown.isEmpty() ? Stream.of() : Stream.of("unknown: " + Text.list(unknown));
     }
 
     /**

@@ -41,9 +41,9 @@ final class ListenerLint implements Rules {
                     node,
                     "listeners",
                     ADVERTISED
-                            + " is not set: who comes through a published port is sent to the id of the container, which"
-                            + " only other containers know",
-                    "Set " + ADVERTISED + " to what each kind of clients reaches");
+                            + " is not set: clients that connect through a published port are redirected to the"
+                                    + " container id, which only other containers can resolve",
+                    "Set " + ADVERTISED + " to an address that each kind of client can reach");
         }
     }
 
@@ -67,7 +67,7 @@ final class ListenerLint implements Rules {
                         ADVERTISED,
                         name + " is in " + ADVERTISED + ", but not in listeners, which has "
                                 + String.join(" and ", listeners.keySet()) + ": Kafka does not start",
-                        "Name the same listeners in both");
+                        "Use the same listener names in both");
             }
             // In Compose, the machine's own clients come through a listener of their own.
             boolean forOthers = node.origin == KafkaNode.Origin.KUBERNETES
@@ -79,7 +79,7 @@ final class ListenerLint implements Rules {
                         LintRule.K09,
                         node,
                         ADVERTISED,
-                        name + " is advertised as 0.0.0.0, which is no address of anybody: Kafka does not start",
+                        name + " is advertised as 0.0.0.0, which is not a routable address: Kafka does not start",
                         "Advertise the name of the service or the pod");
             } else if (node.hosts.contains(address.host())) {
                 return;
@@ -89,7 +89,7 @@ final class ListenerLint implements Rules {
                         node,
                         ADVERTISED,
                         name + " is advertised as " + address.host()
-                                + ": other brokers that connect are sent to themselves",
+                                + ": other brokers end up connecting to themselves",
                         "Advertise the name of the service or the pod");
             } else if (NOWHERE.contains(address.host())) {
                 byName(node, name, address, cluster, findings);
@@ -108,9 +108,9 @@ final class ListenerLint implements Rules {
                         node,
                         ADVERTISED,
                         name + " is advertised as " + address.host() + ", but " + client.name() + " connects to "
-                                + client.address() + ": it is sent to itself, and never reads or writes",
-                        "Add a listener for containers that is advertised as " + node.name + ", and let "
-                                + client.name() + " use its port"));
+                                + client.address() + ": it is redirected to its own container, and cannot produce or consume",
+                        "Add a listener for containers that is advertised as " + node.name + ", and point "
+                                + client.name() + " at its port"));
     }
 
     private static void behindService(
@@ -133,7 +133,7 @@ final class ListenerLint implements Rules {
                     node,
                     ADVERTISED,
                     name + " is advertised as service " + service
-                            + ", which leads to any pod: clients reach the leader of a partition only by luck",
+                            + ", which routes to any pod: clients reach a partition's leader only by chance",
                     "Advertise the pod's own name, $(POD_NAME).<headless service>");
         }
     }
@@ -160,8 +160,8 @@ final class ListenerLint implements Rules {
                         node,
                         ADVERTISED,
                         nodes.size() + " brokers advertise " + address
-                                + ": clients reach the leader of a partition only by luck",
-                        "Advertise an address of its own for each broker"));
+                                + ": clients reach a partition's leader only by chance",
+                        "Advertise a unique address for each broker"));
             }
         });
     }

@@ -12,17 +12,18 @@ import java.util.Map;
 import java.util.OptionalInt;
 
 /**
- * Reads Compose files, Kubernetes manifests, resources of Strimzi, {@code server.properties} and files of variables that others
- * wrote, and says what will break at run time (rules {@link LintRule#K01} to {@link LintRule#K34}).
+ * Checks Compose files, Kubernetes manifests, Strimzi resources, {@code server.properties} and {@code .env} files, and
+ * reports what will break at run time (rules {@link LintRule#K01} to {@link LintRule#K34}).
  *
  * <ol>
- *   <li>Files are taken as their tools take them: a Compose file with its override, all manifests of Kubernetes together, a file
- *       of properties for each machine. Those that name the same voters or the same ZooKeeper are one cluster.
- *   <li>The Kafka nodes in them are recovered, one for each service or pod, with the properties that the image makes of
- *       variables, or that a mounted file has.
- *   <li>Values that the files do not tell (secrets, variables of the shell, files that are not given) are unknown, and no
- *       rule takes unknown for wrong.
- *   <li>What may be a node and was not understood is named in {@link LintReport#unreadable()}, and the report is not clean.
+ *   <li>Files are grouped as their tools group them: a Compose file with its override, all Kubernetes manifests together, and
+ *       one properties file per machine. Files that list the same voters or the same ZooKeeper form one cluster.
+ *   <li>Each Kafka service or pod becomes a node, with the properties that its image derives from variables or reads from a
+ *       mounted file.
+ *   <li>Values that are not in the files (secrets, shell variables, files that were not passed) are unknown, and are never
+ *       reported as errors.
+ *   <li>Anything that may be a node but could not be interpreted is listed in {@link LintReport#unreadable()}, and the report
+ *       is then not clean.
  * </ol>
  */
 public final class ManifestLint {
@@ -59,10 +60,10 @@ public final class ManifestLint {
     private ManifestLint() {}
 
     /**
-     * Looks at files.
+     * Checks deployment files.
      *
      * @param files all files of one cluster, or of several
-     * @return what was found, also if some files cannot be read
+     * @return the report, even if some files cannot be read
      * @throws IllegalStateException if there is YAML or JSON, and the optional {@code snakeyaml-engine} is not on the class path
      */
     public static LintReport lint(List<ManifestFile> files) {
@@ -109,7 +110,7 @@ public final class ManifestLint {
         for (Manifests.Resource topic : StrimziReader.resources(found, "KafkaTopic")) {
             String cluster = StrimziReader.clusterOf(topic);
             if (found.nodes.stream().noneMatch(node -> node.cluster.equals(cluster))) {
-                found.unknown.add("how many brokers topic " + topic.name() + " has: Kafka \"" + cluster
+                found.unknown.add("the number of brokers for topic " + topic.name() + ": Kafka \"" + cluster
                         + "\" is not among the files");
                 StrimziRules.topic(topic, OptionalInt.empty(), sink);
             }
@@ -124,8 +125,8 @@ public final class ManifestLint {
             int line = (int) file.content().substring(0, lost).lines().count();
             found.notRead(
                     new Place(file.name(), Math.max(1, line)),
-                    "this line is not in UTF-8, but perhaps in Windows-1252 or ISO-8859-1: Docker Compose and kubectl"
-                            + " refuse the file. Save it as UTF-8");
+                    "this line is not valid UTF-8 (it may be Windows-1252 or ISO-8859-1): Docker Compose and"
+                            + " kubectl reject the file. Save it as UTF-8");
         }
     }
 
@@ -140,14 +141,14 @@ public final class ManifestLint {
             throw new UnreadableFile(1, why);
         });
         if (isYaml(name)) {
-            OptionalJar.SNAKEYAML_ENGINE.require("Did not check " + name);
+            OptionalJar.SNAKEYAML_ENGINE.require("Cannot check " + name);
             documents.put(name, YamlReader.read(name, text));
         } else if (name.endsWith(".properties")) {
             texts.put(name, PropertiesText.read(text, line -> new Place(name, line)));
         } else if (name.endsWith(".env")) {
             texts.put(name, PropertiesText.variables(text, line -> new Place(name, line)));
         } else {
-            throw new UnreadableFile(1, "its name says nothing: expected .yaml, .yml, .json, .properties or .env");
+            throw new UnreadableFile(1, "unknown file type: expected .yaml, .yml, .json, .properties or .env");
         }
     }
 }

@@ -59,7 +59,7 @@ final class ManifestReader {
 
     /** Silence would be taken for praise. */
     private void nothing() {
-        String reason = "there is no node of Kafka in it, so nothing was checked";
+        String reason = "it contains no Kafka node, so nothing was checked";
         documents.keySet().forEach(file -> found.notRead(new Place(file, 1), reason));
         texts.keySet().forEach(file -> found.notRead(new Place(file, 1), reason));
     }

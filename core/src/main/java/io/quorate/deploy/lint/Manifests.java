@@ -53,7 +53,7 @@ final class Manifests {
     int room(Yaml replicas, int wanted) {
         int room = Math.max(0, Math.min(wanted, MOST_NODES - nodes.size()));
         if (room < wanted) {
-            notRead(replicas.place(), "there are more than " + MOST_NODES + " nodes, and only so many were looked at");
+            notRead(replicas.place(), "there are more than " + MOST_NODES + " nodes, and the rest were not checked");
         }
         return room;
     }

@@ -60,7 +60,7 @@ final class MemoryRules implements Rules {
                     LintRule.K30,
                     node,
                     limit.place(),
-                    what + ", and the limit of memory " + (memory.get() >> 20)
+                    what + ", and the memory limit is " + (memory.get() >> 20)
                             + " MiB: the container is killed as soon as the heap fills",
                     fix);
         } else if (heap * 100 >= memory.get() * MOST_HEAP_PERCENT) {
@@ -69,7 +69,8 @@ final class MemoryRules implements Rules {
                     node,
                     limit.place(),
                     what + ", " + heap * 100 / memory.get()
-                            + " % of the limit of memory: the container may be killed, and no page cache is left",
+                            + " % of the memory limit: the container may be killed, and no memory is left for the"
+                                    + " page cache",
                     fix);
         }
     }

@@ -49,7 +49,8 @@ final class PodRules implements Rules {
             findings.warning(
                     LintRule.K21,
                     first.place(first.document().at("metadata", "name")),
-                    "the image makes properties that Kafka does not know of the variables that these services give the pods of "
+                    "the image turns service link variables into unknown Kafka properties. These Services add"
+                            + " them to the pods of "
                             + workload.name() + ": "
                             + harmless.stream().map(Manifests.Resource::name).collect(Collectors.joining(", ")),
                     "Set enableServiceLinks: false in the pods of " + workload.name());
@@ -59,17 +60,17 @@ final class PodRules implements Rules {
     /** What a variable like KAFKA_PORT does to an image; empty if Kafka starts in spite of it. */
     private static String harm(KafkaNode node, String port) {
         if (node.image.facts.words("refuses").contains(port)) {
-            return "with which image " + node.image.name.text() + " stops at once";
+            return "which makes image " + node.image.name.text() + " exit at startup";
         }
         Optional<String> property = node.image.property(port);
         boolean number = List.of("port", "advertised.port").contains(property.orElse(""))
                 && node.image.kafka().filter(kafka -> kafka.isBefore(3, 0)).isPresent();
         if (number) {
-            return "which is no number, so Kafka does not start";
+            return "which is not a number, so Kafka does not start";
         }
         boolean untold = !node.image.facts.below("untold").isEmpty()
                 && node.settings.values().stream().allMatch(Setting::ofImage);
-        return property.isPresent() && untold ? "for which the image drops all that it has set itself" : "";
+        return property.isPresent() && untold ? "which makes the image drop its default configuration" : "";
     }
 
     private static void spread(Workload workload, Cluster cluster, Findings findings) {
@@ -95,15 +96,15 @@ final class PodRules implements Rules {
             findings.warning(
                     LintRule.K23,
                     workload.place(workload.pod()),
-                    "nothing keeps pods of " + workload.name() + " apart: one machine may hold them all",
+                    "nothing keeps pods of " + workload.name() + " apart: they may all be scheduled on one machine",
                     "Require podAntiAffinity by kubernetes.io/hostname");
         } else if (workload.hasControllers()) {
             findings.warning(
                     LintRule.K23,
                     workload.place(workload.pod()),
-                    "pods of " + workload.name() + " are kept apart only if it suits: two controllers of three on one"
-                            + " machine are the quorum",
-                    "Require it for controllers");
+                    "pods of " + workload.name() + " have only soft anti-affinity: if two of three controllers share a machine, losing it loses"
+                            + " the quorum",
+                    "Make the anti-affinity required for controllers");
         }
     }
 
@@ -115,7 +116,7 @@ final class PodRules implements Rules {
                     LintRule.K26,
                     workload.place(grace.isMissing() ? workload.pod() : grace),
                     "pods of " + workload.name() + " are killed after " + seconds
-                            + " s: a broker that needs longer to stop recovers its log at the next start",
+                            + " s: a slower shutdown causes log recovery on the next start",
                     "Set terminationGracePeriodSeconds: 120");
         }
         String words = workload.container().at("command").words()
@@ -124,8 +125,9 @@ final class PodRules implements Rules {
             findings.warning(
                     LintRule.K26,
                     workload.place(workload.container().at("command")),
-                    "a shell stays between Kubernetes and Kafka: the broker is never asked to stop, and killed",
-                    "Write exec before the command that starts Kafka");
+                    "Kafka runs under a shell that does not forward SIGTERM: the broker is killed without a"
+                            + " controlled shutdown",
+                    "Add exec before the command that starts Kafka");
         }
     }
 }

@@ -27,7 +27,7 @@ final class ProbeRules implements Rules {
 
     private static String seconds(Yaml probe) {
         Yaml timeout = probe.at("timeoutSeconds");
-        return "timeoutSeconds is " + (timeout.isMissing() ? "not set, so 1" : timeout.textOr(""));
+        return "timeoutSeconds is " + (timeout.isMissing() ? "1 by default" : timeout.textOr(""));
     }
 
     private static void liveness(Workload workload, Yaml probe, Findings findings) {
@@ -36,17 +36,17 @@ final class ProbeRules implements Rules {
                     LintRule.K19,
                     workload.place(probe),
                     "the liveness probe of " + workload.name() + " starts a JVM, and " + seconds(probe)
-                            + ": it never answers in time, so the pod is killed again and again",
-                    "Remove it, or look for the process, as with pgrep java");
+                            + ": it always times out, so the pod is killed repeatedly",
+                    "Remove it, or check the process instead, for example with pgrep java");
         } else if (!probe.at("tcpSocket").isMissing()
                 || startsJvm(probe)
                 || probe.at("exec", "command").words().contains("nc ")) {
             findings.warning(
                     LintRule.K19,
                     workload.place(probe),
-                    "the liveness probe of " + workload.name() + " asks the port, which opens only when the log is"
-                            + " recovered: a broker that recovers for long is killed, again and again",
-                    "Remove it, or look for the process, as with pgrep java");
+                    "the liveness probe of " + workload.name() + " checks the port, which opens only after log recovery: a broker with a long recovery is"
+                            + " killed repeatedly",
+                    "Remove it, or check the process instead, for example with pgrep java");
         }
     }
 
@@ -56,26 +56,25 @@ final class ProbeRules implements Rules {
                     LintRule.K19,
                     workload.place(probe),
                     "the startup probe of " + workload.name() + " starts a JVM, and " + seconds(probe)
-                            + ": it never answers in time, so the pod is killed again and again",
-                    "Use tcpSocket on the listener for clients");
+                            + ": it always times out, so the pod is killed repeatedly",
+                    "Use tcpSocket on the client listener");
         }
     }
 
     private static void readiness(Workload workload, Yaml probe, Findings findings) {
-        String fix = "Use tcpSocket on the listener for clients";
+        String fix = "Use tcpSocket on the client listener";
         if (isTooQuick(probe)) {
             findings.error(
                     LintRule.K19,
                     workload.place(probe),
                     "the readiness probe of " + workload.name() + " starts a JVM, and " + seconds(probe)
-                            + ": it never answers in time, so services never lead to the pod",
+                            + ": it always times out, so Services never route to the pod",
                     fix);
         } else if (startsJvm(probe)) {
             findings.warning(
                     LintRule.K19,
                     workload.place(probe),
-                    "the readiness probe of " + workload.name() + " starts a JVM each time, which takes memory and"
-                            + " processor time from the broker",
+                    "the readiness probe of " + workload.name() + " starts a JVM each time, which takes memory and CPU from the broker",
                     fix);
         }
     }

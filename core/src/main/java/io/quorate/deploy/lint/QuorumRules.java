@@ -52,7 +52,7 @@ final class QuorumRules implements Rules {
                         node,
                         Voter.KEY,
                         "\"" + text + "\" in " + Voter.KEY + " is not id@host:port: Kafka does not start",
-                        "Write id@host:port for each controller");
+                        "Use id@host:port for each controller");
                 all = false;
             }
             all &= !text.contains("$");
@@ -87,8 +87,8 @@ final class QuorumRules implements Rules {
                     LintRule.K05,
                     node,
                     Voter.KEY,
-                    Voter.KEY + " names " + ids + ", but the controllers are " + controllers.keySet()
-                            + ": the others never vote, or never get a majority",
+                    Voter.KEY + " lists " + ids + ", but the controllers are " + controllers.keySet()
+                            + ": unlisted controllers never vote, or no majority can form",
                     "List exactly the controllers, the same on every node");
             return;
         }
@@ -131,7 +131,7 @@ final class QuorumRules implements Rules {
                     LintRule.K05,
                     node,
                     Voter.KEY,
-                    "voter " + voter.id() + " is said to listen on " + voter.port() + ", but " + controller.name
+                    "voter " + voter.id() + " is listed with port " + voter.port() + ", but " + controller.name
                             + " has its controller listener on " + String.join(" and ", ports),
                     "Use the port of the controller listener");
         }
@@ -145,8 +145,8 @@ final class QuorumRules implements Rules {
                 compose ? LintRule.K28 : LintRule.K05,
                 node,
                 Voter.KEY,
-                "voter " + voter.id() + " is said to be at " + voter.host() + ", but " + controller.name
-                        + " is known as " + String.join(", ", controller.hosts) + ": nobody finds it",
+                "voter " + voter.id() + " is listed with host " + voter.host() + ", but " + controller.name
+                        + " is known as " + String.join(", ", controller.hosts) + ": other nodes cannot reach it",
                 compose ? "Use the name of the service" : "Use <pod>.<headless service>");
     }
 
@@ -161,7 +161,7 @@ final class QuorumRules implements Rules {
                     BOOTSTRAP,
                     Voter.KEY + " and " + BOOTSTRAP
                             + " are both set: the quorum is static, so no controller can be added later",
-                    "Set one of them");
+                    "Set only one of them");
         } else if (node.isController() && node.stockEntryPoint && node.image.facts.isTrue("static")) {
             findings.error(
                     LintRule.K06,
@@ -169,7 +169,7 @@ final class QuorumRules implements Rules {
                     BOOTSTRAP,
                     "the image formats without --standalone or --initial-controllers, which a controller with "
                             + BOOTSTRAP + " needs: it does not start",
-                    "Set " + Voter.KEY + ", or format in a step of your own");
+                    "Set " + Voter.KEY + ", or format the storage in a separate step");
         }
     }
 }

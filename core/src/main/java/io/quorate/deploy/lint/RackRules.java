@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.deploy.lint;
 
+import io.quorate.internal.Text;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -9,7 +10,7 @@ import java.util.stream.Collectors;
 /** Where brokers stand: K24. */
 final class RackRules implements Rules {
     private static final String RACK = "broker.rack";
-    private static final String FIX = "Set broker.rack on every broker to where it stands";
+    private static final String FIX = "Set broker.rack on every broker to its rack or zone";
 
     @Override
     public void check(Cluster cluster, Findings findings) {
@@ -25,10 +26,10 @@ final class RackRules implements Rules {
             warn(
                     with,
                     "only " + with.size() + " of " + brokers.size()
-                            + " brokers have a broker.rack: replicas are not spread over racks at all",
+                            + " brokers " + Text.plural(with.size(), "has", "have") + " a broker.rack: replicas are not spread over racks at all",
                     findings);
         } else if (racks.contains("")) {
-            warn(with, "broker.rack is empty, which is a rack like any other: replicas are not spread", findings);
+            warn(with, "broker.rack is empty, which Kafka treats as a rack name: replicas are not spread", findings);
         } else if (racks.size() == 1 && brokers.size() >= DurabilityRules.USUAL && known) {
             warn(
                     with,

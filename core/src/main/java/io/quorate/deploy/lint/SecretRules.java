@@ -20,8 +20,8 @@ final class SecretRules implements Rules {
                         LintRule.K27,
                         node,
                         open.get(0).place(),
-                        (names.size() == 1 ? "the password of " : "the passwords of ") + Findings.names(names)
-                                + (names.size() == 1 ? " stands" : " stand") + " in the file, for all who can read it",
+                        (names.size() == 1 ? "the password in " : "the passwords in ") + Findings.names(names)
+                                + (names.size() == 1 ? " is" : " are") + " stored in the file as plaintext",
                         "Refer to a Secret or a file");
             }
         }

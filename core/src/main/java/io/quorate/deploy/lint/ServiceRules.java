@@ -36,9 +36,9 @@ final class ServiceRules implements Rules {
                     LintRule.K20,
                     workload.place(name),
                     name.isMissing()
-                            ? workload.name() + " has no serviceName: its pods have no names in DNS"
+                            ? workload.name() + " has no serviceName: its pods have no DNS names"
                             : "service " + name.textOr("") + " of " + workload.name()
-                                    + " is not there: its pods have no names in DNS",
+                                    + " is missing: its pods have no DNS names",
                     "Add a headless service of that name");
         }
         service.ifPresent(found -> headless(workload, found, findings));
@@ -48,8 +48,8 @@ final class ServiceRules implements Rules {
                     LintRule.K20,
                     workload.place(workload.spec()),
                     "pods of " + workload.name()
-                            + " are started one after another: the first one is never ready, since it"
-                            + " alone is no quorum",
+                            + " start one after another: the first never becomes ready, because it cannot form a"
+                                    + " quorum alone",
                     "Set podManagementPolicy: Parallel");
         }
     }
@@ -61,7 +61,7 @@ final class ServiceRules implements Rules {
                     LintRule.K20,
                     service.place(spec),
                     "service " + service.name() + " of " + workload.name()
-                            + " is not headless: pods have no names of their own in DNS",
+                            + " is not headless: the pods have no individual DNS names",
                     "Set clusterIP: None");
         } else if (!spec.at("publishNotReadyAddresses").isTrue()
                 && workload.replicas() > 1
@@ -70,8 +70,8 @@ final class ServiceRules implements Rules {
                     LintRule.K20,
                     service.place(spec),
                     "service " + service.name()
-                            + " names only pods that are ready, and none is before they have found each"
-                            + " other: the cluster never starts",
+                            + " publishes only ready pods, but no pod is ready until they find each other: the"
+                                    + " cluster never starts",
                     "Set publishNotReadyAddresses: true");
         }
         if (!spec.at("selector").isMissing() && !workload.isSelectedBy(spec.at("selector"))) {
@@ -79,8 +79,8 @@ final class ServiceRules implements Rules {
                     LintRule.K20,
                     service.place(spec.at("selector")),
                     "service " + service.name() + " does not select the pods of " + workload.name()
-                            + ": they have no names in DNS",
-                    "Use labels that the pods have");
+                            + ": they have no DNS names",
+                    "Use a selector that matches the pods' labels");
         }
     }
 
@@ -94,7 +94,7 @@ final class ServiceRules implements Rules {
                     LintRule.K22,
                     workload.place(workload.document()),
                     "no PodDisruptionBudget selects the pods of " + workload.name()
-                            + ": a drain of two machines takes two nodes at once",
+                            + ": draining two machines can evict two nodes at once",
                     fix);
         }
         for (Resource budget : own) {
@@ -108,7 +108,7 @@ final class ServiceRules implements Rules {
                 findings.warning(
                         LintRule.K22,
                         budget.place(spec),
-                        "budget " + budget.name() + " lets more than one node of " + workload.name() + " go at once",
+                        "PodDisruptionBudget " + budget.name() + " allows more than one node of " + workload.name() + " to be evicted at once",
                         fix);
             }
         }
@@ -134,7 +134,7 @@ final class ServiceRules implements Rules {
                             service,
                             port,
                             type,
-                            name + (controller ? ", where controllers take orders" : ", unencrypted"),
+                            name + (controller ? ", which is the controller listener" : ", unencrypted"),
                             findings);
                 }
             });
@@ -143,9 +143,9 @@ final class ServiceRules implements Rules {
 
     /** Ports of the machines are often behind a firewall, which no file tells. */
     private static void open(Resource service, Yaml port, String type, String listener, Findings findings) {
-        String breaks = "service " + service.name() + " (" + type + ") opens listener "
-                + listener.replaceFirst(",", " to the outside,");
-        String fix = "Expose a listener with SSL or SASL_SSL only";
+        String breaks = "service " + service.name() + " (" + type + ") exposes listener "
+                + listener.replaceFirst(",", " outside the cluster,");
+        String fix = "Expose only listeners that use SSL or SASL_SSL";
         if (type.equals("NodePort")) {
             findings.warning(LintRule.K27, service.place(port), breaks, fix);
         } else {

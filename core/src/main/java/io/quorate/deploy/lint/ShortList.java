@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.deploy.lint;
 
+import io.quorate.internal.Text;
 import io.quorate.deploy.lint.LintFinding.Place;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -35,14 +36,12 @@ final class ShortList {
                         .add(place.apply(one).line());
             }
         }
-        more.forEach((group, numbers) -> lines.add(group + ": " + numbers.size() + " more, in " + places(numbers)));
+        more.forEach((group, numbers) -> lines.add(group + ": " + numbers.size() + " more, on " + places(numbers)));
         return lines.stream();
     }
 
     private static String places(List<Integer> numbers) {
         List<Integer> lines = numbers.stream().distinct().toList();
-        return (lines.size() == 1 ? "line " : "lines ")
-                + lines.stream().limit(MOST_NUMBERS).map(String::valueOf).collect(Collectors.joining(", "))
-                + (lines.size() > MOST_NUMBERS ? " and so on" : "");
+        return Text.plural(lines.size(), "line ", "lines ") + Text.list(lines, MOST_NUMBERS);
     }
 }

@@ -70,7 +70,7 @@ final class StorageRules implements Rules {
                     node,
                     mount.get().place(),
                     "the image declares a volume at " + own + ", which hides the one at "
-                            + mount.get().path() + ": records are gone "
+                            + mount.get().path() + ": records are lost "
                             + (isPod(node) ? "with the pod" : "after docker compose down"),
                     "Mount the volume at " + own + (isPod(node) ? ", with a subPath" : ""));
         } else if (mount.get().kind() == Mount.Kind.TEMPORARY) {
@@ -78,7 +78,7 @@ final class StorageRules implements Rules {
                     LintRule.K17,
                     node,
                     DIRS,
-                    says(node, dir) + ", which is gone with the " + (isPod(node) ? "pod" : "container"),
+                    says(node, dir) + ", which is deleted with the " + (isPod(node) ? "pod" : "container"),
                     isPod(node) ? "Use volumeClaimTemplates" : "Mount a named volume there");
         } else if (dir.contains(HOST)
                 && !isPod(node)
@@ -88,8 +88,8 @@ final class StorageRules implements Rules {
                     node,
                     DIRS,
                     says(node, dir)
-                            + ": another directory for each new container, so the broker begins without its records"
-                            + " after each docker compose down or change",
+                            + ": each new container gets a different directory, so the broker starts empty after"
+                                    + " every docker compose down or configuration change",
                     "Set log.dirs=" + mount.get().path() + "/records");
         } else if (mount.get().kind() == Mount.Kind.CLAIM
                 && dir.equals(mount.get().path())) {
@@ -98,7 +98,8 @@ final class StorageRules implements Rules {
                     node,
                     DIRS,
                     says(node, dir)
-                            + ", the mount itself: a lost+found in it, as many file systems have, stops the broker",
+                            + ", the mount point itself: a lost+found directory, which many file systems create,"
+                                    + " stops the broker",
                     "Set log.dirs=" + dir + "/records");
         }
     }
@@ -117,8 +118,8 @@ final class StorageRules implements Rules {
     private static void outside(KafkaNode node, String dir, List<Mount> mounts, Findings findings) {
         Optional<Mount> volume = mounts.stream().filter(Mount::isForRecords).findFirst();
         String lost = node.origin == KafkaNode.Origin.FILE
-                ? ", which many machines empty when they start"
-                : volume.map(mount -> ", beside the volume at " + mount.path()).orElse("") + ": they are gone with the "
+                ? ", which many systems clear at boot"
+                : volume.map(mount -> ", outside the volume at " + mount.path()).orElse("") + ": they are lost with the "
                         + (isPod(node) ? "pod" : "container");
         String ofImage = node.image.facts.text("data");
         String better = volume.map(mount ->
@@ -130,7 +131,7 @@ final class StorageRules implements Rules {
                 DIRS,
                 says(node, dir) + lost,
                 better.isEmpty()
-                        ? "Set log.dirs to a directory that stays"
+                        ? "Set log.dirs to a persistent directory"
                         : "Set log.dirs=" + better
                                 + (!ofImage.isEmpty() && dir.startsWith(ofImage) && volume.isPresent()
                                         ? ", or mount the volume at " + ofImage
@@ -147,8 +148,8 @@ final class StorageRules implements Rules {
                 LintRule.K28,
                 node,
                 node.place,
-                "no volume is mounted for records: after docker compose down they are gone",
-                "Mount a named volume" + (better.isEmpty() ? " where log.dirs is" : " at " + better));
+                "no volume is mounted for records: they are lost after docker compose down",
+                "Mount a named volume" + (better.isEmpty() ? " at log.dirs" : " at " + better));
     }
 
     /** It is emptied when a machine starts, so no volume is mounted there; K17 names a better one. */
@@ -172,7 +173,7 @@ final class StorageRules implements Rules {
                         mount.place(),
                         node.name + " and " + other + " keep their records in the same " + mount.source()
                                 + ": the second one does not start",
-                        "Give each node its own");
+                        "Give each node its own volume");
             }
         }
     }
@@ -183,8 +184,8 @@ final class StorageRules implements Rules {
                     LintRule.K18,
                     workload.place(workload.document().at("kind")),
                     workload.name()
-                            + " is a Deployment: its pods have no names and no disks of their own, and a new pod is"
-                            + " started before the old one ends",
+                            + " is a Deployment: its pods have no stable names or volumes, and a new pod starts"
+                                    + " before the old one has stopped",
                     "Use a StatefulSet with volumeClaimTemplates");
             return;
         }
@@ -196,7 +197,7 @@ final class StorageRules implements Rules {
             findings.error(
                     LintRule.K18,
                     workload.place(workload.spec()),
-                    workload.name() + " has no volumeClaimTemplates: records are gone with each pod",
+                    workload.name() + " has no volumeClaimTemplates: records are lost with each pod",
                     "Add volumeClaimTemplates, and put log.dirs below the mount");
         }
         for (Yaml volume : workload.pod().at("volumes").items()) {

@@ -48,7 +48,7 @@ final class StrimziReader {
                 found.notRead(
                         kafka.place(spec),
                         "the nodes of Kafka " + kafka.name()
-                                + " are in KafkaNodePools, and none of it is among the files. Add them");
+                                + " are defined in KafkaNodePools, and none of them is among the files. Add them");
             }
         }
         for (Resource pool : resources(found, "KafkaNodePool")) {

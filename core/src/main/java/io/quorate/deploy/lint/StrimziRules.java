@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.deploy.lint;
 
+import io.quorate.internal.Text;
 import io.quorate.deploy.lint.Manifests.Resource;
 import java.util.List;
 import java.util.OptionalInt;
@@ -54,7 +55,7 @@ final class StrimziRules implements Rules {
                     LintRule.K17,
                     node,
                     node.storage.at("type").place(),
-                    "storage is ephemeral: the records of a node are gone with its pod",
+                    "storage is ephemeral: the records of a node are lost with its pod",
                     "Set type: persistent-claim, with a size");
         }
     }
@@ -65,8 +66,9 @@ final class StrimziRules implements Rules {
             findings.warning(
                     LintRule.K08,
                     zooKeepers.place(),
-                    "with fewer than three ZooKeepers the cluster stands still while one of them restarts",
-                    "Set replicas: 3 below zookeeper");
+                    "with fewer than three ZooKeeper servers, no leader elections or metadata changes are"
+                            + " possible while one restarts",
+                    "Set replicas: 3 under zookeeper");
         }
         for (Yaml listener : kafka.document().at("spec", "kafka", "listeners").items()) {
             if (OUTSIDE.contains(listener.at("type").textOr(""))
@@ -74,7 +76,7 @@ final class StrimziRules implements Rules {
                 findings.warning(
                         LintRule.K27,
                         listener.place(),
-                        "listener " + listener.at("name").textOr("") + " is open to the outside without encryption",
+                        "listener " + listener.at("name").textOr("") + " is exposed outside the cluster without encryption",
                         "Set tls: true");
             }
         }
@@ -101,15 +103,13 @@ final class StrimziRules implements Rules {
             findings.error(
                     LintRule.K32,
                     replicas.place(),
-                    "topic " + topic.name() + " wants " + count + " replicas, but there "
-                            + Words.brokers(brokers.getAsInt()) + ": it is never created",
+                    "topic " + topic.name() + " requests " + count + " replicas, but the cluster has " + Text.count(brokers.getAsInt(), "broker") + ": it cannot be created",
                     "Set replicas: " + brokers.getAsInt() + ", or run " + count + " brokers");
         } else if (count == 1 && brokers.orElse(0) != 1) {
             findings.warning(
                     LintRule.K12,
                     replicas.place(),
-                    "topic " + topic.name() + " has one replica: it is away while that broker restarts, and lost with"
-                            + " its disk",
+                    "topic " + topic.name() + " has one replica: it is offline while that broker restarts, and lost if its disk fails",
                     "Set replicas: " + Math.min(3, brokers.orElse(3)));
         }
         if (count > 1 && minIsr.number().orElse(0) >= count) {
@@ -117,7 +117,7 @@ final class StrimziRules implements Rules {
                     LintRule.K11,
                     minIsr.place(),
                     "topic " + topic.name() + " has " + MIN_ISR + "=" + minIsr.textOr("") + " and " + count
-                            + " replicas: each restart of a broker stops writes with acks=all",
+                            + " replicas: every broker restart stops writes with acks=all",
                     "Set " + MIN_ISR + ": " + (count - 1));
         }
     }

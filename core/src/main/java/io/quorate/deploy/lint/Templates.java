@@ -19,7 +19,7 @@ final class Templates {
         if (matcher.find()) {
             throw new UnreadableFile(
                     line(text, matcher.start()),
-                    "it is a template of a chart. Look at what helm template writes, not at the template");
+                    "it is a Helm chart template. Lint the output of helm template instead");
         }
     }
 
@@ -29,7 +29,7 @@ final class Templates {
         if (matcher.find()) {
             throw new UnreadableFile(
                     line(text, matcher.start()),
-                    "it is a template. Look at the file that becomes of it, not at the template");
+                    "it is a template. Lint the rendered file instead");
         }
     }
 

@@ -45,8 +45,8 @@ final class VoterMachines implements Rules {
                 node,
                 Voter.KEY,
                 "voters " + String.join(", ", ids) + " are on one machine, " + machine + ": "
-                        + (2 * ids.size() >= voters ? "the quorum is lost with it" : "they fail together")
-                        + (voters == 2 ? ", and two controllers survive the loss of neither" : ""),
+                        + (2 * ids.size() >= voters ? "losing it loses the quorum" : "they fail together")
+                        + (voters == 2 ? ", and two controllers tolerate no failure" : ""),
                 "Run three or five controllers, each on its own machine, unless it is for development only");
         if (node.isBroker() && node.isController() && node.number(OFFSETS).orElse(0) == 1) {
             findings.warning(

@@ -79,9 +79,9 @@ final class ZooKeepers implements Rules {
                         LintRule.K33,
                         node,
                         CONNECT,
-                        CONNECT + " names " + String.join(" and ", alone)
-                                + ", which do not know each other: each broker may end in a cluster of its own",
-                        "Name one of them, or set ZOOKEEPER_SERVERS (ZOO_SERVERS for the image zookeeper) on each");
+                        CONNECT + " lists " + String.join(" and ", alone)
+                                + ", which do not form an ensemble: each broker may end up in a separate cluster",
+                        "List only one of them, or set ZOOKEEPER_SERVERS (ZOO_SERVERS for the zookeeper image) on each");
             }
         }
     }

@@ -22,7 +22,7 @@ class BlindSpotsTest {
 
         assertThat(built.report().nodes()).hasSize(1);
         assertThat(built.report().hasErrors()).isTrue();
-        assertThat(built.notRead()).singleElement().asString().startsWith("kafka has an image that is built");
+        assertThat(built.notRead()).singleElement().asString().startsWith("kafka uses a locally built image");
     }
 
     @Test
@@ -110,7 +110,7 @@ class BlindSpotsTest {
         assertThat(report.hasErrors()).isTrue();
         assertThat(report.isClean()).isFalse();
         assertThat(report.describe())
-                .contains("file.yaml:1: not read: there is no node of Kafka in it, so nothing was checked");
+                .contains("file.yaml:1: not read: it contains no Kafka node, so nothing was checked");
     }
 
     @Test
@@ -138,7 +138,7 @@ class BlindSpotsTest {
         assertThat(EditedFile.kubernetes().and("---\n" + pod).notRead())
                 .singleElement()
                 .asString()
-                .startsWith("kind Pod is not known here, so broker was not looked at");
+                .startsWith("kind Pod is not supported, so broker was not checked");
         assertThat(EditedFile.kubernetes().and("---\n" + operator).notRead()).hasSize(1);
         assertThat(EditedFile.kubernetes().and("---\n" + job).notRead()).isEmpty();
     }
@@ -148,7 +148,7 @@ class BlindSpotsTest {
         EditedFile many = EditedFile.kubernetes().with("  replicas: 3\n", "  replicas: 3000000\n");
 
         assertThat(many.report().nodes()).hasSize(1_000);
-        assertThat(many.notRead()).containsExactly("there are more than 1000 nodes, and only so many were looked at");
+        assertThat(many.notRead()).containsExactly("there are more than 1000 nodes, and the rest were not checked");
     }
 
     @Test

@@ -52,7 +52,7 @@ class DurabilityRulesTest {
                         .saidBy(LintRule.K12))
                 .singleElement()
                 .asString()
-                .startsWith("min.insync.replicas is 1: a record is acknowledged");
+                .startsWith("min.insync.replicas is 1: a record can be acknowledged");
     }
 
     @Test
@@ -71,7 +71,7 @@ class DurabilityRulesTest {
         assertThat(unset.saidBy(LintRule.K14))
                 .containsExactly(
                         "offsets.topic.replication.factor is not set, so 3, but there are 2 brokers: consumer groups"
-                                + " never work (kafka-1, kafka-2)");
+                                + " cannot work (kafka-1, kafka-2)");
     }
 
     @Test

@@ -40,7 +40,7 @@ class ImageBehaviourTest {
         assertThat(EditedFile.found(name).saidBy(LintRule.K25))
                 .hasSize(gone ? 1 : 0)
                 .allMatch(text -> text.endsWith(
-                        "has no ZooKeeper mode any more: it stops, since KAFKA_PROCESS_ROLES is not" + " set"));
+                        "no longer supports ZooKeeper mode: it exits because KAFKA_PROCESS_ROLES is not set"));
     }
 
     @ParameterizedTest
@@ -84,7 +84,7 @@ class ImageBehaviourTest {
         assertThat(encrypted
                         .without("      KAFKA_SSL_KEY_CREDENTIALS: key_pw\n")
                         .saidBy(LintRule.K04))
-                .containsExactly("KAFKA_SSL_KEY_CREDENTIALS is not set: the image stops at once");
+                .containsExactly("KAFKA_SSL_KEY_CREDENTIALS is not set: the image exits at startup");
         assertThat(encrypted
                         .without("      KAFKA_SSL_KEY_CREDENTIALS: key_pw\n")
                         .with("SSL://", "SECURE://")
@@ -106,7 +106,7 @@ class ImageBehaviourTest {
                 .filteredOn(finding -> finding.rule() == LintRule.K29)
                 .extracting(LintFinding::breaks, LintFinding::fix)
                 .containsExactly(org.assertj.core.groups.Tuple.tuple(
-                        "brokers of this release do not know advertised.port: it has no effect", "Remove it"));
+                        "this Kafka release has no broker property advertised.port: it has no effect", "Remove it"));
     }
 
     @Test
@@ -125,8 +125,8 @@ class ImageBehaviourTest {
         EditedFile beside = EditedFile.found("apache-default-directory.yml");
 
         assertThat(beside.saidBy(LintRule.K17))
-                .containsExactly("log.dirs is not set, so records are in /tmp/kafka-logs, beside the volume at"
-                        + " /tmp/kraft-combined-logs: they are gone with the container");
+                .containsExactly("log.dirs is not set, so records are in /tmp/kafka-logs, outside the volume at"
++ " /tmp/kraft-combined-logs: they are lost with the container");
         assertThat(beside.with("data:/tmp/kraft-combined-logs", "data:/tmp/kafka-logs")
                         .saidBy(LintRule.K17))
                 .isEmpty();
@@ -168,7 +168,7 @@ class ImageBehaviourTest {
         String id = "      KAFKA_BROKER_ID: 1\n";
 
         assertThat(one.with(id, id + "      " + variable + ": 9092\n").saidBy(LintRule.K25))
-                .containsExactly("the image stops at once if " + variable + " is set");
+                .containsExactly("the image exits at startup if " + variable + " is set");
     }
 
     @Test

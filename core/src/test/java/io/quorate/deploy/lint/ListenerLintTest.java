@@ -34,7 +34,7 @@ class ListenerLintTest {
 
     @Test
     void aServiceForAllPodsIsNoAddressOfOne() {
-        String said = " is advertised as service events, which leads to any pod";
+        String said = " is advertised as service events, which routes to any pod";
 
         assertThat(withService("events").with(POD, "CLIENT://events:9092").saidBy(LintRule.K09))
                 .filteredOn(text -> text.contains(said))
@@ -117,7 +117,7 @@ class ListenerLintTest {
         assertThat(one.with("broker,controller", "broker").saidBy(LintRule.K10))
                 .singleElement()
                 .asString()
-                .startsWith("a broker that is no controller");
+                .startsWith("a broker-only node");
         assertThat(silent.with("broker,controller", "broker").saidBy(LintRule.K10))
                 .isEmpty();
     }

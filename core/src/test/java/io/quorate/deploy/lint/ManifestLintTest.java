@@ -136,7 +136,7 @@ class ManifestLintTest {
         LintReport report = lint("compose.yaml", file);
 
         assertThat(report.findings()).isEmpty();
-        assertThat(report.unknown()).containsExactly("variable MIN of Compose");
+        assertThat(report.unknown()).containsExactly("Compose variable MIN");
     }
 
     @Test

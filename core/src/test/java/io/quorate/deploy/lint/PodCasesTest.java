@@ -36,7 +36,7 @@ class PodCasesTest {
         EditedFile named = EditedFile.found(name);
 
         assertThat(named.verdicts()).contains("ERROR K21");
-        assertThat(named.saidBy(LintRule.K21)).singleElement().asString().contains("KAFKA_PORT", "stops at once");
+        assertThat(named.saidBy(LintRule.K21)).singleElement().asString().contains("KAFKA_PORT", "exit at startup");
         assertThat(named.with(
                                 "metadata:\n  name: kafka\nspec:\n  selector",
                                 "metadata:\n  name: events\nspec:\n  selector")

@@ -60,13 +60,13 @@ class PodRulesTest {
         assertThat(spread("ScheduleAnyway").saidBy(LintRule.K23))
                 .singleElement()
                 .asString()
-                .contains("only if it suits");
+                .contains("only soft anti-affinity");
         assertThat(EditedFile.kubernetes()
                         .with("          requiredDuringScheduling", "          preferredDuringScheduling")
                         .saidBy(LintRule.K23))
                 .singleElement()
                 .asString()
-                .contains("only if it suits");
+                .contains("only soft anti-affinity");
     }
 
     @Test

@@ -114,8 +114,8 @@ class PortsAndMachinesTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            1@localhost:9193,2@127.0.0.1:9293 | localhost: the quorum is lost with it, and two controllers survive the loss of neither
-            1@a:9193,2@A:9293,3@b:9193,4@c:1  | a: the quorum is lost with it
+            1@localhost:9193,2@127.0.0.1:9293 | localhost: losing it loses the quorum, and two controllers tolerate no failure
+            1@a:9193,2@A:9293,3@b:9193,4@c:1  | a: losing it loses the quorum
             1@a:9193,2@a:9293,3@b:1,4@c:1,5@d:1 | a: they fail together
             """)
     void theFindingSaysWhatIsLostWithTheMachine(String voters, String end) {

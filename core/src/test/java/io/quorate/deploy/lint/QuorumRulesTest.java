@@ -75,7 +75,7 @@ class QuorumRulesTest {
     @Test
     void fourControllersAreNoBetterThanThreeAndOneIsNone() {
         assertThat(fourthNode("broker,controller", VOTERS).saidBy(LintRule.K08))
-                .containsExactly("4 controllers survive no more losses than 3");
+                .containsExactly("4 controllers tolerate no more failures than 3");
         assertThat(EditedFile.compose()
                         .with(VOTERS, "1@kafka-1:9093")
                         .with("KAFKA_PROCESS_ROLES: broker,controller", "KAFKA_PROCESS_ROLES: broker")

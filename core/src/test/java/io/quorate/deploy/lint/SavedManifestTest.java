@@ -58,9 +58,9 @@ class SavedManifestTest {
 
         assertThat(EditedFile.properties(properties).saidBy(LintRule.K34))
                 .containsExactly(
-                        "log.dirs is \"/data/a\", and must be the same without quotes, which Kafka takes for a part of it:"
-                                + " Kafka does not start",
-                        "num.partitions is 3..6, and must be a whole number: Kafka does not start");
+                        "log.dirs is \"/data/a\", but must be unquoted, because Kafka treats the quotes as part of"
++ " the value: Kafka does not start",
+                        "num.partitions is 3..6, but must be a whole number: Kafka does not start");
         assertThat(new EditedFile(
                                 "kafka.env",
                                 "export KAFKA_PROCESS_ROLES='broker'\nKAFKA_NODE_ID=\"4\" # one\nKAFKA_LOG_DIRS=\"/data/a\"\n")

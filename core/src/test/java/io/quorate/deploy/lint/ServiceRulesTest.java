@@ -31,7 +31,7 @@ class ServiceRulesTest {
 
         assertThat(none.rules()).containsExactly(LintRule.K20);
         assertThat(none.saidBy(LintRule.K20))
-                .containsExactly("kafka has no serviceName: its pods have no names in DNS");
+                .containsExactly("kafka has no serviceName: its pods have no DNS names");
     }
 
     @Test
@@ -76,10 +76,10 @@ class ServiceRulesTest {
         assertThat(exposed(encrypted(), 9093).saidBy(LintRule.K27))
                 .singleElement()
                 .asString()
-                .endsWith("opens listener CONTROLLER to the outside, where controllers take orders");
+                .endsWith("exposes listener CONTROLLER outside the cluster, which is the controller listener");
         assertThat(exposed(EditedFile.kubernetes(), 9092).saidBy(LintRule.K27))
                 .singleElement()
                 .asString()
-                .endsWith("opens listener CLIENT to the outside, unencrypted");
+                .endsWith("exposes listener CLIENT outside the cluster, unencrypted");
     }
 }

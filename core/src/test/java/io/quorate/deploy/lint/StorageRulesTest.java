@@ -15,12 +15,11 @@ class StorageRulesTest {
     void theImagesOwnDirectoryIsTemporary() {
         assertThat(EditedFile.compose().without(DIRS).saidBy(LintRule.K17))
                 .containsExactly(
-                        "log.dirs is not set, so records are in /tmp/kafka-logs, beside the volume at /var/lib/kafka/data:"
-                                + " they are gone with the container (kafka-1, kafka-2, kafka-3)");
+                        "log.dirs is not set, so records are in /tmp/kafka-logs, outside the volume at"
++ " /var/lib/kafka/data: they are lost with the container (kafka-1, kafka-2, kafka-3)");
         assertThat(EditedFile.properties("process.roles=broker", "node.id=4").saidBy(LintRule.K17))
                 .containsExactly(
-                        "log.dirs is not set, so records are in /tmp/kafka-logs, which many machines empty when they"
-                                + " start");
+                        "log.dirs is not set, so records are in /tmp/kafka-logs, which many systems clear at boot");
     }
 
     @ParameterizedTest
@@ -73,7 +72,7 @@ class StorageRulesTest {
         assertThat(above.saidBy(LintRule.K17))
                 .containsExactly(
                         "the image declares a volume at /var/lib/kafka/data, which hides the one at /var/lib/kafka:"
-                                + " records are gone after docker compose down (kafka-2)");
+                                + " records are lost after docker compose down (kafka-2)");
         assertThat(above.with("KAFKA_LOG_DIRS: /var/lib/kafka/data", "KAFKA_LOG_DIRS: /var/lib/kafka/records")
                         .with("data-1:/var/lib/kafka/data", "data-1:/var/lib/kafka")
                         .with("data-3:/var/lib/kafka/data", "data-3:/var/lib/kafka")

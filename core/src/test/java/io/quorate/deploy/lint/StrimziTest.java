@@ -98,7 +98,7 @@ class StrimziTest {
         EditedFile one = GOOD.with("replicas: 3\n  roles: [broker]", "replicas: 1\n  roles: [broker]");
 
         assertThat(one.saidBy(LintRule.K32))
-                .contains("topic orders wants 3 replicas, but there is one broker: it is never created");
+                .contains("topic orders requests 3 replicas, but the cluster has 1 broker: it cannot be created");
         assertThat(GOOD.with("config: {min.insync.replicas: 2}", "config: {min.insync.replicas: 3}")
                         .verdicts())
                 .containsExactly("ERROR K11");
@@ -113,7 +113,7 @@ class StrimziTest {
 
         assertThat(topic.report().hasErrors()).isFalse();
         assertThat(topic.report().unknown())
-                .containsExactly("how many brokers topic orders has: Kafka \"demo\" is not among the files");
+                .containsExactly("the number of brokers for topic orders: Kafka \"demo\" is not among the files");
         assertThat(topic.with("replicas: 3", "replicas: 1").verdicts()).containsExactly("WARNING K12");
     }
 
@@ -122,7 +122,7 @@ class StrimziTest {
         assertThat(new EditedFile("kafka.yaml", KAFKA).notRead())
                 .singleElement()
                 .asString()
-                .startsWith("the nodes of Kafka main are in KafkaNodePools");
+                .startsWith("the nodes of Kafka main are defined in KafkaNodePools");
         assertThat(new EditedFile("pools.yaml", POOLS).notRead()).hasSize(2);
     }
 

@@ -1,0 +1,41 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.topology;
+
+import static io.quorate.architecture.Golden.assertGolden;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+import io.quorate.cluster.Clusters;
+import io.quorate.result.Finding;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+
+class TopologyOutputTest {
+    private static final String ID = "q1Sh-9_ISia_zwGINzRvyQ";
+
+    private final ClusterTopology threeRacks = ClusterTopology.builder(ID).controllers(1, 2, 3).brokers(11, 12, 13).spreadOver("a", "b", "c").build();
+    private final ClusterTopology risky = ClusterTopology.builder(ID).combined(1, 2).spreadOver("a", "b").build();
+    private final TopologyDiff diff = risky.difference(Clusters.healthy(3, 2));
+
+    @Test
+    void topologiesReadAsRecorded() {
+        Throwable refusal = catchThrowable(() -> ClusterTopology.builder(ID).brokers(1, 1).property("num.partition", "3").build());
+
+        assertGolden("topology", String.join("\n\n", threeRacks.describe(), risky.describe(), diff.describe(), refusal.getMessage()));
+    }
+
+    @Test
+    void thePageHasTheToleranceTableOfItsSample() throws IOException {
+        assertThat(Files.readString(Path.of("../docs/topology.md"))).contains(threeRacks.failureTolerance().table());
+    }
+
+    @Test
+    void levelsAgreeWithTheChecks() {
+        assertThat(risky.check()).extracting(Finding::level).isSortedAccordingTo((a, b) -> b.compareTo(a))
+                .contains(Finding.Level.ERROR, Finding.Level.WARNING, Finding.Level.INFO);
+        assertThat(diff.isEmpty()).isFalse();
+        assertThat(diff.differences()).extracting(Finding::level).containsOnly(Finding.Level.ERROR);
+    }
+}
