@@ -1,18 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.availability;
 
-import io.quorate.internal.Text;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Partition;
 import io.quorate.cluster.Topic;
+import io.quorate.internal.Text;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 
@@ -38,7 +37,6 @@ public record ElrImpact(List<TopicPartition> partitions, List<Gap> gaps) {
     public static final String CONFIG = "min.insync.replicas";
 
     private static final ElrImpact NONE = new ElrImpact(List.of(), List.of());
-    
 
     /**
      * Copies the lists.
@@ -151,7 +149,8 @@ public record ElrImpact(List<TopicPartition> partitions, List<Gap> gaps) {
         }
         List<String> saw = new ArrayList<>();
         if (!partitions.isEmpty()) {
-            saw.add(Text.count(partitions.size(), "partition has", "partitions have") + " no leader or a shrunken ISR (" + Text.list(partitions) + ")");
+            saw.add(Text.count(partitions.size(), "partition has", "partitions have") + " no leader or a shrunken ISR ("
+                    + Text.list(partitions) + ")");
         }
         gaps.forEach(gap -> saw.add("could not read " + gap.describe()));
         boolean waitingHelps = !partitions.isEmpty()

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.availability;
 
-import io.quorate.internal.Text;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Gap;
+import io.quorate.internal.Text;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -102,6 +102,7 @@ public record FailureImpact(
     }
 
     private static String count(List<TopicPartition> partitions, String what) {
-        return Text.count(partitions.size(), "partition") + " " + what + (partitions.isEmpty() ? "" : " (" + Text.list(partitions) + ")");
+        return Text.count(partitions.size(), "partition") + " " + what
+                + (partitions.isEmpty() ? "" : " (" + Text.list(partitions) + ")");
     }
 }

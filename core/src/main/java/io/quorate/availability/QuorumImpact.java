@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.availability;
 
-import io.quorate.internal.Text;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.MetadataQuorum;
 import io.quorate.cluster.QuorumReplica;
+import io.quorate.internal.Text;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -25,8 +25,9 @@ public record QuorumImpact(Outcome outcome, List<Integer> left, int voters, int 
      */
     public static final Duration TOLERANCE = Duration.ofSeconds(5);
 
-    static final String REMEDY = "Wait until every other controller is caught up (quorate.observe().quorum()), replace a controller that is"
-            + " permanently lost or has a new disk (remove-controller, then add-controller), or add controllers.";
+    static final String REMEDY =
+            "Wait until every other controller is caught up (quorate.observe().quorum()), replace a controller that is"
+                    + " permanently lost or has a new disk (remove-controller, then add-controller), or add controllers.";
 
     /** Whether the controllers can still decide. */
     public enum Outcome {
@@ -80,7 +81,8 @@ public record QuorumImpact(Outcome outcome, List<Integer> left, int voters, int 
     String consequence() {
         return outcome == Outcome.UNKNOWN
                 ? "could not be read, or has no leader"
-                : "would have " + left.size() + " of " + Text.count(voters, "voter") + " caught up " + left + ", and a majority is " + majority;
+                : "would have " + left.size() + " of " + Text.count(voters, "voter") + " caught up " + left
+                        + ", and a majority is " + majority;
     }
 
     /**

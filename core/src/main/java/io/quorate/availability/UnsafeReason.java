@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.availability;
 
-import io.quorate.result.Finding;
-import io.quorate.internal.Text;
 import io.quorate.cluster.Gap;
+import io.quorate.internal.Text;
+import io.quorate.result.Finding;
 import java.time.Duration;
 import java.util.List;
 import org.apache.kafka.common.TopicPartition;
@@ -28,11 +28,15 @@ public sealed interface UnsafeReason extends Finding {
 
     /** {@return {@code ERROR}, because every reason makes the verdict unsafe} */
     @Override
-    default Level level() { return Level.ERROR; }
+    default Level level() {
+        return Level.ERROR;
+    }
 
     /** {@return the same as {@link #describe()}} */
     @Override
-    default String message() { return describe(); }
+    default String message() {
+        return describe();
+    }
 
     /** {@return what would happen, or what is not known; a sentence with values} */
     default String describe() {
@@ -41,7 +45,7 @@ public sealed interface UnsafeReason extends Finding {
 
     /** {@return what to do about it; a sentence} */
     @Override
-default String remedy() {
+    default String remedy() {
         return explain().remedy();
     }
 
@@ -90,7 +94,8 @@ default String remedy() {
         public Explanation explain() {
             return new Explanation(
                     partition.toString(),
-                    "has ISR " + isr + ", but the policy requires " + Text.count(wanted, "in-sync replica") + " to remain.",
+                    "has ISR " + isr + ", but the policy requires " + Text.count(wanted, "in-sync replica")
+                            + " to remain.",
                     "Wait until every replica has joined the ISR, or raise the replication factor.");
         }
     }
@@ -116,7 +121,9 @@ default String remedy() {
         @Override
         public Explanation explain() {
             return new Explanation(
-                    "quorum", impact.consequence() + ": one more failure would lose the majority.", QuorumImpact.REMEDY);
+                    "quorum",
+                    impact.consequence() + ": one more failure would lose the majority.",
+                    QuorumImpact.REMEDY);
         }
     }
 

@@ -43,7 +43,11 @@ public final class AdminPreset {
     }
 
     private static ClientConfig.Builder looking(ClientConfig.Builder builder) {
-        return builder.set("default.api.timeout.ms", 10_000, "an unresponsive broker does not delay a poll for long", "our choice")
+        return builder.set(
+                        "default.api.timeout.ms",
+                        10_000,
+                        "an unresponsive broker does not delay a poll for long",
+                        "our choice")
                 .set("request.timeout.ms", 5_000, "leaves time for a retry", "our choice");
     }
 }

@@ -13,7 +13,8 @@ import io.quorate.result.Finding;
  * @param reason what happens because of it
  * @param fix what to do
  */
-public record AuditFinding(String rule, Severity severity, String key, String seen, String reason, String fix) implements Finding {
+public record AuditFinding(String rule, Severity severity, String key, String seen, String reason, String fix)
+        implements Finding {
     /** {@return the finding as one human-readable line} */
     public String describe() {
         return "%-7s %s %s %s".formatted(severity, rule, sentence(message()), sentence(fix));
@@ -21,7 +22,9 @@ public record AuditFinding(String rule, Severity severity, String key, String se
 
     /** {@return the level with the same name as the severity} */
     @Override
-    public Level level() { return Level.valueOf(severity.name()); }
+    public Level level() {
+        return Level.valueOf(severity.name());
+    }
 
     /** {@return the setting, its value and the reason} */
     @Override
@@ -33,7 +36,9 @@ public record AuditFinding(String rule, Severity severity, String key, String se
 
     /** {@return the same as {@link #fix()}} */
     @Override
-    public String remedy() { return fix; }
+    public String remedy() {
+        return fix;
+    }
 
     private static String sentence(String text) {
         return text.endsWith(".") || text.endsWith("?") ? text : text + ".";

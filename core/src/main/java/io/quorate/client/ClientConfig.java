@@ -119,8 +119,9 @@ public final class ClientConfig {
         settings.forEach(setting -> table.row(
                 setting.key(), setting.shownValue(), byDefault(setting.key()), setting.reason(), setting.source()));
         StringBuilder text = new StringBuilder(table.text());
-        leftOut.forEach(
-                key -> text.append("omitted: ").append(key).append(", which this version of kafka-clients does not support\n"));
+        leftOut.forEach(key -> text.append("omitted: ")
+                .append(key)
+                .append(", which this version of kafka-clients does not support\n"));
         return text.append(audit().describe()).toString();
     }
 

@@ -205,7 +205,8 @@ public final class ClientSecurity {
      */
     public ClientSecurity withoutTls() {
         if (!sasl) {
-            throw new IllegalStateException("withoutTls() requires SASL: for PLAINTEXT, omit the security settings instead");
+            throw new IllegalStateException(
+                    "withoutTls() requires SASL: for PLAINTEXT, omit the security settings instead");
         }
         Map<String, Object> rest = new LinkedHashMap<>(settings);
         rest.keySet().removeIf(key -> key.startsWith("ssl."));

@@ -193,7 +193,8 @@ final class CommonRules {
                         "C04",
                         Severity.WARNING,
                         key,
-                        "it is not a known " + role.lowerCase() + " setting in this version of kafka-clients, so it has no effect",
+                        "it is not a known " + role.lowerCase()
+                                + " setting in this version of kafka-clients, so it has no effect",
                         "Did you mean " + near.get() + "?");
             } else {
                 context.key(

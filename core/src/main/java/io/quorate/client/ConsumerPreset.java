@@ -85,7 +85,11 @@ public final class ConsumerPreset {
     }
 
     private static ClientConfig.Builder begins(ClientConfig.Builder builder, OffsetReset reset) {
-        return builder.set("auto.offset.reset", reset.toString(), "where to start without a committed offset", "the caller")
+        return builder.set(
+                        "auto.offset.reset",
+                        reset.toString(),
+                        "where to start without a committed offset",
+                        "the caller")
                 .set("enable.auto.commit", false, "commit after processing, not on a timer", "our choice")
                 .set("max.poll.interval.ms", 300_000, "time allowed to process the records of one poll", DEFAULT)
                 .set(
@@ -99,10 +103,6 @@ public final class ConsumerPreset {
             ClientGoal goal, String bootstrapServers, String clientId, String groupId) {
         return NetworkSettings.preset(ClientRole.CONSUMER, goal, bootstrapServers, clientId)
                 .set("group.id", groupId, "the group that owns the committed offsets", "the caller")
-                .set(
-                        "allow.auto.create.topics",
-                        false,
-                        "a misspelled name does not create a topic",
-                        "our choice");
+                .set("allow.auto.create.topics", false, "a misspelled name does not create a topic", "our choice");
     }
 }

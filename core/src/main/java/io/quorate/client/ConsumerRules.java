@@ -79,7 +79,8 @@ final class ConsumerRules {
                     context.goal().forbidsLoss() ? worst : Severity.INFO,
                     AUTO_COMMIT,
                     "offsets are committed on a timer, so records that were polled but not yet processed are"
-                            + " skipped after a crash" + (maybeOff ? ", unless a Spring listener container disables it" : ""),
+                            + " skipped after a crash"
+                            + (maybeOff ? ", unless a Spring listener container disables it" : ""),
                     "Set it to false and commit after processing");
         }
         if (context.goal().forbidsLoss() && config.text(RESET).equalsIgnoreCase("latest")) {
@@ -164,8 +165,8 @@ final class ConsumerRules {
                         "G07",
                         Severity.WARNING,
                         POLL_INTERVAL,
-                        "a slow member is removed from the group sooner than a dead one (session.timeout.ms="
-                                + session + ")",
+                        "a slow member is removed from the group sooner than a dead one (session.timeout.ms=" + session
+                                + ")",
                         "Raise it above session.timeout.ms");
             }
         }

@@ -34,8 +34,9 @@ interface FileClients {
         if (QuarkusClients.isTheirs(names)) {
             QuarkusClients clients = new QuarkusClients(settings);
             if (hasToBe && !clients.isOfKafka()) {
-                throw new IllegalArgumentException("its channels specify no connector, or one other than Kafka's. If they are Kafka channels, set"
-                        + " mp.messaging.incoming.CHANNEL.connector=smallrye-kafka");
+                throw new IllegalArgumentException(
+                        "its channels specify no connector, or one other than Kafka's. If they are Kafka channels, set"
+                                + " mp.messaging.incoming.CHANNEL.connector=smallrye-kafka");
             }
             return clients;
         }

@@ -22,11 +22,7 @@ final class GroupProtocolSettings {
                         45_000,
                         "a member or coordinator restart does not trigger a rebalance",
                         "KIP-735")
-                .set(
-                        "heartbeat.interval.ms",
-                        3_000,
-                        "tolerates many missed heartbeats",
-                        "Kafka's default")
+                .set("heartbeat.interval.ms", 3_000, "tolerates many missed heartbeats", "Kafka's default")
                 .set(
                         "partition.assignment.strategy",
                         "org.apache.kafka.clients.consumer.CooperativeStickyAssignor",

@@ -25,9 +25,17 @@ final class NetworkSettings {
                     "client.id must not be blank: it identifies the client in quotas, logs and metrics");
         }
         return builder.set("client.id", clientId, "identifies the client in quotas, logs and metrics", "the caller")
-                .set("metadata.recovery.strategy", "rebootstrap", "reconnects even if all brokers change their addresses", "KIP-899")
+                .set(
+                        "metadata.recovery.strategy",
+                        "rebootstrap",
+                        "reconnects even if all brokers change their addresses",
+                        "KIP-899")
                 .set("reconnect.backoff.ms", 50, "the first reconnect is quick", MEASURED)
-                .set("reconnect.backoff.max.ms", 1_000, "a restarted broker is found within a second; 10000 delayed failover by 3 s", MEASURED)
+                .set(
+                        "reconnect.backoff.max.ms",
+                        1_000,
+                        "a restarted broker is found within a second; 10000 delayed failover by 3 s",
+                        MEASURED)
                 .set("retry.backoff.ms", 50, "a new leader is found soon after its election", MEASURED)
                 .set("retry.backoff.max.ms", 500, "failover completes half a second sooner", MEASURED)
                 .set(

@@ -64,7 +64,9 @@ final class OtherFiles {
         boolean isAClients = names.stream()
                 .anyMatch(name -> Arrays.stream(ClientRole.values()).anyMatch(role -> KnownKeys.isKnown(role, name)));
         if (!isAClients) {
-            throw new IllegalArgumentException("it has " + Text.count(names.size(), "setting") + ", but none for a Kafka client: expected Kafka's own keys, spring.kafka.*, kafka.* or mp.messaging.*");
+            throw new IllegalArgumentException(
+                    "it has " + Text.count(names.size(), "setting")
+                            + ", but none for a Kafka client: expected Kafka's own keys, spring.kafka.*, kafka.* or mp.messaging.*");
         }
     }
 }

@@ -59,9 +59,7 @@ final class SecurityRules {
                     maybeElsewhere ? Severity.WARNING : Severity.ERROR,
                     JAAS,
                     "the client has no credentials, and fails to start"
-                            + (maybeElsewhere
-                                    ? ", unless java.security.auth.login.config points to a JAAS file"
-                                    : ""),
+                            + (maybeElsewhere ? ", unless java.security.auth.login.config points to a JAAS file" : ""),
                     "Set sasl.jaas.config for sasl.mechanism=" + config.text("sasl.mechanism"));
         }
     }

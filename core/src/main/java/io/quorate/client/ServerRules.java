@@ -67,7 +67,8 @@ final class ServerRules {
                     "C01",
                     Severity.WARNING,
                     "bootstrap.servers",
-                    "all listed brokers are in rack " + racks.iterator().next() + "; while it is down, clients cannot bootstrap",
+                    "all listed brokers are in rack " + racks.iterator().next()
+                            + "; while it is down, clients cannot bootstrap",
                     "List a broker from each of the racks " + racks(brokers));
         }
     }
@@ -162,7 +163,8 @@ final class ServerRules {
                     "S01",
                     context.goal().forbidsLoss() ? Severity.ERROR : Severity.WARNING,
                     StreamsRules.REPLICATION,
-                    "changelog and repartition topics use the brokers' default.replication.factor=" + byDefault.getAsLong(),
+                    "changelog and repartition topics use the brokers' default.replication.factor="
+                            + byDefault.getAsLong(),
                     "Set replication.factor=3");
         }
     }

@@ -75,7 +75,8 @@ enum SpringValue {
         @Override
         String convert(String text) {
             if (text.startsWith("/")) {
-                throw new IllegalArgumentException("without the 'file:' prefix, the path is resolved on the class path");
+                throw new IllegalArgumentException(
+                        "without the 'file:' prefix, the path is resolved on the class path");
             }
             return text.replaceFirst("^file:(//(?=/))?", "");
         }

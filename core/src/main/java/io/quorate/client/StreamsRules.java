@@ -27,7 +27,11 @@ final class StreamsRules {
         for (String key : NUMBERS) {
             if (config.isSupplied(key) && !config.text(key).strip().matches("-?[0-9]{1,18}")) {
                 context.report(
-                        "S02", Severity.ERROR, key, "it is not a number, so Streams fails to start", "Set it to a number");
+                        "S02",
+                        Severity.ERROR,
+                        key,
+                        "it is not a number, so Streams fails to start",
+                        "Set it to a number");
             }
         }
         replication(context);
@@ -78,7 +82,7 @@ final class StreamsRules {
     }
 
     private static String seen(EffectiveConfig config, String key, String byDefault) {
-        return config.isSupplied(key) ? "" : "by default it is " + byDefault + ": ";
+        return config.isSupplied(key) ? "" : "the default is " + byDefault + "; ";
     }
 
     private static void replication(AuditContext context) {

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.client;
 
-import io.quorate.internal.Text;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Topic;
+import io.quorate.internal.Text;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -54,7 +54,8 @@ final class Survivals {
         }
         hangingBroker(config);
         if (!isTransactional(config) && !context.isInner()) {
-            suffers.add("a crash of the producer: buffered records are lost, and records that are sent again are duplicated");
+            suffers.add(
+                    "a crash of the producer: buffered records are lost, and records that are sent again are duplicated");
         }
     }
 
@@ -70,7 +71,8 @@ final class Survivals {
     private void outage(EffectiveConfig config, OutageLimit limit) {
         Optional<String> unknown = OutageLimit.unknownSetting(config);
         if (unknown.isPresent()) {
-            suffers.add("an outage: how long records wait depends on " + unknown.get() + ", which is resolved at run time");
+            suffers.add(
+                    "an outage: how long records wait depends on " + unknown.get() + ", which is resolved at run time");
             return;
         }
         String setting = limit.key() + "=" + config.number(limit.key());
@@ -81,7 +83,7 @@ final class Survivals {
         survives.add("an outage of up to " + duration(limit.millis()) + " (limited by " + setting
                 + (limit.key().equals(ProducerRules.TRANSACTION) ? ", less the age of the open transaction" : "")
                 + "): records are buffered and sent afterwards; in a longer outage they can fail, with an error to"
-                        + " the callback");
+                + " the callback");
         suffers.add("an outage that fills buffer.memory=" + config.number("buffer.memory")
                 + ", or prevents fetching metadata for a new topic: send() blocks, and fails after max.block.ms="
                 + seconds(config, OutageLimit.MAX_BLOCK));
@@ -160,17 +162,16 @@ final class Survivals {
                                 + " topics and __consumer_offsets have other in-sync replicas"
                         : "the loss of a leader: it resumes from its position, if the topics have other in-sync replicas");
         if (ConsumerRules.commitsByItself(config)) {
-            suffers.add(
-                    "a crash of the consumer: records that were polled and handed to other threads may be"
-                            + " skipped, and others are redelivered");
+            suffers.add("a crash of the consumer: records that were polled and handed to other threads may be"
+                    + " skipped, and others are redelivered");
         } else if (ConsumerRules.hasGroup(config)) {
-            survives.add(
-                    "a crash of the consumer: no record is skipped if it commits after processing; records since"
-                            + " the last commit are redelivered");
+            survives.add("a crash of the consumer: no record is skipped if it commits after processing; records since"
+                    + " the last commit are redelivered");
         }
         if (config.text("auto.offset.reset").equalsIgnoreCase("latest")) {
-            suffers.add("a crash before the first commit, or the loss of its committed offsets (offsets.retention.minutes, a"
-                    + " deleted group): it starts at the end and skips earlier records");
+            suffers.add(
+                    "a crash before the first commit, or the loss of its committed offsets (offsets.retention.minutes, a"
+                            + " deleted group): it starts at the end and skips earlier records");
         }
         String silence = ConsumerRules.isClassic(config)
                 ? "session.timeout.ms=" + seconds(config, "session.timeout.ms")
@@ -183,8 +184,7 @@ final class Survivals {
         survives.add("the loss of a broker: calls go to other brokers, each for at most default.api.timeout.ms="
                 + seconds(config, "default.api.timeout.ms"));
         if (config.number(ProducerRules.REQUEST) >= config.number("default.api.timeout.ms")) {
-            suffers.add(
-                    "a hung broker: a call to it fails, because request.timeout.ms leaves no time for a retry");
+            suffers.add("a hung broker: a call to it fails, because request.timeout.ms leaves no time for a retry");
         }
         suffers.add(
                 config.list("bootstrap.controllers").isEmpty()
@@ -198,14 +198,14 @@ final class Survivals {
         if (StreamsRules.hasStandbys(context)) {
             survives.add("the loss of an instance: a standby has its state, if another instance is running");
         } else if (StreamsRules.brokersAssignStandbys(config)) {
-            suffers.add("the loss of an instance, unless the group's config enables standbys: another instance must first"
-                    + " restore its state from the changelog");
+            suffers.add(
+                    "the loss of an instance, unless the group's config enables standbys: another instance must first"
+                            + " restore its state from the changelog");
         } else {
             suffers.add("the loss of an instance: another instance must first restore its state from the changelog");
         }
         if (StreamsClients.isExactlyOnce(config)) {
-            survives.add(
-                    "any crash of an instance: read_committed consumers see each result exactly once");
+            survives.add("any crash of an instance: read_committed consumers see each result exactly once");
         } else {
             suffers.add("a crash of an instance: records since the last commit are processed again");
         }

@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.client;
 
-import io.quorate.internal.Text;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Topic;
-import java.util.ArrayList;
+import io.quorate.internal.Text;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -18,7 +17,7 @@ import java.util.stream.IntStream;
 
 /** Whether the topics keep what {@code acks=all} promises: P10, and P09 where topics take part. */
 final class TopicRules {
-    
+
     private static final String OFFSETS = "__consumer_offsets";
     private static final String TRANSACTIONS = "__transaction_state";
 
@@ -84,8 +83,12 @@ final class TopicRules {
             }
         });
         boolean severe = named || context.goal().forbidsLoss();
-        flaws.forEach((flaw, names) ->
-                context.seen("P10", severity(flaw, severe, writes), Text.plural(names.size(), "topic ", "topics ") + Text.list(names), flaw.reason, flaw.fix));
+        flaws.forEach((flaw, names) -> context.seen(
+                "P10",
+                severity(flaw, severe, writes),
+                Text.plural(names.size(), "topic ", "topics ") + Text.list(names),
+                flaw.reason,
+                flaw.fix));
         if (named && context.config().role() == ClientRole.PRODUCER) {
             buffer(context, cluster, topics);
         }
@@ -154,8 +157,6 @@ final class TopicRules {
         flaws.computeIfAbsent(flaw, any -> new TreeSet<>()).add(topic);
     }
 
-    
-
     private static void buffer(AuditContext context, ClusterState cluster, Set<String> topics) {
         long partitions = topics.stream()
                 .mapToLong(
@@ -167,7 +168,8 @@ final class TopicRules {
                     "P09",
                     Severity.WARNING,
                     "buffer.memory",
-                    "a batch of batch.size=" + batch + " for each of " + Text.count(partitions, "partition") + " does not fit, so send() blocks while others wait",
+                    "a batch of batch.size=" + batch + " for each of " + Text.count(partitions, "partition")
+                            + " does not fit, so send() blocks while others wait",
                     "Use at least " + batch * partitions);
         }
     }

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.cluster;
 
-import io.quorate.internal.Text;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -14,7 +13,6 @@ import org.apache.kafka.common.TopicPartition;
 
 /** A state on a terminal: a line for each section that was asked for, and what it lacks. */
 final class ClusterText {
-    private static final int SHOWN = 5;
 
     private final ClusterState state;
     private final List<String> lines = new ArrayList<>();
@@ -34,8 +32,11 @@ final class ClusterText {
                 .gap()
                 .filter(gap -> gap.kind() != Gap.Kind.NOT_ASKED)
                 .ifPresent(gap -> text.lines.add("    " + gap.cause()));
-        text.section("topic configs", state.topicConfigs(), configs -> "for " + Text.count(configs.size(), "topic"));
-        text.section("broker configs", state.brokerConfigs(), configs -> "for " + Text.named("broker", configs.keySet()));
+        text.section("topic configs", state.topicConfigs(), configs -> "for " + Words.count(configs.size(), "topic"));
+        text.section(
+                "broker configs",
+                state.brokerConfigs(),
+                configs -> "for " + Words.count(configs.size(), "broker") + " " + some(configs.keySet()));
         text.section(
                 "cluster-wide defaults",
                 state.clusterDefaults(),
@@ -52,7 +53,10 @@ final class ClusterText {
         if (section.value().isPresent() || !gaps.isEmpty()) {
             lines.add("  " + name + ": " + section.value().map(words).orElse("unknown"));
         }
-        lines.addAll(Text.lines(gaps.stream().map(gap -> "could not read " + gap.describe()).toList(), SHOWN, "    "));
+        gaps.stream().limit(Words.SHOWN).forEach(gap -> lines.add("    could not read " + gap.describe()));
+        if (gaps.size() > Words.SHOWN) {
+            lines.add("    and " + (gaps.size() - Words.SHOWN) + " more");
+        }
     }
 
     private String brokers(List<Broker> brokers) {
@@ -70,7 +74,7 @@ final class ClusterText {
     }
 
     private static String quorum(MetadataQuorum quorum) {
-        return Text.count(quorum.voters().size(), "voter") + " "
+        return Words.count(quorum.voters().size(), "voter") + " "
                 + some(quorum.voters().stream()
                         .map(QuorumReplica::nodeId)
                         .sorted()
@@ -115,8 +119,8 @@ final class ClusterText {
             }
         }
 
-        return Text.count(topics.size(), "topic") + ", " + Text.count(partitions, "partition") + ", "
-                + (state.replicaGap().isPresent() ? "replicas not reported" : Text.count(replicas, "replica"))
+        return Words.count(topics.size(), "topic") + ", " + Words.count(partitions, "partition") + ", "
+                + (state.replicaGap().isPresent() ? "replicas not reported" : Words.count(replicas, "replica"))
                 + bad("without a leader", offline)
                 + bad("under min.insync.replicas", underMinIsr)
                 + bad("under-replicated", underReplicated);
@@ -144,12 +148,12 @@ final class ClusterText {
                 .sum();
         long failed = all.stream().filter(dir -> dir.problem().isPresent()).count();
         long cordoned = all.stream().filter(LogDir::cordoned).count();
-        return all.size() + " on " + Text.count(byBroker.size(), "broker") + " with " + Text.bytes(bytes)
+        return all.size() + " on " + Words.count(byBroker.size(), "broker") + " with " + Bytes.describe(bytes)
                 + (failed == 0 ? "" : ", " + failed + " failed")
                 + (cordoned == 0 ? "" : ", " + cordoned + " cordoned");
     }
 
     private static String some(Collection<?> all) {
-        return "(" + Text.list(all, SHOWN) + ")";
+        return "(" + Words.list(all) + ")";
     }
 }

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.cluster;
 
-import io.quorate.internal.Text;
 import java.util.Optional;
 import org.apache.kafka.common.TopicPartition;
 
@@ -52,7 +51,7 @@ public record TieredPartition(TopicPartition partition, Offsets offsets, Optiona
 
     /** {@return one line for people: what waits, and how much of that is past local retention} */
     public String describe() {
-        return partition + ": " + Text.count(offsets.pending(), "offset") + " not uploaded ("
+        return partition + ": " + Words.count(offsets.pending(), "offset") + " not uploaded ("
                 + backlog.map(known -> "about " + Bytes.describe(known.bytes())
                                 + (blocksRetention()
                                         ? ", " + Bytes.describe(known.overdueBytes()) + " past local retention"

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.cluster;
 
-import io.quorate.internal.Text;
 import java.util.Collections;
 import java.util.Optional;
 import java.util.Set;
@@ -15,7 +14,6 @@ import java.util.stream.Collectors;
  */
 public final class TopicVisibility {
     private static final String SUBJECT = "topics that this principal may not describe";
-    
 
     /** What is known about the listing. */
     public enum Status {
@@ -56,7 +54,7 @@ public final class TopicVisibility {
         if (hiddenTopics.isEmpty()) {
             throw new IllegalArgumentException("Expected at least one hidden topic");
         }
-        String names = Text.list(hiddenTopics.stream().sorted().toList());
+        String names = Words.list(hiddenTopics.stream().sorted().toList());
         return new TopicVisibility(
                 Status.PARTIAL,
                 hiddenTopics,

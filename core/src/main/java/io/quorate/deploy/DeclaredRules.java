@@ -31,6 +31,8 @@ final class DeclaredRules {
                 name,
                 series + " < " + declared,
                 "2m",
-                new Text("Only {{ $value }} of " + declared + " expected nodes are present", "Start or add the missing nodes."));
+                new Text(
+                        "Only {{ $value }} of " + declared + " expected nodes are present",
+                        "Start or add the missing nodes."));
     }
 }

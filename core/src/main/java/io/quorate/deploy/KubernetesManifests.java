@@ -98,8 +98,8 @@ public final class KubernetesManifests {
     private static String label(String rack) {
         String text = rack.toLowerCase(java.util.Locale.ROOT).replaceAll("[^a-z0-9]+", "-");
         if (!LABEL.matcher(text).matches()) {
-            throw new IllegalArgumentException(
-                    "Rack \"" + rack + "\" cannot be used in a StatefulSet name: use letters and digits, at most 42 characters");
+            throw new IllegalArgumentException("Rack \"" + rack
+                    + "\" cannot be used in a StatefulSet name: use letters and digits, at most 42 characters");
         }
         return text;
     }

@@ -127,8 +127,9 @@ public final class MirrorMakerProperties {
             if (!ALIAS.matcher(sourceAlias).matches()
                     || !ALIAS.matcher(targetAlias).matches()
                     || sourceAlias.equals(targetAlias)) {
-                throw new IllegalArgumentException("Aliases must be two different names made of letters, digits, _ and -, found \""
-                        + sourceAlias + "\" and \"" + targetAlias + "\"");
+                throw new IllegalArgumentException(
+                        "Aliases must be two different names made of letters, digits, _ and -, found \"" + sourceAlias
+                                + "\" and \"" + targetAlias + "\"");
             }
             this.source = sourceAlias;
             this.target = targetAlias;
@@ -342,7 +343,8 @@ public final class MirrorMakerProperties {
 
         private static Duration seconds(String what, Duration interval) {
             if (interval.toSeconds() < 1 || !interval.equals(Duration.ofSeconds(interval.toSeconds()))) {
-                throw new IllegalArgumentException(what + " must be a whole number of seconds, at least 1, found " + interval);
+                throw new IllegalArgumentException(
+                        what + " must be a whole number of seconds, at least 1, found " + interval);
             }
             return interval;
         }
@@ -358,7 +360,7 @@ public final class MirrorMakerProperties {
                 throw new IllegalArgumentException(
                         "Cannot write secrets to mm2.properties: " + secrets + " of the " + where
                                 + " have plaintext values. Keep them in files or variables, add a configProvider,"
-                                        + " and refer to them, for example ${secrets:/etc/mm2:password}.");
+                                + " and refer to them, for example ${secrets:/etc/mm2:password}.");
             }
             return Map.copyOf(settings);
         }

@@ -27,7 +27,9 @@ final class MirrorMakerText {
             Map.entry(
                     "refresh.topics.interval.seconds",
                     "How soon new topics, partitions and configs on the source are copied. The default is 600."),
-            Map.entry("refresh.groups.interval.seconds", "How soon new groups on the source are discovered. The default is 600."),
+            Map.entry(
+                    "refresh.groups.interval.seconds",
+                    "How soon new groups on the source are discovered. The default is 600."),
             Map.entry(
                     "sync.topic.configs.enabled",
                     "Copies all configs except min.insync.replicas, unclean.leader.election.enable,"
@@ -40,7 +42,8 @@ final class MirrorMakerText {
                     "emit.heartbeats.enabled",
                     "Disabled in both directions: heartbeats of the reverse flow would write a topic to the source."),
             Map.entry("emit.checkpoints.enabled", "Writes translated offsets to a topic on the target."),
-            Map.entry("emit.checkpoints.interval.seconds", "The maximum age of a translated offset. The default is 60."),
+            Map.entry(
+                    "emit.checkpoints.interval.seconds", "The maximum age of a translated offset. The default is 60."),
             Map.entry(
                     "sync.group.offsets.enabled",
                     "Commits translated offsets to the groups on the target, while they have no members there."),
@@ -63,7 +66,8 @@ final class MirrorMakerText {
     private MirrorMakerText() {}
 
     static String of(String flow, Map<String, String> ordered) {
-        StringBuilder text = new StringBuilder("# MirrorMaker 2, " + flow + ": connect-mirror-maker.sh mm2.properties\n# Generated: edit the definition, not this file.\n");
+        StringBuilder text = new StringBuilder("# MirrorMaker 2, " + flow
+                + ": connect-mirror-maker.sh mm2.properties\n# Generated: edit the definition, not this file.\n");
         ordered.forEach((key, value) -> {
             String why = why(key);
             if (!why.isEmpty()) {

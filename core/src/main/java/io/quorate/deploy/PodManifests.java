@@ -97,7 +97,10 @@ final class PodManifests {
 
     private YamlMap podSpec() {
         YamlMap spec = new YamlMap()
-                .put("enableServiceLinks", false, "Otherwise every Service whose name starts with kafka adds KAFKA_* variables.")
+                .put(
+                        "enableServiceLinks",
+                        false,
+                        "Otherwise every Service whose name starts with kafka adds KAFKA_* variables.")
                 .put(
                         "terminationGracePeriodSeconds",
                         GRACE_SECONDS,

@@ -132,7 +132,8 @@ public final class ClusterTopology {
     public TopologyNode node(int nodeId) {
         TopologyNode node = nodes.get(nodeId);
         if (node == null) {
-            throw new IllegalArgumentException("No node " + nodeId + " in topology " + name + "; its nodes are " + nodes.keySet());
+            throw new IllegalArgumentException(
+                    "No node " + nodeId + " in topology " + name + "; its nodes are " + nodes.keySet());
         }
         return node;
     }
@@ -288,7 +289,9 @@ public final class ClusterTopology {
      */
     public ClusterTopology withoutBroker(int nodeId) {
         if (!node(nodeId).isBroker()) {
-            throw new IllegalArgumentException("Node " + nodeId + " is a controller, not a broker: remove it from the quorum first, then declare the remaining nodes.");
+            throw new IllegalArgumentException(
+                    "Node " + nodeId
+                            + " is a controller, not a broker: remove it from the quorum first, then declare the remaining nodes.");
         }
         ClusterTopologyBuilder next = toBuilder();
         next.nodes.removeIf(node -> node.nodeId() == nodeId);

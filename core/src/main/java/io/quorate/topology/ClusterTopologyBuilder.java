@@ -96,7 +96,7 @@ public final class ClusterTopologyBuilder {
         }
         throw new IllegalArgumentException("Invalid cluster id \"" + clusterId
                 + "\". Brokers accept any string, but a unique id keeps nodes from joining the wrong cluster."
-                        + " Generate one, once, with ClusterTopology.randomClusterId() or kafka-storage random-uuid.");
+                + " Generate one, once, with ClusterTopology.randomClusterId() or kafka-storage random-uuid.");
     }
 
     /**
@@ -107,8 +107,8 @@ public final class ClusterTopologyBuilder {
      */
     public ClusterTopologyBuilder name(String text) {
         if (!NAME.matcher(text).matches()) {
-            throw new IllegalArgumentException(
-                    "Cluster name \"" + text + "\" does not match " + NAME + ", which is required for Service and pod names");
+            throw new IllegalArgumentException("Cluster name \"" + text + "\" does not match " + NAME
+                    + ", which is required for Service and pod names");
         }
         this.name = text;
         return this;
@@ -311,8 +311,7 @@ public final class ClusterTopologyBuilder {
                 .flatMap(List::stream)
                 .toList();
         if (!problems.isEmpty()) {
-            throw new IllegalArgumentException(
-                    "Invalid topology " + name + ":\n- " + String.join("\n- ", problems));
+            throw new IllegalArgumentException("Invalid topology " + name + ":\n- " + String.join("\n- ", problems));
         }
         return new ClusterTopology(this);
     }
@@ -354,7 +353,8 @@ public final class ClusterTopologyBuilder {
                 problems.add("Kafka " + release + ": KRaft is production-ready only from 3.3. Use zooKeeper(connect)");
             }
             if (quorum == QuorumKind.DYNAMIC && !release.isAtLeast(3, 9)) {
-                problems.add("Kafka " + release + " does not support a dynamic quorum: it requires 3.9 or later (KIP-853)");
+                problems.add(
+                        "Kafka " + release + " does not support a dynamic quorum: it requires 3.9 or later (KIP-853)");
             }
         }
         return problems;
@@ -367,11 +367,13 @@ public final class ClusterTopologyBuilder {
     private List<String> propertyProblems() {
         List<String> problems = new ArrayList<>();
         if (quorum == QuorumKind.ZOOKEEPER && properties.containsKey("broker.session.timeout.ms")) {
-            problems.add("broker.session.timeout.ms has no effect in ZooKeeper mode, where zookeeper.session.timeout.ms applies");
+            problems.add(
+                    "broker.session.timeout.ms has no effect in ZooKeeper mode, where zookeeper.session.timeout.ms applies");
         }
         properties.forEach((key, value) -> {
             if (OWN.contains(key)) {
-                problems.add(key + " is derived from the topology: use the corresponding builder method, not property()");
+                problems.add(
+                        key + " is derived from the topology: use the corresponding builder method, not property()");
             } else if (!BrokerKeys.isKnown(key, release.major(), release.minor())) {
                 problems.add("Kafka " + release + " has no broker property " + key
                         + BrokerKeys.nearest(key)

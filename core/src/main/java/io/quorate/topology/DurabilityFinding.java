@@ -70,7 +70,8 @@ public sealed interface DurabilityFinding extends TopologyFinding {
 
         @Override
         public String reason() {
-            return key + "=" + replicationFactor + ", but the topology has " + Text.count(brokers, "broker") + ": such topics cannot be created";
+            return key + "=" + replicationFactor + ", but the topology has " + Text.count(brokers, "broker")
+                    + ": such topics cannot be created";
         }
 
         @Override
@@ -118,7 +119,8 @@ public sealed interface DurabilityFinding extends TopologyFinding {
 
         @Override
         public String reason() {
-            return key + "=1: a record can be acknowledged while only one broker has it, and is lost if that broker fails";
+            return key
+                    + "=1: a record can be acknowledged while only one broker has it, and is lost if that broker fails";
         }
 
         @Override
@@ -143,7 +145,7 @@ public sealed interface DurabilityFinding extends TopologyFinding {
         public String reason() {
             return key + "=" + replicationFactor
                     + ": with fewer than three replicas, a partition cannot be both durable and available during a"
-                            + " broker restart";
+                    + " broker restart";
         }
 
         @Override

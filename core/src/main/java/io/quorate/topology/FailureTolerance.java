@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.topology;
 
+import io.quorate.internal.Text;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -177,17 +178,12 @@ public final class FailureTolerance {
         String racks = topology.racks().size() < 2
                 ? ""
                 : " If a rack is lost, " + after(Losses.racks(1)).describe() + ".";
-        return "Writes survive the loss of "
-                + Losses.brokers(brokersForWrites()).describe()
-                + "; acknowledged data survives the loss of "
-                + Losses.brokers(brokersForData()).describe()
-                + " (including disks) at any time, and of "
-                + Losses.brokers(replicas - 1).describe()
-                + " if every ISR was full"
+        return "Writes tolerate " + Text.count(brokersForWrites(), "broker failure")
+                + "; acknowledged data survives " + Text.count(brokersForData(), "lost broker")
+                + " (including disks) at any time, and " + (replicas - 1) + " if every ISR was full"
                 + (controllers == 0
                         ? ""
-                        : "; the quorum survives the loss of "
-                                + Losses.controllers(controllersForQuorum()).describe())
+                        : "; the quorum tolerates " + Text.count(controllersForQuorum(), "controller failure"))
                 + "." + racks;
     }
 

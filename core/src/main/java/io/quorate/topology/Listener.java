@@ -41,8 +41,9 @@ public record Listener(String name, int port, SecurityProtocol protocol, Use use
      */
     public Listener {
         if (!NAME.matcher(name).matches()) {
-            throw new IllegalArgumentException("Listener \"" + name + "\": the name must match " + NAME
-                    + ". Kafka accepts other names, but brokers, tools and environment variables spell them differently.");
+            throw new IllegalArgumentException(
+                    "Listener \"" + name + "\": the name must match " + NAME
+                            + ". Kafka accepts other names, but brokers, tools and environment variables spell them differently.");
         }
         if (port < 1 || port > LAST_PORT) {
             throw new IllegalArgumentException(

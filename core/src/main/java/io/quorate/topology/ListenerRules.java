@@ -51,7 +51,7 @@ final class ListenerRules {
         if (listener.usesSasl() && listener.use() == Listener.Use.CONTROLLER) {
             problems.add("controller listener " + listener.name() + " uses " + listener.protocol()
                     + ": controllers cannot authenticate SCRAM users before they have read the metadata log that"
-                            + " stores them. Use SSL with client certificates");
+                    + " stores them. Use SSL with client certificates");
         }
     }
 

@@ -36,11 +36,11 @@ final class LiveTopology {
         MetadataQuorum quorum = need(state.quorum(), "quorum");
         ConfigSet any = configs.values().stream()
                 .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException(
-                        "Cannot read the topology of cluster " + state.clusterId() + ": no broker returned its configs: "
-                                + state.brokerConfigs().gaps().stream()
-                                        .map(Gap::describe)
-                                        .toList() + "." + ALTERNATIVE));
+                .orElseThrow(() -> new IllegalArgumentException("Cannot read the topology of cluster "
+                        + state.clusterId() + ": no broker returned its configs: "
+                        + state.brokerConfigs().gaps().stream()
+                                .map(Gap::describe)
+                                .toList() + "." + ALTERNATIVE));
         ClusterTopologyBuilder builder = ClusterTopology.builder(state.clusterId())
                 .quorum(need(state.features(), "features").isQuorumDynamic() ? QuorumKind.DYNAMIC : QuorumKind.STATIC)
                 .durability(durability(any));
@@ -71,9 +71,12 @@ final class LiveTopology {
 
     private <T> T need(Observed<T> section, String what) {
         return section.value()
-                .orElseThrow(() -> new IllegalArgumentException("Cannot read the topology of cluster " + state.clusterId()
-                        + ": its " + what + " could not be read: " + section.gaps()
-                        + ". Include that section in the observation, and check that the cluster is reachable." + ALTERNATIVE));
+                .orElseThrow(
+                        () -> new IllegalArgumentException("Cannot read the topology of cluster " + state.clusterId()
+                                + ": its " + what + " could not be read: "
+                                + section.gaps().stream().map(Gap::describe).toList()
+                                + ". Include that section in the observation, and check that the cluster is reachable."
+                                + ALTERNATIVE));
     }
 
     private void dirs(int nodeId, TopologyNode.Builder node) {

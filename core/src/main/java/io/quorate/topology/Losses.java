@@ -22,8 +22,8 @@ public record Losses(int brokers, int controllers, int racks) {
      */
     public Losses {
         if (brokers < 0 || controllers < 0 || racks < 0) {
-            throw new IllegalArgumentException("Losses must not be negative, found brokers=" + brokers + ", controllers=" + controllers + ", racks="
-                    + racks);
+            throw new IllegalArgumentException("Losses must not be negative, found brokers=" + brokers
+                    + ", controllers=" + controllers + ", racks=" + racks);
         }
     }
 

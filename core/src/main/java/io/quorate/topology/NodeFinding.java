@@ -28,7 +28,8 @@ public sealed interface NodeFinding extends TopologyFinding {
 
         @Override
         public String reason() {
-            return "no rack is set on " + Text.named("broker", nodeIds) + ", unlike the others: Kafka then ignores racks when it places replicas";
+            return "no rack is set on " + Text.named("broker", nodeIds)
+                    + ", unlike the others: Kafka then ignores racks when it places replicas";
         }
 
         @Override
@@ -59,8 +60,8 @@ public sealed interface NodeFinding extends TopologyFinding {
 
         @Override
         public String reason() {
-            return "storage is ephemeral on " + Text.named("node", nodeIds) + ": acknowledged records and quorum state are lost when a node is moved"
-                            + " or recreated";
+            return "storage is ephemeral on " + Text.named("node", nodeIds)
+                    + ": acknowledged records and quorum state are lost when a node is moved" + " or recreated";
         }
 
         @Override
@@ -116,7 +117,8 @@ public sealed interface NodeFinding extends TopologyFinding {
 
         @Override
         public String reason() {
-            return Text.named("broker", nodeIds) + Text.plural(nodeIds.size(), " is", " are") + " not reachable from network " + network
+            return Text.named("broker", nodeIds) + Text.plural(nodeIds.size(), " is", " are")
+                    + " not reachable from network " + network
                     + ", but others are: clients in that network fail on every partition that these brokers lead";
         }
 

@@ -43,7 +43,8 @@ public sealed interface QuorumFinding extends TopologyFinding {
 
         @Override
         public String reason() {
-            return count + " controllers survive the loss of " + (count - 1) / 2 + ", the same as " + (count - 1) + " controllers";
+            return count + " controllers survive the loss of " + (count - 1) / 2 + ", the same as " + (count - 1)
+                    + " controllers";
         }
 
         @Override
@@ -74,8 +75,9 @@ public sealed interface QuorumFinding extends TopologyFinding {
 
         @Override
         public String reason() {
-            return "broker and controller roles are combined on " + Text.named("node", nodeIds) + ": a failure affects both roles, and load on one slows"
-                            + " the other; Kafka's documentation advises against this in production";
+            return "broker and controller roles are combined on " + Text.named("node", nodeIds)
+                    + ": a failure affects both roles, and load on one slows"
+                    + " the other; Kafka's documentation advises against this in production";
         }
 
         @Override
@@ -106,8 +108,8 @@ public sealed interface QuorumFinding extends TopologyFinding {
 
         @Override
         public String reason() {
-            return "two racks, " + racks
-                    + ": one of them holds at least half of the controllers, so the quorum does not survive its loss";
+            return "only two racks (" + Text.and(racks)
+                    + "): one of them holds at least half of the controllers, so the quorum does not survive its loss";
         }
 
         @Override

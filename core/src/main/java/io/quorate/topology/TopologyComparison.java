@@ -98,8 +98,11 @@ final class TopologyComparison {
             differ(Kind.VOTERS, "quorum voters", declared.toString(), seen.toString());
         }
         quorum.replacedVoters()
-                .forEach(voter ->
-                        differ(Kind.VOTERS, "voter status of controller " + voter.nodeId(), "a voter", "that " + voter.describe()));
+                .forEach(voter -> differ(
+                        Kind.VOTERS,
+                        "voter status of controller " + voter.nodeId(),
+                        "a voter",
+                        "that " + voter.describe()));
         if (topology.quorum() != QuorumKind.DYNAMIC) {
             return;
         }

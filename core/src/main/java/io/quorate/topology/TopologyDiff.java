@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.topology;
 
-import io.quorate.result.Finding;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.Gap;
+import io.quorate.result.Finding;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -38,7 +38,8 @@ public record TopologyDiff(List<Difference> differences, List<Gap> gaps) {
      * @param source who set it, for configs
      */
     public record Difference(
-            Kind kind, String subject, String declared, String live, Optional<ConfigValue.Source> source) implements Finding {
+            Kind kind, String subject, String declared, String live, Optional<ConfigValue.Source> source)
+            implements Finding {
         /**
          * What may differ.
          *
@@ -67,15 +68,21 @@ public record TopologyDiff(List<Difference> differences, List<Gap> gaps) {
 
         /** {@return {@code ERROR}, because any difference means that the cluster does not match the topology} */
         @Override
-        public Level level() { return Level.ERROR; }
+        public Level level() {
+            return Level.ERROR;
+        }
 
         /** {@return the same as {@link #describe()}} */
         @Override
-        public String message() { return describe(); }
+        public String message() {
+            return describe();
+        }
 
         /** {@return an empty string, because either the cluster or the topology may need to change} */
         @Override
-        public String remedy() { return ""; }
+        public String remedy() {
+            return "";
+        }
 
         /** {@return the difference as a sentence} */
         public String describe() {

@@ -27,11 +27,15 @@ public sealed interface TopologyFinding extends Finding permits QuorumFinding, D
 
     /** {@return the level with the same name as the severity} */
     @Override
-    default Level level() { return Level.valueOf(severity().name()); }
+    default Level level() {
+        return Level.valueOf(severity().name());
+    }
 
     /** {@return the same as {@link #reason()}} */
     @Override
-    default String message() { return reason(); }
+    default String message() {
+        return reason();
+    }
 
     /** {@return the finding on one line} */
     default String describe() {

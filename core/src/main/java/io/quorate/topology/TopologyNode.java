@@ -210,9 +210,9 @@ public final class TopologyNode {
          */
         public Builder rack(String name) {
             if (name.isBlank()) {
-                throw new IllegalArgumentException(
-                        "Node " + nodeId + ": the rack must not be blank, because Kafka treats an empty name as a separate rack."
-                                + " Omit it instead.");
+                throw new IllegalArgumentException("Node " + nodeId
+                        + ": the rack must not be blank, because Kafka treats an empty name as a separate rack."
+                        + " Omit it instead.");
             }
             this.rack = Optional.of(name);
             return this;

@@ -152,8 +152,8 @@ public final class TopologySecurity {
          */
         public Builder user(String name) {
             if (name.contains(",")) {
-                throw new IllegalArgumentException(
-                        "User \"" + name + "\" contains a comma, which kafka-storage --add-scram treats as a separator.");
+                throw new IllegalArgumentException("User \"" + name
+                        + "\" contains a comma, which kafka-storage --add-scram treats as a separator.");
             }
             this.user = name;
             return this;
@@ -168,8 +168,8 @@ public final class TopologySecurity {
          */
         public Builder superUser(String principal) {
             if (!principal.startsWith("User:")) {
-                throw new IllegalArgumentException(
-                        "Super user \"" + principal + "\": a principal must start with its type, for example User:admin");
+                throw new IllegalArgumentException("Super user \"" + principal
+                        + "\": a principal must start with its type, for example User:admin");
             }
             superUsers.add(principal);
             return this;

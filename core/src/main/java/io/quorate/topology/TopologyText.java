@@ -46,7 +46,10 @@ final class TopologyText {
                     case DYNAMIC -> "dynamic quorum";
                     case ZOOKEEPER -> "ZooKeeper";
                 }
-                + ", " + Text.count(topology.brokers().size(), "broker") + ", " + Text.count(topology.controllers().size(), "controller") + ", replication factor " + topology.durability().replicationFactor() + ", min.insync.replicas=" + topology.durability().minInSyncReplicas();
+                + ", " + Text.count(topology.brokers().size(), "broker") + ", "
+                + Text.count(topology.controllers().size(), "controller") + ", replication factor "
+                + topology.durability().replicationFactor() + ", min.insync.replicas="
+                + topology.durability().minInSyncReplicas();
     }
 
     String write() {

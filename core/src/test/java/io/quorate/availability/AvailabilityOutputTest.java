@@ -16,18 +16,25 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class AvailabilityOutputTest {
-    private final ClusterState degraded = healthy(3, 2, topic("orders", partition(0, List.of(1, 2, 3), List.of(1, 2)), partition(1, List.of(1, 2, 3), List.of(1))));
-    private final ClusterState unreadable = degraded.toBuilder().topics(Observed.unavailable(gap("topics"))).build();
+    private final ClusterState degraded = healthy(
+            3,
+            2,
+            topic("orders", partition(0, List.of(1, 2, 3), List.of(1, 2)), partition(1, List.of(1, 2, 3), List.of(1))));
+    private final ClusterState unreadable =
+            degraded.toBuilder().topics(Observed.unavailable(gap("topics"))).build();
 
     @Test
     void verdictsReadAsRecorded() {
-        assertGolden("restart-safety", String.join("\n\n",
-                degraded.describe(),
-                RestartSafety.check(degraded, Set.of(1, 2)).describe(),
-                FailureImpact.of(degraded, Set.of(1)).describe(),
-                unreadable.describe(),
-                RestartSafety.check(unreadable, Set.of(9)).describe(),
-                FailureImpact.of(unreadable, Set.of(1, 2)).describe()));
+        assertGolden(
+                "restart-safety",
+                String.join(
+                        "\n\n",
+                        degraded.describe(),
+                        RestartSafety.check(degraded, Set.of(1, 2)).describe(),
+                        FailureImpact.of(degraded, Set.of(1)).describe(),
+                        unreadable.describe(),
+                        RestartSafety.check(unreadable, Set.of(9)).describe(),
+                        FailureImpact.of(unreadable, Set.of(1, 2)).describe()));
     }
 
     @Test

@@ -44,7 +44,7 @@ class ElrImpactTest {
     void aWriteToTheBrokersConcernsEveryTopic() {
         assertThat(ElrImpact.ofBrokers(state(1)).describe())
                 .isEqualTo("the controller would clear eligible leader replicas, and 2 partitions have no leader or a"
-+ " shrunken ISR (leaderless-0, shrunken-1); wait until every ISR is full");
+                        + " shrunken ISR (leaderless-0, shrunken-1); wait until every ISR is full");
     }
 
     @Test
@@ -70,7 +70,7 @@ class ElrImpactTest {
         assertThat(ElrImpact.ofBrokers(blind.build()).partitions()).hasSize(2);
         assertThat(ElrImpact.ofBrokers(partial.build()).isHarmless()).isFalse();
         assertThat(ElrImpact.ofTopics(partial.build(), Set.of("x")).describe())
-                .contains("could not see topic x: VANISHED (not seen)");
+                .contains("could not read topic x: VANISHED (not observed)");
     }
 
     @Test

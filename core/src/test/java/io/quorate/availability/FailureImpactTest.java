@@ -36,7 +36,7 @@ class FailureImpactTest {
         assertThat(impact.isHarmless()).isFalse();
         assertThat(impact.describe())
                 .isEqualTo("Without node 1: 1 partition offline (one-0), 1 partition under min.insync.replicas"
-+ " (two-0), quorum kept (2 of 3 voters remain caught up, 2 needed).");
+                        + " (two-0), quorum kept (2 of 3 voters remain caught up, 2 needed).");
     }
 
     @Test
@@ -62,7 +62,7 @@ class FailureImpactTest {
         assertThat(impact.isHarmless()).isFalse();
         assertThat(impact.describe())
                 .endsWith(" The impact may be worse, because this could not be read: topic payments: UNREACHABLE"
-+ " (TimeoutException: no answer).");
+                        + " (TimeoutException: no answer).");
     }
 
     @Test
@@ -85,7 +85,7 @@ class FailureImpactTest {
                         .toArray(Partition[]::new));
 
         assertThat(FailureImpact.of(healthy(3, 1, wide), Set.of(1)).describe())
-                .contains("6 partitions offline (wide-0, wide-1, wide-2, wide-3, wide-4, ...)");
+                .contains("6 partitions offline (wide-0, wide-1, wide-2, wide-3, wide-4 and 1 more)");
     }
 
     @Test

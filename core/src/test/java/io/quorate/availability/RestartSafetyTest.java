@@ -103,7 +103,8 @@ class RestartSafetyTest {
                 Set.of());
 
         assertThat(RestartSafety.check(state, Set.of(12)).describe())
-                .contains("quorum would have 3 of 5 voters caught up [11, 13, 14], and a majority is 3: one more failure would");
+                .contains(
+                        "quorum would have 3 of 5 voters caught up [11, 13, 14], and a majority is 3: one more failure would");
         assertThat(RestartSafety.check(state, Set.of(12), Set.of(), majority).isSafe())
                 .isTrue();
         assertThat(RestartSafety.check(state, Set.of(15)).isSafe()).isTrue();
@@ -251,7 +252,7 @@ class RestartSafetyTest {
         assertThat(verdict.reasons()).containsExactly(new UnsafeReason.UnknownNode(9));
         assertThat(verdict.describe())
                 .isEqualTo("Unsafe:\n- node 9 is neither a registered broker nor a member of the controller quorum."
-+ " Check the node id.");
+                        + " Check the node id.");
     }
 
     @Test
@@ -285,11 +286,11 @@ class RestartSafetyTest {
                         until another replica is in the ISR.
                         - orders-0 has ISR [1, 2] and min.insync.replicas=2, so acks=all producers would stall. Wait \
                         until another replica has joined the ISR, or raise the replication factor.
-                        - quorum would keep [1] of 3 voters caught up, 2 are needed. Wait until every other controller is \
-                        caught up (quorate.observe().quorum()), replace one that is gone for good or \
+                        - quorum would have 1 of 3 voters caught up [1], and a majority is 2. Wait until every other controller is \
+                        caught up (quorate.observe().quorum()), replace a controller that is permanently lost or \
                         has a new disk (remove-controller, then add-controller), or add controllers.
-                        - topics could not be seen: UNREACHABLE (TimeoutException: no answer). Make it readable and observe \
-                        again; what cannot be read does not count as safe.""");
+                        - topics could not be read: UNREACHABLE (TimeoutException: no answer). Fix the cause and observe the cluster \
+                        again; an unknown state is never treated as safe.""");
         assertThat(new Verdict.Safe().describe()).isEqualTo("Safe.");
         assertThat(new Verdict.Safe().reasons()).isEmpty();
         assertThatIllegalArgumentException().isThrownBy(() -> new Verdict.Unsafe(List.of()));

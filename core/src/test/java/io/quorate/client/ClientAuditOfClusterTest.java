@@ -54,7 +54,11 @@ class ClientAuditOfClusterTest {
                 "P10",
                 Severity.ERROR,
                 "unclean");
-        assertFinding(producer(cluster(3, 2, Map.of()).build(), "acks=all", "ordres"), "P10", Severity.ERROR, "names");
+        assertFinding(
+                producer(cluster(3, 2, Map.of()).build(), "acks=all", "ordres"),
+                "P10",
+                Severity.ERROR,
+                "correct the name");
         assertFinding(
                 producer(cluster(3, 2, Map.of("max.message.bytes", "1000")).build(), "acks=all", "orders"),
                 "P10",
@@ -87,12 +91,12 @@ class ClientAuditOfClusterTest {
                 .topicConfigs(Observed.unavailable(Clusters.gap("topic configs")))
                 .build();
 
-        assertFinding(producer(blind, "acks=all", "orders"), "P10", Severity.WARNING, "rights");
+        assertFinding(producer(blind, "acks=all", "orders"), "P10", Severity.WARNING, "required ACLs");
         assertFinding(producer(noConfigs, "acks=all", "orders"), "P10", Severity.WARNING, "DESCRIBE_CONFIGS");
-        assertFinding(audit(ClientRole.CONSUMER, blind, "group.id=g"), "P10", Severity.WARNING, "rights");
+        assertFinding(audit(ClientRole.CONSUMER, blind, "group.id=g"), "P10", Severity.WARNING, "required ACLs");
         assertFinding(
                 audit(ClientRole.CONSUMER, blind, "group.id=g;client.rack=a"), "G11", Severity.WARNING, "broker.rack");
-        assertFinding(audit(ClientRole.STREAMS, blind, "application.id=a"), "P10", Severity.WARNING, "rights");
+        assertFinding(audit(ClientRole.STREAMS, blind, "application.id=a"), "P10", Severity.WARNING, "required ACLs");
     }
 
     @Test
@@ -293,7 +297,7 @@ class ClientAuditOfClusterTest {
     void aHiddenTopicIsNotReportedAsMissing() {
         ClusterState.Builder cluster = cluster(3, 2, Map.of()).topicVisibility(Clusters.hidden());
         assertFinding(producer(cluster.build(), "acks=all", "ledger"), "P10", Severity.WARNING, "DESCRIBE");
-        assertFinding(producer(cluster.build(), "acks=all", "ordres"), "P10", Severity.ERROR, "names");
+        assertFinding(producer(cluster.build(), "acks=all", "ordres"), "P10", Severity.ERROR, "correct the name");
         assertFinding(
                 producer(
                         cluster.topicVisibility(Clusters.unverified(Gap.Kind.DENIED))

@@ -345,7 +345,11 @@ class ClientAuditTest {
 
     static Stream<Arguments> everyRoleIsToldWhatItSurvives() {
         return Stream.of(
-                arguments(ClientRole.PRODUCER, "acks=all", "acknowledged records are on every", "request.timeout.ms=30 s"),
+                arguments(
+                        ClientRole.PRODUCER,
+                        "acks=all",
+                        "acknowledged records are on every",
+                        "request.timeout.ms=30 s"),
                 arguments(ClientRole.PRODUCER, "enable.idempotence=false", "outage", "twice"),
                 arguments(ClientRole.CONSUMER, "group.id=g", "coordinator", "may be skipped"),
                 arguments(

@@ -23,7 +23,9 @@ class ClientOutputTest {
 
     @Test
     void reportsReadAsRecorded() {
-        assertGolden("client-audits", String.join("\n", reports().stream().map(AuditReport::describe).toList()));
+        assertGolden(
+                "client-audits",
+                String.join("\n", reports().stream().map(AuditReport::describe).toList()));
     }
 
     @Test
@@ -32,8 +34,8 @@ class ClientOutputTest {
         for (AuditReport report : reports()) {
             assertThat(report.findings().stream().anyMatch(finding -> finding.level() == Finding.Level.ERROR))
                     .isEqualTo(report.hasErrors());
-            assertThat(report.findings())
-                    .allSatisfy(finding -> assertThat(finding.describe()).contains(finding.message(), finding.remedy()));
+            assertThat(report.findings()).allSatisfy(finding -> assertThat(finding.describe())
+                    .contains(finding.message(), finding.remedy()));
         }
     }
 
@@ -43,23 +45,30 @@ class ClientOutputTest {
         Path state = Path.of("/data/state");
         List<String> tables = List.of(
                 table("All presets", List.of("all"), SHARED),
-                table("`ProducerPreset`", List.of("zeroLoss", "exactlyOnce", "lowLatency", "highThroughput"),
+                table(
+                        "`ProducerPreset`",
+                        List.of("zeroLoss", "exactlyOnce", "lowLatency", "highThroughput"),
                         ProducerPreset.zeroLoss(SERVERS, "id"),
                         ProducerPreset.exactlyOnce(SERVERS, "id", "tx"),
                         ProducerPreset.lowLatency(SERVERS, "id"),
                         ProducerPreset.highThroughput(SERVERS, "id")),
-                table("`ConsumerPreset`", List.of("zeroLoss", "exactlyOnce", "lowLatency", "highThroughput"),
+                table(
+                        "`ConsumerPreset`",
+                        List.of("zeroLoss", "exactlyOnce", "lowLatency", "highThroughput"),
                         ConsumerPreset.zeroLoss(SERVERS, "id", "g", reset),
                         ConsumerPreset.exactlyOnce(SERVERS, "id", "g", reset),
                         ConsumerPreset.lowLatency(SERVERS, "id", "g", reset),
                         ConsumerPreset.highThroughput(SERVERS, "id", "g", reset)),
-                table("`AdminPreset`", List.of("operations", "monitoring"),
+                table(
+                        "`AdminPreset`",
+                        List.of("operations", "monitoring"),
                         AdminPreset.operations(SERVERS, "id"),
                         AdminPreset.monitoring(SERVERS, "id")),
-                table("`StreamsPreset`", List.of("highlyAvailable", "exactlyOnce"),
+                table(
+                        "`StreamsPreset`",
+                        List.of("highlyAvailable", "exactlyOnce"),
                         StreamsPreset.highlyAvailable(SERVERS, "app", "id", state),
                         StreamsPreset.exactlyOnce(SERVERS, "app", "id", state)));
-        Files.writeString(Path.of("/tmp/w/cl/tables.md"), String.join("\n", tables)); // TEMP
 
         assertThat(Files.readString(Path.of("../docs/clients.md"))).contains(tables);
     }
@@ -77,10 +86,16 @@ class ClientOutputTest {
                 }
             }
         }
-        StringBuilder text = new StringBuilder("### " + title + "\n\n| Setting | Value | Presets | Why | Source |\n|---|---|---|---|---|\n");
-        rows.values().forEach(variants -> variants.forEach((setting, users) -> text.append("| `%s` | %s | %s | %s | %s |\n"
-                .formatted(setting.key(), setting.shownValue().replaceFirst("^org\\..*\\.", ""),
-                        users.size() == presets.length ? "all" : String.join(", ", users), setting.reason(), setting.source()))));
+        StringBuilder text = new StringBuilder(
+                "### " + title + "\n\n| Setting | Value | Presets | Why | Source |\n|---|---|---|---|---|\n");
+        rows.values()
+                .forEach(variants -> variants.forEach((setting, users) -> text.append("| `%s` | %s | %s | %s | %s |\n"
+                        .formatted(
+                                setting.key(),
+                                setting.shownValue().replaceFirst("^org\\..*\\.", ""),
+                                users.size() == presets.length ? "all" : String.join(", ", users),
+                                setting.reason(),
+                                setting.source()))));
         return text.toString();
     }
 
@@ -88,14 +103,22 @@ class ClientOutputTest {
         return List.of(
                 ClientAudit.builder(ClientRole.PRODUCER)
                         .goal(ClientGoal.ZERO_LOSS)
-                        .cluster(Clusters.healthy(3, 1, Clusters.topic("orders", Clusters.partition(0, List.of(1), List.of(1)))))
+                        .cluster(Clusters.healthy(
+                                3, 1, Clusters.topic("orders", Clusters.partition(0, List.of(1), List.of(1)))))
                         .topics(Set.of("orders", "ordres"))
                         .build()
-                        .audit(Map.of("bootstrap.servers", "10.0.0.1:9092", "acks", "1", "retries", "3", "lingr.ms", "5")),
+                        .audit(Map.of(
+                                "bootstrap.servers", "10.0.0.1:9092", "acks", "1", "retries", "3", "lingr.ms", "5")),
                 ClientAudit.builder(ClientRole.CONSUMER)
                         .goal(ClientGoal.EXACTLY_ONCE)
                         .build()
-                        .audit(Map.of("bootstrap.servers", "localhost:9092", "group.id", "billing", "session.timeout.ms", "6000")),
+                        .audit(Map.of(
+                                "bootstrap.servers",
+                                "localhost:9092",
+                                "group.id",
+                                "billing",
+                                "session.timeout.ms",
+                                "6000")),
                 ClientAudit.of(ClientRole.STREAMS).audit(Map.of("bootstrap.servers", SERVERS, "application.id", "app")),
                 ProducerPreset.zeroLoss(SERVERS, "orders-writer").build().audit());
     }

@@ -64,7 +64,7 @@ class ClientsInFilesTest {
                 .doesNotContainKeys("linger.ms", "compression.type");
         assertThat(report.describe())
                 .contains("F01 spring.kafka.producer.linger-ms: it has no effect")
-                .contains("Write spring.kafka.producer.properties.linger.ms")
+                .contains("Use spring.kafka.producer.properties.linger.ms")
                 .contains("Did you mean spring.kafka.producer.compression-type?")
                 .contains("INFO    F01 spring.kafka.producer.own-thing");
         assertThat(rules(report)).filteredOn("F01"::equals).hasSize(3);
@@ -375,7 +375,7 @@ class ClientsInFilesTest {
     void whatIsNotReadIsRefusedWithTheReason(String name, String text, String reason) {
         assertThatThrownBy(() -> read(name, text.replace("\\n", "\n")))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageStartingWith("Did not read " + directory.resolve(name) + ": ")
+                .hasMessageStartingWith("Cannot read " + directory.resolve(name) + ": ")
                 .hasMessageContaining(reason);
     }
 

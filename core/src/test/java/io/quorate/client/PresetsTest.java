@@ -129,7 +129,8 @@ class PresetsTest {
                 .hasMessageContaining("1")
                 .hasMessageContaining("2");
         assertThatThrownBy(() -> ProducerPreset.zeroLoss(SERVERS, " ")).hasMessageContaining("client.id");
-        assertThatThrownBy(() -> OffsetReset.byDuration(Duration.ofMillis(-1))).hasMessageContaining("must not be negative");
+        assertThatThrownBy(() -> OffsetReset.byDuration(Duration.ofMillis(-1)))
+                .hasMessageContaining("must not be negative");
     }
 
     @Test

@@ -43,12 +43,12 @@ class ClusterTextTest {
                         Cluster cluster at 2026-11-20T12:00:00Z
                           brokers: 2 online (1, 2), fenced (3), racks (b, none)
                           controllers: 3 voters (1, 2, 3), leader 1
-                          topics: 1, 4 partitions, 10 replicas; 1 without a leader (orders-3); 1 under min.insync.replicas \
-                        (orders-2); 1 with a replica out of sync (orders-1)
-                          topic configs: of 1 topics
-                          reassignments: 1 going on (orders-0)
-                          log dirs: 1 on 1 brokers with 1.5 KiB
-                            could not see log dirs of broker 2: UNREACHABLE (TimeoutException: no answer)""");
+                          topics: 1 topic, 4 partitions, 10 replicas; 1 without a leader (orders-3); 1 under min.insync.replicas \
+                        (orders-2); 1 under-replicated (orders-1)
+                          topic configs: for 1 topic
+                          reassignments: 1 in progress (orders-0)
+                          log dirs: 1 on 1 broker with 1.5 KiB
+                            could not read log dirs of broker 2: UNREACHABLE (TimeoutException: no answer)""");
     }
 
     @Test

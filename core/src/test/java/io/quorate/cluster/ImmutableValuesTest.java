@@ -35,6 +35,7 @@ class ImmutableValuesTest extends ImmutableValues {
                 entry,
                 new AclBinding(topic, entry),
                 new ClientQuotaEntity(Map.of("user", "a")),
+                Partition.builder(0).build(),
                 TopicVisibility.complete(),
                 ClientSecurity.tls(),
                 Listener.clients("OUTSIDE", 9094, SecurityProtocol.PLAINTEXT),

@@ -132,7 +132,8 @@ class MetadataQuorumTest {
         assertThat(quorum.notCaughtUp(FIVE))
                 .singleElement()
                 .asString()
-                .contains("controller 2 is running but is not a voter", "--controller-directory-id " + old.directoryId());
+                .contains(
+                        "controller 2 is running but is not a voter", "--controller-directory-id " + old.directoryId());
     }
 
     private static QuorumReplica replica(int nodeId, int directory, Duration behind) {

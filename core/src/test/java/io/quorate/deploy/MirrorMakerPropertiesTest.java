@@ -135,7 +135,7 @@ class MirrorMakerPropertiesTest {
     void aPropertyThatIsSetAlreadyIsNotChangedByTheWay() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> move.property("replication.factor", "1").build())
-                .withMessage("Did not set replication.factor=1: it is 3 Use the corresponding builder method.");
+                .withMessage("Cannot set replication.factor=1: it is already 3. Use the corresponding builder method.");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> MirrorMakerProperties.builder("a", "b").brokers(1, 0))
                 .withMessageContaining("1 and 0");

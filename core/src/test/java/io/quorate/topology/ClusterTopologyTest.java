@@ -77,7 +77,7 @@ class ClusterTopologyTest {
                 .hasMessageContaining("did you mean num.partitions?")
                 .hasMessageContaining("num.io.threads=many: expected a whole number")
                 .hasMessageContaining("node.id is derived from the topology")
-                .hasMessageContaining("do not know zookeeper.session.timeout.ms");
+                .hasMessageContaining("has no broker property zookeeper.session.timeout.ms");
     }
 
     static Stream<Arguments> impossible() {
@@ -85,7 +85,7 @@ class ClusterTopologyTest {
                 Arguments.of(builder().controllers(1), "no node is a broker"),
                 Arguments.of(builder().brokers(1), "no node is a controller"),
                 Arguments.of(builder().zooKeeper("zk:2181").brokers(1), "4.0 removed it"),
-                Arguments.of(builder().release("3.9.2").zooKeeper("zk:2181").combined(1), "one of them"),
+                Arguments.of(builder().release("3.9.2").zooKeeper("zk:2181").combined(1), "choose one"),
                 Arguments.of(
                         builder().release("3.9.2").quorum(QuorumKind.ZOOKEEPER).brokers(1),
                         "requires zookeeper.connect"),
@@ -122,7 +122,7 @@ class ClusterTopologyTest {
                 Arguments.of(
                         builder().combined(1).listener(Listener.clients("C", 1, SecurityProtocol.SASL_PLAINTEXT)),
                         "no SASL mechanism"),
-                Arguments.of(builder().combined(1).property("zzz", "1"), "do not know zzz"));
+                Arguments.of(builder().combined(1).property("zzz", "1"), "has no broker property zzz"));
     }
 
     @ParameterizedTest
@@ -164,7 +164,7 @@ class ClusterTopologyTest {
     @Test
     void nodesRefuseWhatCannotBe() {
         assertThatThrownBy(() -> TopologyNode.broker(-1)).hasMessageContaining("-1");
-        assertThatThrownBy(() -> TopologyNode.broker(1).rack(" ")).hasMessageContaining("Leave it out");
+        assertThatThrownBy(() -> TopologyNode.broker(1).rack(" ")).hasMessageContaining("Omit it");
         assertThatThrownBy(() -> TopologyNode.broker(1).host("0.0.0.0")).hasMessageContaining("0.0.0.0");
         assertThatThrownBy(() -> TopologyNode.broker(1).host("")).hasMessageContaining("is not a connectable address");
         assertThatThrownBy(() -> builder().name("Big")).hasMessageContaining("Big");
@@ -418,7 +418,7 @@ class ClusterTopologyTest {
                 builder().release("3.9.2").zooKeeper("zk:2181").brokers(1, 2, 3).build();
 
         assertThat(old.failureTolerance().after(Losses.brokers(1)).quorumKept()).isTrue();
-        assertThat(old.failureTolerance().describe()).doesNotContain("quorum survives");
+        assertThat(old.failureTolerance().describe()).doesNotContain("quorum tolerates");
         assertThat(old.check()).isEmpty();
         assertThat(old.describe()).contains("ZooKeeper");
         assertThat(old.controllerListener()).isEmpty();
@@ -429,7 +429,7 @@ class ClusterTopologyTest {
         ClusterTopology topology = separate("a", "b", "c");
 
         assertThat(topology.describe())
-                .contains("| rack a", "1 controller", "4 broker", "Writes survive the loss of 1 broker;");
+                .contains("| rack a", "1 controller", "4 broker", "Writes tolerate 1 broker failure;");
         assertThat(topology.failureTolerance().table())
                 .contains(
                         "| 1 broker | accepted | yes | kept |",

@@ -126,9 +126,9 @@ class TopologyDiffTest {
         assertThat(diff.differences())
                 .extracting(Difference::describe)
                 .containsExactly(
-                        "rack of broker 1: declared a, live none",
-                        "address of broker 2: declared kafka-2:9092, live other:9092",
-                        "rack of broker 3: declared c, live z");
+                        "rack of broker 1: expected a, found none",
+                        "address of broker 2: expected kafka-2:9092, found other:9092",
+                        "rack of broker 3: expected c, found z");
     }
 
     @Test
@@ -159,7 +159,7 @@ class TopologyDiffTest {
         TopologyDiff diff =
                 declared.difference(live().quorum(Observed.present(now)).build());
 
-        assertThat(diff.differences()).extracting(Difference::subject).containsExactly("vote of controller 2");
+        assertThat(diff.differences()).extracting(Difference::subject).containsExactly("voter status of controller 2");
     }
 
     @Test
@@ -183,8 +183,8 @@ class TopologyDiffTest {
         assertThat(diff.differences())
                 .extracting(Difference::describe)
                 .containsExactly(
-                        "min.insync.replicas of broker 1: declared 2, live 1 (DYNAMIC_CLUSTER_DEFAULT)",
-                        "num.partitions of broker 1: declared 6, live 7 (DYNAMIC_CLUSTER_DEFAULT)");
+                        "min.insync.replicas of broker 1: expected 2, found 1 (DYNAMIC_CLUSTER_DEFAULT)",
+                        "num.partitions of broker 1: expected 6, found 7 (DYNAMIC_CLUSTER_DEFAULT)");
     }
 
     @Test
@@ -223,7 +223,7 @@ class TopologyDiffTest {
         assertThat(diff.differences()).isEmpty();
         assertThat(diff.gaps()).isNotEmpty();
         assertThat(diff.isEmpty()).isFalse();
-        assertThat(diff.describe()).contains("not seen: ");
+        assertThat(diff.describe()).contains("unknown: ");
     }
 
     @Test
@@ -283,7 +283,7 @@ class TopologyDiffTest {
     void aClusterThatWasNotSeenHasNoTopology() {
         assertThatThrownBy(() -> ClusterTopology.of(
                         ClusterState.builder(ID, Clusters.NOW).build()))
-                .hasMessageContaining("brokers were not seen");
+                .hasMessageContaining("brokers could not be read");
         assertThatThrownBy(() -> ClusterTopology.of(
                         live().brokerConfigs(Observed.present(Map.of())).build()))
                 .hasMessageContaining("no broker returned its configs");

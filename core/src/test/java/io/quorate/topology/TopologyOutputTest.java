@@ -15,25 +15,38 @@ import org.junit.jupiter.api.Test;
 class TopologyOutputTest {
     private static final String ID = "q1Sh-9_ISia_zwGINzRvyQ";
 
-    private final ClusterTopology threeRacks = ClusterTopology.builder(ID).controllers(1, 2, 3).brokers(11, 12, 13).spreadOver("a", "b", "c").build();
-    private final ClusterTopology risky = ClusterTopology.builder(ID).combined(1, 2).spreadOver("a", "b").build();
+    private final ClusterTopology threeRacks = ClusterTopology.builder(ID)
+            .controllers(1, 2, 3)
+            .brokers(11, 12, 13)
+            .spreadOver("a", "b", "c")
+            .build();
+    private final ClusterTopology risky =
+            ClusterTopology.builder(ID).combined(1, 2).spreadOver("a", "b").build();
     private final TopologyDiff diff = risky.difference(Clusters.healthy(3, 2));
 
     @Test
     void topologiesReadAsRecorded() {
-        Throwable refusal = catchThrowable(() -> ClusterTopology.builder(ID).brokers(1, 1).property("num.partition", "3").build());
+        Throwable refusal = catchThrowable(() -> ClusterTopology.builder(ID)
+                .brokers(1, 1)
+                .property("num.partition", "3")
+                .build());
 
-        assertGolden("topology", String.join("\n\n", threeRacks.describe(), risky.describe(), diff.describe(), refusal.getMessage()));
+        assertGolden(
+                "topology",
+                String.join("\n\n", threeRacks.describe(), risky.describe(), diff.describe(), refusal.getMessage()));
     }
 
     @Test
     void thePageHasTheToleranceTableOfItsSample() throws IOException {
-        assertThat(Files.readString(Path.of("../docs/topology.md"))).contains(threeRacks.failureTolerance().table());
+        assertThat(Files.readString(Path.of("../docs/topology.md")))
+                .contains(threeRacks.failureTolerance().table());
     }
 
     @Test
     void levelsAgreeWithTheChecks() {
-        assertThat(risky.check()).extracting(Finding::level).isSortedAccordingTo((a, b) -> b.compareTo(a))
+        assertThat(risky.check())
+                .extracting(Finding::level)
+                .isSortedAccordingTo((a, b) -> b.compareTo(a))
                 .contains(Finding.Level.ERROR, Finding.Level.WARNING, Finding.Level.INFO);
         assertThat(diff.isEmpty()).isFalse();
         assertThat(diff.differences()).extracting(Finding::level).containsOnly(Finding.Level.ERROR);

@@ -59,7 +59,8 @@ final class ClusterIdRules implements Rules {
                     LintRule.K03,
                     node,
                     node.place,
-                    KEY + " is not set: the image uses a well-known default, so a node can join the wrong cluster unnoticed",
+                    KEY
+                            + " is not set: the image uses a well-known default, so a node can join the wrong cluster unnoticed",
                     OWN);
         } else if (node.image.isBitnami() && nodes > 1) {
             findings.error(

@@ -74,7 +74,7 @@ final class Containers {
         if (image.isOther()) {
             return name + " runs " + image.name.repository()
                     + ", which implements Kafka's protocol but is a different product, so no lint rule applies."
-                            + " Check it with its own tools";
+                    + " Check it with its own tools";
         }
         return name + " may be a Kafka node, but its properties cannot be determined: " + unknownImage(name, image);
     }
@@ -82,7 +82,8 @@ final class Containers {
     /** Says what is not known of an image. */
     static String unknownImage(String name, KafkaImage image) {
         if (image.name.isMissing()) {
-            return name + " uses a locally built image, so only its variables are known, not the image's defaults. Also lint"
+            return name
+                    + " uses a locally built image, so only its variables are known, not the image's defaults. Also lint"
                     + " the server.properties that it generates";
         }
         if (image.name.text().contains("$")) {

@@ -22,7 +22,7 @@ final class DurabilityRules implements Rules {
                         UNCLEAN,
                         UNCLEAN
                                 + "=true: an out-of-sync replica can become leader, which loses the acknowledged"
-                                        + " records that it lacks",
+                                + " records that it lacks",
                         "Set " + UNCLEAN + "=false");
             }
             if (tooMany(node, brokers, findings)) {

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.deploy.lint;
 
-import io.quorate.internal.Text;
 import io.quorate.deploy.lint.LintFinding.Place;
 import io.quorate.deploy.lint.LintFinding.Severity;
+import io.quorate.internal.Text;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -13,7 +13,6 @@ import java.util.Set;
 
 /** Where rules put what they find. What is said of several nodes in the same words stands once, with their names. */
 final class Findings {
-    
 
     private final List<KafkaNode> nodes;
     private final List<LintFinding> ofPlaces = new ArrayList<>();

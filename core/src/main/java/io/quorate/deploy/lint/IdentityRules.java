@@ -33,7 +33,8 @@ final class IdentityRules implements Rules {
                 findings.error(
                         LintRule.K01,
                         node.placeOf(key),
-                        key + " of " + node.name + " is \"" + id.get() + "\", but must be a number: the node does not start",
+                        key + " of " + node.name + " is \"" + id.get()
+                                + "\", but must be a number: the node does not start",
                         node.workload.isPresent()
                                 ? "Use the pod's ordinal, from the label apps.kubernetes.io/pod-index or"
                                         + " ${HOSTNAME##*-} in a shell"
@@ -76,7 +77,9 @@ final class IdentityRules implements Rules {
                         "process.roles",
                         String.join(" and ", missing) + (missing.size() == 1 ? " is" : " are")
                                 + " not set: Kafka does not" + " start"
-                                + (replaced ? ", because variables replace the image's entire default configuration" : ""),
+                                + (replaced
+                                        ? ", because variables replace the image's entire default configuration"
+                                        : ""),
                         "Set " + String.join(" and ", missing));
             }
         } else if (replaced && !node.usesZooKeeper() && node.leavesOut("process.roles")) {

@@ -7,7 +7,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
-import java.util.stream.Collectors;
 
 /** Topics that Kafka makes for itself: K13, K14; and topics that appear by mistake, K15. */
 final class InternalTopicRules implements Rules {
@@ -127,8 +126,8 @@ final class InternalTopicRules implements Rules {
                 fixes.add(topic.minIsr() + "=" + enough);
             }
         }
-        String breaks =
-                says(node, keys) + ", but the cluster has " + Text.count(brokers, "broker") + ": " + users(topics) + " cannot work";
+        String breaks = says(node, keys) + ", but the cluster has " + Text.count(brokers, "broker") + ": "
+                + users(topics) + " cannot work";
         String fix = "Set " + Text.and(fixes) + ", or run " + replicas + " brokers";
         if (topics.stream().allMatch(topic -> topic.isRare() && !node.isSet(topic.replicas()))) {
             findings.warning(LintRule.K14, node, keys.get(0), breaks, fix);
@@ -166,7 +165,6 @@ final class InternalTopicRules implements Rules {
                 node,
                 keys.get(0),
                 says(node, keys) + ": the loss of one broker breaks " + users(topics),
-                "Set " + Text.and(fixes)
-                        + (exist ? "; for an existing topic, add replicas with a reassignment" : ""));
+                "Set " + Text.and(fixes) + (exist ? "; for an existing topic, add replicas with a reassignment" : ""));
     }
 }

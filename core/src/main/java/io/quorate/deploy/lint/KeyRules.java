@@ -42,7 +42,8 @@ final class KeyRules implements Rules {
                 LintRule.K29,
                 node,
                 key,
-                (once ? "this Kafka release has no broker property " : "Kafka has no broker property ") + key + ": it has no effect",
+                (once ? "this Kafka release has no broker property " : "Kafka has no broker property ") + key
+                        + ": it has no effect",
                 BrokerKeys.nearest(key)
                         .filter(near -> !near.equals(key))
                         .map(near -> "Did you mean " + near + "?")

@@ -66,7 +66,7 @@ final class KubernetesReader {
                     container.place(),
                     resource.kind() + " " + resource.name()
                             + " has a container without an image, as in a patch. Lint the output of kubectl"
-                                    + " kustomize instead");
+                            + " kustomize instead");
         }
     }
 
@@ -110,7 +110,8 @@ final class KubernetesReader {
             found.notRead(
                     resource.document().at("kind").place(),
                     "kind " + resource.kind() + (ofOperator ? " of " + api : "") + " is not supported, so "
-                            + resource.name() + " was not checked. Lint the StatefulSet or server.properties that is generated from it");
+                            + resource.name()
+                            + " was not checked. Lint the StatefulSet or server.properties that is generated from it");
         }
     }
 

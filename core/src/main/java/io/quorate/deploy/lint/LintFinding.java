@@ -45,13 +45,19 @@ public record LintFinding(LintRule rule, Severity severity, Place place, String 
 
     /** {@return the level with the same name as the severity} */
     @Override
-    public Level level() { return Level.valueOf(severity.name()); }
+    public Level level() {
+        return Level.valueOf(severity.name());
+    }
 
     /** {@return the place, and what will break} */
     @Override
-    public String message() { return place + ": " + breaks; }
+    public String message() {
+        return place + ": " + breaks;
+    }
 
     /** {@return the same as {@link #fix()}} */
     @Override
-    public String remedy() { return fix; }
+    public String remedy() {
+        return fix;
+    }
 }

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.deploy.lint;
 
-import io.quorate.result.Finding;
 import io.quorate.internal.Text;
+import io.quorate.result.Finding;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -17,7 +17,6 @@ import java.util.stream.Stream;
  */
 public record LintReport(
         List<LintFinding> findings, List<Unreadable> unreadable, List<String> nodes, List<String> unknown) {
-    
 
     /**
      * A file, or a part of one, that could not be read or was not understood.
@@ -28,15 +27,21 @@ public record LintReport(
     public record Unreadable(LintFinding.Place place, String reason) implements Finding {
         /** {@return {@code ERROR}, because a report with an unreadable file has errors} */
         @Override
-        public Level level() { return Level.ERROR; }
+        public Level level() {
+            return Level.ERROR;
+        }
 
         /** {@return the same as {@link #describe()}} */
         @Override
-        public String message() { return describe(); }
+        public String message() {
+            return describe();
+        }
 
         /** {@return an empty string, because the message says what to do} */
         @Override
-        public String remedy() { return ""; }
+        public String remedy() {
+            return "";
+        }
 
         /** {@return it on one line} */
         public String describe() {

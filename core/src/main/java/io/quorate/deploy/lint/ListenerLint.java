@@ -42,7 +42,7 @@ final class ListenerLint implements Rules {
                     "listeners",
                     ADVERTISED
                             + " is not set: clients that connect through a published port are redirected to the"
-                                    + " container id, which only other containers can resolve",
+                            + " container id, which only other containers can resolve",
                     "Set " + ADVERTISED + " to an address that each kind of client can reach");
         }
     }
@@ -108,7 +108,8 @@ final class ListenerLint implements Rules {
                         node,
                         ADVERTISED,
                         name + " is advertised as " + address.host() + ", but " + client.name() + " connects to "
-                                + client.address() + ": it is redirected to its own container, and cannot produce or consume",
+                                + client.address()
+                                + ": it is redirected to its own container, and cannot produce or consume",
                         "Add a listener for containers that is advertised as " + node.name + ", and point "
                                 + client.name() + " at its port"));
     }

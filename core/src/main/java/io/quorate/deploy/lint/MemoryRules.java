@@ -70,7 +70,7 @@ final class MemoryRules implements Rules {
                     limit.place(),
                     what + ", " + heap * 100 / memory.get()
                             + " % of the memory limit: the container may be killed, and no memory is left for the"
-                                    + " page cache",
+                            + " page cache",
                     fix);
         }
     }

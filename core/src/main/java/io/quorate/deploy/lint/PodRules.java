@@ -102,7 +102,8 @@ final class PodRules implements Rules {
             findings.warning(
                     LintRule.K23,
                     workload.place(workload.pod()),
-                    "pods of " + workload.name() + " have only soft anti-affinity: if two of three controllers share a machine, losing it loses"
+                    "pods of " + workload.name()
+                            + " have only soft anti-affinity: if two of three controllers share a machine, losing it loses"
                             + " the quorum",
                     "Make the anti-affinity required for controllers");
         }

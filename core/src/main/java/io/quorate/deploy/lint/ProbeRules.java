@@ -44,7 +44,8 @@ final class ProbeRules implements Rules {
             findings.warning(
                     LintRule.K19,
                     workload.place(probe),
-                    "the liveness probe of " + workload.name() + " checks the port, which opens only after log recovery: a broker with a long recovery is"
+                    "the liveness probe of " + workload.name()
+                            + " checks the port, which opens only after log recovery: a broker with a long recovery is"
                             + " killed repeatedly",
                     "Remove it, or check the process instead, for example with pgrep java");
         }
@@ -74,7 +75,8 @@ final class ProbeRules implements Rules {
             findings.warning(
                     LintRule.K19,
                     workload.place(probe),
-                    "the readiness probe of " + workload.name() + " starts a JVM each time, which takes memory and CPU from the broker",
+                    "the readiness probe of " + workload.name()
+                            + " starts a JVM each time, which takes memory and CPU from the broker",
                     fix);
         }
     }

@@ -77,7 +77,8 @@ final class PropertiesText {
         try {
             return DataFile.parse(line);
         } catch (IllegalArgumentException e) {
-            throw new UnreadableFile(number, "\\u is not followed by four hexadecimal digits. Write a backslash as \\\\");
+            throw new UnreadableFile(
+                    number, "\\u is not followed by four hexadecimal digits. Write a backslash as \\\\");
         }
     }
 

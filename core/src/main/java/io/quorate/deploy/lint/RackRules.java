@@ -25,8 +25,9 @@ final class RackRules implements Rules {
         if (with.size() < brokers.size()) {
             warn(
                     with,
-                    "only " + with.size() + " of " + brokers.size()
-                            + " brokers " + Text.plural(with.size(), "has", "have") + " a broker.rack: replicas are not spread over racks at all",
+                    "only " + with.size() + " of " + brokers.size() + " brokers "
+                            + Text.plural(with.size(), "has", "have")
+                            + " a broker.rack: replicas are not spread over racks at all",
                     findings);
         } else if (racks.contains("")) {
             warn(with, "broker.rack is empty, which Kafka treats as a rack name: replicas are not spread", findings);

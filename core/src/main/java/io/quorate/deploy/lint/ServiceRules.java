@@ -39,7 +39,7 @@ final class ServiceRules implements Rules {
                             ? workload.name() + " has no serviceName: its pods have no DNS names"
                             : "service " + name.textOr("") + " of " + workload.name()
                                     + " is missing: its pods have no DNS names",
-                    "Add a headless service of that name");
+                    "Add a headless Service, and name it in serviceName");
         }
         service.ifPresent(found -> headless(workload, found, findings));
         boolean wait = !workload.spec().at("podManagementPolicy").is("Parallel");
@@ -49,7 +49,7 @@ final class ServiceRules implements Rules {
                     workload.place(workload.spec()),
                     "pods of " + workload.name()
                             + " start one after another: the first never becomes ready, because it cannot form a"
-                                    + " quorum alone",
+                            + " quorum alone",
                     "Set podManagementPolicy: Parallel");
         }
     }
@@ -71,7 +71,7 @@ final class ServiceRules implements Rules {
                     service.place(spec),
                     "service " + service.name()
                             + " publishes only ready pods, but no pod is ready until they find each other: the"
-                                    + " cluster never starts",
+                            + " cluster never starts",
                     "Set publishNotReadyAddresses: true");
         }
         if (!spec.at("selector").isMissing() && !workload.isSelectedBy(spec.at("selector"))) {
@@ -108,7 +108,8 @@ final class ServiceRules implements Rules {
                 findings.warning(
                         LintRule.K22,
                         budget.place(spec),
-                        "PodDisruptionBudget " + budget.name() + " allows more than one node of " + workload.name() + " to be evicted at once",
+                        "PodDisruptionBudget " + budget.name() + " allows more than one node of " + workload.name()
+                                + " to be evicted at once",
                         fix);
             }
         }

@@ -89,7 +89,7 @@ final class StorageRules implements Rules {
                     DIRS,
                     says(node, dir)
                             + ": each new container gets a different directory, so the broker starts empty after"
-                                    + " every docker compose down or configuration change",
+                            + " every docker compose down or configuration change",
                     "Set log.dirs=" + mount.get().path() + "/records");
         } else if (mount.get().kind() == Mount.Kind.CLAIM
                 && dir.equals(mount.get().path())) {
@@ -99,7 +99,7 @@ final class StorageRules implements Rules {
                     DIRS,
                     says(node, dir)
                             + ", the mount point itself: a lost+found directory, which many file systems create,"
-                                    + " stops the broker",
+                            + " stops the broker",
                     "Set log.dirs=" + dir + "/records");
         }
     }
@@ -119,8 +119,8 @@ final class StorageRules implements Rules {
         Optional<Mount> volume = mounts.stream().filter(Mount::isForRecords).findFirst();
         String lost = node.origin == KafkaNode.Origin.FILE
                 ? ", which many systems clear at boot"
-                : volume.map(mount -> ", outside the volume at " + mount.path()).orElse("") + ": they are lost with the "
-                        + (isPod(node) ? "pod" : "container");
+                : volume.map(mount -> ", outside the volume at " + mount.path()).orElse("")
+                        + ": they are lost with the " + (isPod(node) ? "pod" : "container");
         String ofImage = node.image.facts.text("data");
         String better = volume.map(mount ->
                         mount.path().replaceAll("/$", "") + (mount.kind() == Mount.Kind.CLAIM ? "/records" : ""))
@@ -185,7 +185,7 @@ final class StorageRules implements Rules {
                     workload.place(workload.document().at("kind")),
                     workload.name()
                             + " is a Deployment: its pods have no stable names or volumes, and a new pod starts"
-                                    + " before the old one has stopped",
+                            + " before the old one has stopped",
                     "Use a StatefulSet with volumeClaimTemplates");
             return;
         }

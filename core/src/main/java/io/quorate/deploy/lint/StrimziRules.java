@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.deploy.lint;
 
-import io.quorate.internal.Text;
 import io.quorate.deploy.lint.Manifests.Resource;
+import io.quorate.internal.Text;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.Set;
@@ -76,7 +76,8 @@ final class StrimziRules implements Rules {
                 findings.warning(
                         LintRule.K27,
                         listener.place(),
-                        "listener " + listener.at("name").textOr("") + " is exposed outside the cluster without encryption",
+                        "listener " + listener.at("name").textOr("")
+                                + " is exposed outside the cluster without encryption",
                         "Set tls: true");
             }
         }
@@ -103,13 +104,15 @@ final class StrimziRules implements Rules {
             findings.error(
                     LintRule.K32,
                     replicas.place(),
-                    "topic " + topic.name() + " requests " + count + " replicas, but the cluster has " + Text.count(brokers.getAsInt(), "broker") + ": it cannot be created",
+                    "topic " + topic.name() + " requests " + count + " replicas, but the cluster has "
+                            + Text.count(brokers.getAsInt(), "broker") + ": it cannot be created",
                     "Set replicas: " + brokers.getAsInt() + ", or run " + count + " brokers");
         } else if (count == 1 && brokers.orElse(0) != 1) {
             findings.warning(
                     LintRule.K12,
                     replicas.place(),
-                    "topic " + topic.name() + " has one replica: it is offline while that broker restarts, and lost if its disk fails",
+                    "topic " + topic.name()
+                            + " has one replica: it is offline while that broker restarts, and lost if its disk fails",
                     "Set replicas: " + Math.min(3, brokers.orElse(3)));
         }
         if (count > 1 && minIsr.number().orElse(0) >= count) {

@@ -27,9 +27,7 @@ final class Templates {
     static void refuse(String text) {
         Matcher matcher = ANY.matcher(text);
         if (matcher.find()) {
-            throw new UnreadableFile(
-                    line(text, matcher.start()),
-                    "it is a template. Lint the rendered file instead");
+            throw new UnreadableFile(line(text, matcher.start()), "it is a template. Lint the rendered file instead");
         }
     }
 

@@ -86,8 +86,9 @@ class ClusterSizeTest {
         EditedFile same = EditedFile.found("same-address.yml");
 
         assertThat(same.saidBy(LintRule.K09))
-                .containsExactly("3 brokers advertise kafka1:9092: clients reach a partition's leader only by chance (kafka1,"
-+ " kafka2, kafka3)");
+                .containsExactly(
+                        "3 brokers advertise kafka1:9092: clients reach a partition's leader only by chance (kafka1,"
+                                + " kafka2, kafka3)");
         assertThat(same.with("kafka1:9092,OUT://localhost:29092", "kafka2:9092,OUT://localhost:29092")
                         .with("kafka1:9092,OUT://localhost:39092", "kafka3:9092,OUT://localhost:39092")
                         .findings())

@@ -30,7 +30,7 @@ class DurabilityRulesTest {
                 "process.roles=broker", "node.id=4", "log.dirs=/data/a", "auto.create.topics.enable=false");
 
         assertThat(node.rules()).containsExactly(LintRule.K12, LintRule.K12);
-        assertThat(node.saidBy(LintRule.K12)).allMatch(text -> text.contains(" is not set, so 1"));
+        assertThat(node.saidBy(LintRule.K12)).allMatch(text -> text.contains(" is 1 by default"));
     }
 
     @Test
@@ -70,7 +70,7 @@ class DurabilityRulesTest {
         assertThat(unset.rules()).containsExactly(LintRule.K14);
         assertThat(unset.saidBy(LintRule.K14))
                 .containsExactly(
-                        "offsets.topic.replication.factor is not set, so 3, but there are 2 brokers: consumer groups"
+                        "offsets.topic.replication.factor is 3 by default, but the cluster has 2 brokers: consumer groups"
                                 + " cannot work (kafka-1, kafka-2)");
     }
 
@@ -84,7 +84,8 @@ class DurabilityRulesTest {
 
         assertThat(transactions.rules()).containsOnly(LintRule.K14);
         assertThat(transactions.saidBy(LintRule.K14))
-                .allMatch(text -> text.startsWith("transaction") && text.contains(" is 3, but there are 2 brokers"));
+                .allMatch(text ->
+                        text.startsWith("transaction") && text.contains(" is 3, but the cluster has 2 brokers"));
     }
 
     @Test

@@ -18,8 +18,8 @@ class ImageBehaviourTest {
         assertThat(three.saidBy(LintRule.K13))
                 .singleElement()
                 .asString()
-                .startsWith("offsets.topic.replication.factor and transaction.state.log.replication.factor are not set,"
-                        + " and the image makes them 1: ");
+                .startsWith(
+                        "offsets.topic.replication.factor and transaction.state.log.replication.factor are 1 by default in this image: ");
         String env = "      KAFKA_KRAFT_CLUSTER_ID";
         assertThat(three.with(
                                 env,
@@ -49,7 +49,7 @@ class ImageBehaviourTest {
         assertThat(EditedFile.found("one-broker-zookeeper.yml")
                         .with("confluentinc/cp-kafka:7.6.1", image)
                         .saidBy(LintRule.K25))
-                .filteredOn(text -> text.contains("no ZooKeeper mode"))
+                .filteredOn(text -> text.contains("no longer supports ZooKeeper mode"))
                 .hasSize(found);
     }
 
@@ -63,7 +63,7 @@ class ImageBehaviourTest {
         assertThat(topics.with("wurstmeister/kafka:2.13-2.8.1", "confluentinc/cp-kafka:7.6.1")
                         .saidBy(LintRule.K29))
                 .as("another image makes a property of it")
-                .containsExactly("brokers do not know create.topics: it has no effect");
+                .containsExactly("Kafka has no broker property create.topics: it has no effect");
     }
 
     @Test
@@ -126,7 +126,7 @@ class ImageBehaviourTest {
 
         assertThat(beside.saidBy(LintRule.K17))
                 .containsExactly("log.dirs is not set, so records are in /tmp/kafka-logs, outside the volume at"
-+ " /tmp/kraft-combined-logs: they are lost with the container");
+                        + " /tmp/kraft-combined-logs: they are lost with the container");
         assertThat(beside.with("data:/tmp/kraft-combined-logs", "data:/tmp/kafka-logs")
                         .saidBy(LintRule.K17))
                 .isEmpty();

@@ -44,7 +44,12 @@ class LintOutputTest {
                         - {name: KAFKA_PROCESS_ROLES, value: "broker,controller"}
             """;
 
-    private final String generated = ServerProperties.file(ClusterTopology.builder("q1Sh-9_ISia_zwGINzRvyQ").combined(1, 2, 3).spreadOver("a", "b", "c").build(), 1);
+    private final String generated = ServerProperties.file(
+            ClusterTopology.builder("q1Sh-9_ISia_zwGINzRvyQ")
+                    .combined(1, 2, 3)
+                    .spreadOver("a", "b", "c")
+                    .build(),
+            1);
     private final List<LintReport> reports = Stream.of(
                     new ManifestFile("compose.yaml", COMPOSE),
                     new ManifestFile("kafka.yaml", STATEFUL_SET),
@@ -55,7 +60,9 @@ class LintOutputTest {
 
     @Test
     void reportsReadAsRecorded() {
-        assertGolden("lint-reports", String.join("\n", reports.stream().map(LintReport::describe).toList()));
+        assertGolden(
+                "lint-reports",
+                String.join("\n", reports.stream().map(LintReport::describe).toList()));
     }
 
     @Test
@@ -68,7 +75,8 @@ class LintOutputTest {
         assertThat(reports).extracting(LintReport::hasErrors).contains(true, false);
         for (LintReport report : reports) {
             Stream<Finding> all = Stream.concat(report.findings().stream(), report.unreadable().stream());
-            assertThat(all.anyMatch(finding -> finding.level() == Finding.Level.ERROR)).isEqualTo(report.hasErrors());
+            assertThat(all.anyMatch(finding -> finding.level() == Finding.Level.ERROR))
+                    .isEqualTo(report.hasErrors());
         }
     }
 }

@@ -109,7 +109,7 @@ class ListenerLintTest {
         assertThat(one.saidBy(LintRule.K10)).isEmpty();
         assertThat(one.with(listeners, "KAFKA_LISTENERS: PLAINTEXT://:9092").saidBy(LintRule.K10))
                 .containsExactly(
-                        "controller.listener.names has CONTROLLER, and listeners has not: Kafka does not start");
+                        "controller.listener.names contains CONTROLLER, but listeners does not: Kafka does not start");
         assertThat(silent.saidBy(LintRule.K10))
                 .as("the image makes listeners of those that are advertised")
                 .containsExactly(

@@ -29,7 +29,7 @@ class ManifestLintTest {
         assertThat(report.describe().lines().count()).isLessThan(20);
         assertThat(report.describe())
                 .contains("server.properties:2: WARNING K29", "server.properties:3: WARNING K29")
-                .contains("server.properties: WARNING K29: 77 more, in lines 4, 5, 6,");
+                .contains("server.properties: WARNING K29: 77 more, on lines 4, 5, 6,");
         assertThat(EditedFile.properties(java.util.Arrays.copyOf(lines, 10))
                         .report()
                         .describe())

@@ -29,7 +29,7 @@ class OtherImagesTest {
                 compose("debezium/kafka:2.7", "    environment: [ZOOKEEPER_CONNECT=zookeeper, KAFKA_BROKER_ID=1]\n");
 
         assertThat(one.saidBy(LintRule.K25)).isEmpty();
-        assertThat(one.with("BROKER_ID=1", "BROKER_ID=2").fixedBy(LintRule.K25)).containsExactly("Write BROKER_ID");
+        assertThat(one.with("BROKER_ID=1", "BROKER_ID=2").fixedBy(LintRule.K25)).containsExactly("Use BROKER_ID");
     }
 
     @Test

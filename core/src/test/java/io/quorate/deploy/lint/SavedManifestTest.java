@@ -59,7 +59,7 @@ class SavedManifestTest {
         assertThat(EditedFile.properties(properties).saidBy(LintRule.K34))
                 .containsExactly(
                         "log.dirs is \"/data/a\", but must be unquoted, because Kafka treats the quotes as part of"
-+ " the value: Kafka does not start",
+                                + " the value: Kafka does not start",
                         "num.partitions is 3..6, but must be a whole number: Kafka does not start");
         assertThat(new EditedFile(
                                 "kafka.env",

@@ -30,8 +30,7 @@ class ServiceRulesTest {
         EditedFile none = EditedFile.kubernetes().without(SERVICE_NAME);
 
         assertThat(none.rules()).containsExactly(LintRule.K20);
-        assertThat(none.saidBy(LintRule.K20))
-                .containsExactly("kafka has no serviceName: its pods have no DNS names");
+        assertThat(none.saidBy(LintRule.K20)).containsExactly("kafka has no serviceName: its pods have no DNS names");
     }
 
     @Test
@@ -41,7 +40,7 @@ class ServiceRulesTest {
                         .saidBy(LintRule.K20))
                 .singleElement()
                 .asString()
-                .startsWith("service others of kafka is not there");
+                .startsWith("service others of kafka is missing");
     }
 
     @Test

@@ -276,7 +276,7 @@ class SeveralFilesTest {
         assertThat(local.with("services:\n", app.replace("HOST", "kafka")).saidBy(LintRule.K09))
                 .containsExactly(
                         "PLAINTEXT is advertised as localhost, but orders connects to kafka:9092: it is redirected"
-+ " to its own container, and cannot produce or consume");
+                                + " to its own container, and cannot produce or consume");
         assertThat(local.with("services:\n", app.replace("HOST", "my-kafka")).saidBy(LintRule.K09))
                 .isEmpty();
     }

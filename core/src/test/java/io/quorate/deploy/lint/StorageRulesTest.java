@@ -14,9 +14,8 @@ class StorageRulesTest {
     @Test
     void theImagesOwnDirectoryIsTemporary() {
         assertThat(EditedFile.compose().without(DIRS).saidBy(LintRule.K17))
-                .containsExactly(
-                        "log.dirs is not set, so records are in /tmp/kafka-logs, outside the volume at"
-+ " /var/lib/kafka/data: they are lost with the container (kafka-1, kafka-2, kafka-3)");
+                .containsExactly("log.dirs is not set, so records are in /tmp/kafka-logs, outside the volume at"
+                        + " /var/lib/kafka/data: they are lost with the container (kafka-1, kafka-2, kafka-3)");
         assertThat(EditedFile.properties("process.roles=broker", "node.id=4").saidBy(LintRule.K17))
                 .containsExactly(
                         "log.dirs is not set, so records are in /tmp/kafka-logs, which many systems clear at boot");
