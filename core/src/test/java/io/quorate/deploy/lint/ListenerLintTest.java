@@ -113,7 +113,7 @@ class ListenerLintTest {
         assertThat(silent.saidBy(LintRule.K10))
                 .as("the image makes listeners of those that are advertised")
                 .containsExactly(
-                        "controller.listener.names has CONTROLLER, and listeners is not set: Kafka does not start");
+                        "controller.listener.names contains CONTROLLER, but listeners is not set: Kafka does not start");
         assertThat(one.with("broker,controller", "broker").saidBy(LintRule.K10))
                 .singleElement()
                 .asString()
