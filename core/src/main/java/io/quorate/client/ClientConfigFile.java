@@ -119,12 +119,12 @@ public final class ClientConfigFile {
             boolean isMarked = SettingsFormat.of(file) == SettingsFormat.PROPERTIES && TextFile.isMarked(file);
             return new ClientConfigFile(clients, isMarked ? List.of(MARK) : List.of());
         } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException("Cannot read " + file + ": " + e.getMessage(), e);
+            throw new IllegalArgumentException("Could not read " + file + ": " + e.getMessage(), e);
         }
     }
 
     private static UncheckedIOException notRead(Path file, IOException cause) {
-        return new UncheckedIOException("Cannot read " + file + ": " + TextFile.why(cause), cause);
+        return new UncheckedIOException("Could not read " + file + ": " + TextFile.why(cause), cause);
     }
 
     /**

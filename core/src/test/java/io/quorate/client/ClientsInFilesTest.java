@@ -355,9 +355,9 @@ class ClientsInFilesTest {
             delimiter = '|',
             value = {
                 "Producer.java | Properties p = new Properties(); | it is Java source",
-                "Producer | Properties p = new Properties();\\np.put(\"acks\", 0); | code, markup or something else",
+                "Producer | Properties p = new Properties();\\np.put(\"acks\", 0); | code, markup or other text",
                 "pom.xml | <project/> | it is XML",
-                "client.properties | <beans><bean id=\"a\"/></beans> | code, markup or something else",
+                "client.properties | <beans><bean id=\"a\"/></beans> | code, markup or other text",
                 "server.properties | process.roles=broker\\nlog.dirs=/d | it configures a broker",
                 "application.yml | spring.cloud.stream.kafka.binder.brokers: k1 | Spring Cloud Stream",
                 "application.yml | micronaut.application.name: a\\nkafka.bootstrap.servers: k | Micronaut",
@@ -370,12 +370,12 @@ class ClientsInFilesTest {
                 "empty.properties | # nothing | it has no settings",
                 "own.properties | colour=red | none for a Kafka client",
                 "connector.json | {\"name\": | line 1 is not valid JSON",
-                "some.env | what is this | line 1 is no NAME=value"
+                "some.env | what is this | line 1 is not of the form NAME=value"
             })
     void whatIsNotReadIsRefusedWithTheReason(String name, String text, String reason) {
         assertThatThrownBy(() -> read(name, text.replace("\\n", "\n")))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageStartingWith("Cannot read " + directory.resolve(name) + ": ")
+                .hasMessageStartingWith("Could not read " + directory.resolve(name) + ": ")
                 .hasMessageContaining(reason);
     }
 

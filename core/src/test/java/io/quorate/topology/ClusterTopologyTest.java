@@ -75,7 +75,7 @@ class ClusterTopologyTest {
                 .hasMessageContaining("call security()")
                 .hasMessageContaining("both listen on port 9092")
                 .hasMessageContaining("did you mean num.partitions?")
-                .hasMessageContaining("num.io.threads=many: expected a whole number")
+                .hasMessageContaining("num.io.threads=many: expected an integer")
                 .hasMessageContaining("node.id is derived from the topology")
                 .hasMessageContaining("has no broker property zookeeper.session.timeout.ms");
     }

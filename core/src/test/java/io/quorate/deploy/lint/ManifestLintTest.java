@@ -147,7 +147,7 @@ class ManifestLintTest {
         assertThat(report.unreadable()).hasSize(1);
         assertThat(report.unreadable().get(0).describe())
                 .startsWith("broken.yaml:")
-                .contains("no YAML");
+                .contains("invalid YAML");
     }
 
     @Test

@@ -60,7 +60,7 @@ class SavedManifestTest {
                 .containsExactly(
                         "log.dirs is \"/data/a\", but must be unquoted, because Kafka treats the quotes as part of"
                                 + " the value: Kafka does not start",
-                        "num.partitions is 3..6, but must be a whole number: Kafka does not start");
+                        "num.partitions is 3..6, but must be an integer: Kafka does not start");
         assertThat(new EditedFile(
                                 "kafka.env",
                                 "export KAFKA_PROCESS_ROLES='broker'\nKAFKA_NODE_ID=\"4\" # one\nKAFKA_LOG_DIRS=\"/data/a\"\n")
