@@ -13,7 +13,6 @@ import org.apache.kafka.common.TopicPartition;
 
 /** A state on a terminal: a line for each section that was asked for, and what it lacks. */
 final class ClusterText {
-    private static final int SHOWN = 5;
 
     private final ClusterState state;
     private final List<String> lines = new ArrayList<>();
@@ -33,8 +32,11 @@ final class ClusterText {
                 .gap()
                 .filter(gap -> gap.kind() != Gap.Kind.NOT_ASKED)
                 .ifPresent(gap -> text.lines.add("    " + gap.cause()));
-        text.section("topic configs", state.topicConfigs(), configs -> "of " + configs.size() + " topics");
-        text.section("broker configs", state.brokerConfigs(), configs -> "of brokers " + configs.keySet());
+        text.section("topic configs", state.topicConfigs(), configs -> "for " + Words.count(configs.size(), "topic"));
+        text.section(
+                "broker configs",
+                state.brokerConfigs(),
+                configs -> "for " + Words.count(configs.size(), "broker") + " " + some(configs.keySet()));
         text.section(
                 "cluster-wide defaults",
                 state.clusterDefaults(),
@@ -49,11 +51,11 @@ final class ClusterText {
                 .filter(gap -> gap.kind() != Gap.Kind.NOT_ASKED)
                 .toList();
         if (section.value().isPresent() || !gaps.isEmpty()) {
-            lines.add("  " + name + ": " + section.value().map(words).orElse("not seen"));
+            lines.add("  " + name + ": " + section.value().map(words).orElse("unknown"));
         }
-        gaps.stream().limit(SHOWN).forEach(gap -> lines.add("    could not see " + gap.describe()));
-        if (gaps.size() > SHOWN) {
-            lines.add("    and " + (gaps.size() - SHOWN) + " more");
+        gaps.stream().limit(Words.SHOWN).forEach(gap -> lines.add("    could not read " + gap.describe()));
+        if (gaps.size() > Words.SHOWN) {
+            lines.add("    and " + (gaps.size() - Words.SHOWN) + " more");
         }
     }
 
@@ -72,7 +74,7 @@ final class ClusterText {
     }
 
     private static String quorum(MetadataQuorum quorum) {
-        return quorum.voters().size() + " voters "
+        return Words.count(quorum.voters().size(), "voter") + " "
                 + some(quorum.voters().stream()
                         .map(QuorumReplica::nodeId)
                         .sorted()
@@ -117,11 +119,11 @@ final class ClusterText {
             }
         }
 
-        return topics.size() + ", " + partitions + " partitions, "
-                + (state.replicaGap().isPresent() ? "replicas not reported" : replicas + " replicas")
+        return Words.count(topics.size(), "topic") + ", " + Words.count(partitions, "partition") + ", "
+                + (state.replicaGap().isPresent() ? "replicas not reported" : Words.count(replicas, "replica"))
                 + bad("without a leader", offline)
                 + bad("under min.insync.replicas", underMinIsr)
-                + bad("with a replica out of sync", underReplicated);
+                + bad("under-replicated", underReplicated);
     }
 
     private static String bad(String what, List<TopicPartition> partitions) {
@@ -129,7 +131,7 @@ final class ClusterText {
     }
 
     private static String reassignments(List<OngoingReassignment> ongoing) {
-        return ongoing.size() + " going on"
+        return ongoing.size() + " in progress"
                 + (ongoing.isEmpty()
                         ? ""
                         : " "
@@ -146,13 +148,12 @@ final class ClusterText {
                 .sum();
         long failed = all.stream().filter(dir -> dir.problem().isPresent()).count();
         long cordoned = all.stream().filter(LogDir::cordoned).count();
-        return all.size() + " on " + byBroker.size() + " brokers with " + Bytes.describe(bytes)
+        return all.size() + " on " + Words.count(byBroker.size(), "broker") + " with " + Bytes.describe(bytes)
                 + (failed == 0 ? "" : ", " + failed + " failed")
                 + (cordoned == 0 ? "" : ", " + cordoned + " cordoned");
     }
 
     private static String some(Collection<?> all) {
-        return all.stream().limit(SHOWN).map(String::valueOf).collect(Collectors.joining(", ", "(", ""))
-                + (all.size() > SHOWN ? " and " + (all.size() - SHOWN) + " more)" : ")");
+        return "(" + Words.list(all) + ")";
     }
 }

@@ -51,7 +51,7 @@ public record TieredPartition(TopicPartition partition, Offsets offsets, Optiona
 
     /** {@return one line for people: what waits, and how much of that is past local retention} */
     public String describe() {
-        return partition + ": " + offsets.pending() + " offsets not uploaded ("
+        return partition + ": " + Words.count(offsets.pending(), "offset") + " not uploaded ("
                 + backlog.map(known -> "about " + Bytes.describe(known.bytes())
                                 + (blocksRetention()
                                         ? ", " + Bytes.describe(known.overdueBytes()) + " past local retention"

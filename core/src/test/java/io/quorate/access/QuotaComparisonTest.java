@@ -25,7 +25,7 @@ class QuotaComparisonTest {
     void aFirstQuotaNeedsConsent() {
         AccessReport report = compare(quota("user=<default>", BYTES, 1000));
 
-        assertThat(report.describe()).contains("AVAILABILITY", "clients without a limit would get 1000.0");
+        assertThat(report.describe()).contains("AVAILABILITY", "clients without a quota would get 1000.0");
         assertThat(report.plan(Mode.RECONCILE, Set.of(), Caller.unknown()).steps())
                 .isEmpty();
     }
@@ -56,10 +56,10 @@ class QuotaComparisonTest {
         AccessConsent availability = new AccessConsent("quota of user shop", Risk.AVAILABILITY);
 
         assertThat(report.plan(Mode.RECONCILE, Set.of(owner), Caller.unknown()).describe())
-                .contains("no consent to AVAILABILITY for");
+                .contains("consent to AVAILABILITY is required for");
         assertThat(report.plan(Mode.RECONCILE, Set.of(availability), Caller.unknown())
                         .describe())
-                .contains("no consent to UNKNOWN_OWNER for");
+                .contains("consent to UNKNOWN_OWNER is required for");
         assertThat(report.plan(Mode.RECONCILE, Set.of(owner, availability), Caller.unknown())
                         .steps())
                 .hasSize(1);
@@ -73,8 +73,8 @@ class QuotaComparisonTest {
         "user=a, producer_byte_rate, 1.5, an integer",
         "user=a, consumer_byte_rate, 1e19, an integer",
         "user=, producer_byte_rate, 5, must not be empty",
-        "group=a, producer_byte_rate, 5, a quota is for",
-        "user=a ip=127.0.0.1, connection_creation_rate, 5, a quota is for",
+        "group=a, producer_byte_rate, 5, a quota applies to",
+        "user=a ip=127.0.0.1, connection_creation_rate, 5, a quota applies to",
         "ip=127.0.0.1, producer_byte_rate, 5, can only have connection_creation_rate",
         "ip=127.0.0.1, connection_creation_rate, 3e9, at most 2147483647",
         "ip=127.0.0.0/8, connection_creation_rate, 5, a single IP address",

@@ -49,7 +49,7 @@ class ChangePlanningTest {
         assertThat(changes.steps()).isEmpty();
         assertThat(changes.leftOut()).hasSameSizeAs(everything.violations());
         assertThat(changes.describe())
-                .contains("will not touch new: the topic does not exist (mode create-missing would");
+                .contains("will not change new: topic does not exist (mode create-missing is required");
     }
 
     @Test
@@ -71,8 +71,8 @@ class ChangePlanningTest {
                         Set.of(),
                         Map.of("segment.ms", "9", "flush.ms", "7")));
         assertThat(changes.describe())
-                .contains("will topic orders: set flush.ms 7 -> 7, set segment.ms 9 -> 5")
-                .contains("retention.ms is 1000");
+                .contains("will alter topic orders: set flush.ms 7 -> 7, set segment.ms 9 -> 5")
+                .contains("expected retention.ms=10, found 1000");
     }
 
     @Test
@@ -87,7 +87,7 @@ class ChangePlanningTest {
 
         assertThat(none.steps())
                 .isEqualTo(everything.plan(Mode.RECONCILE_SAFE, Set.of()).steps());
-        assertThat(none.describe()).contains("there is no consent to DATA_LOSS for this topic");
+        assertThat(none.describe()).contains("consent to DATA_LOSS is required for this topic");
         assertThat(all.steps())
                 .contains(new TopicStep.GrowPartitions("orders", Uuid.ZERO_UUID, 2, 3))
                 .anySatisfy(step -> {
@@ -100,7 +100,7 @@ class ChangePlanningTest {
         assertThat(all.leftOut())
                 .extracting(left -> left.drift().getClass().getSimpleName())
                 .containsExactly("ReplicationFactor");
-        assertThat(all.describe()).contains("will grow topic orders from 2 to 3 partitions");
+        assertThat(all.describe()).contains("will increase topic orders from 2 to 3 partitions");
     }
 
     @Test
@@ -132,7 +132,7 @@ class ChangePlanningTest {
     @Test
     void aTopicWithoutConfigsIsCreatedInFewWords() {
         assertThat(new TopicStep.Create("a", 1, 1, Map.of()).describe())
-                .isEqualTo("create topic a with 1 partitions, replication factor 1");
+                .isEqualTo("create topic a with 1 partition, replication factor 1");
     }
 
     @Test
@@ -149,7 +149,7 @@ class ChangePlanningTest {
                         new TopicStep.ChangeReplicationFactor("a", Uuid.ZERO_UUID, new TreeMap<>(Map.of(1, 1)), 3));
         assertThat(changes.describe())
                 .contains("will change the replication factor of topic a from 1 to 3")
-                .contains("once the replicas are copied");
+                .contains("it is safe only with the new replicas; apply again after the reassignment");
         assertThat(report.plan(Mode.RECONCILE, Set.of(consent)).steps())
                 .hasOnlyElementsOfType(TopicStep.AlterConfigs.class);
     }
@@ -168,11 +168,11 @@ class ChangePlanningTest {
                 TopicPolicy.named("a").replicationFactor(2));
 
         assertThat(safe.plan(Mode.REASSIGN, consent).steps()).hasSize(1);
-        assertThat(safe.plan(Mode.REASSIGN, Set.of()).describe()).contains("there is no consent to DURABILITY");
+        assertThat(safe.plan(Mode.REASSIGN, Set.of()).describe()).contains("consent to DURABILITY is required");
         assertThat(safe.plan(Mode.RECONCILE, consent).steps()).isEmpty();
         assertThat(tight.plan(Mode.REASSIGN, consent).describe())
                 .contains("min.insync.replicas is 2: set it to 1 first");
-        assertThat(unknown.plan(Mode.REASSIGN, consent).describe()).contains("not known");
+        assertThat(unknown.plan(Mode.REASSIGN, consent).describe()).contains("is unknown");
     }
 
     @Test
@@ -180,7 +180,7 @@ class ChangePlanningTest {
         ClusterState state = new Seen().topic(onBrokers("a", 1), minIsr(1)).state();
 
         assertThat(plan(state, TopicPolicy.named("a").replicationFactor(4)).describe())
-                .contains("and 3 are online: start more");
+                .contains("found 3 online; start more");
         assertThat(plan(state, TopicPolicy.named("a").replicationFactor(3).id(Uuid.randomUuid()))
                         .steps())
                 .isEmpty();
@@ -211,6 +211,6 @@ class ChangePlanningTest {
             value = Risk.class,
             names = {"NONE", "SAFE", "HEAVY", "IDENTITY", "IMPOSSIBLE"})
     void consentToWhatNeedsNoneOrDoesNotHelpIsRefused(Risk risk) {
-        assertThatThrownBy(() -> new TopicConsent("a", risk)).hasMessageContaining("means nothing");
+        assertThatThrownBy(() -> new TopicConsent("a", risk)).hasMessageContaining("Cannot consent to " + risk);
     }
 }

@@ -49,7 +49,7 @@ class ExistingTopicsTest {
         assertThat(TopicPolicyFile.format(existing.policies()))
                 .contains("orders.placed")
                 .doesNotContain("canary");
-        assertThat(existing.leftOut()).singleElement().asString().startsWith("__amazon_msk_canary: the whole topic");
+        assertThat(existing.leftOut()).singleElement().asString().startsWith("__amazon_msk_canary: topic skipped");
     }
 
     @Test
@@ -106,7 +106,7 @@ class ExistingTopicsTest {
         assertThat(existing.leftOut())
                 .hasSize(3)
                 .anyMatch(text -> text.contains("topic hidden"))
-                .anyMatch(text -> text.contains("different numbers of replicas"))
+                .anyMatch(text -> text.contains("replication factor skipped, because it differs between partitions"))
                 .anyMatch(text -> text.contains("min.insync.replicas=2 with 2 replicas"));
         assertThat(existing.policies().policies())
                 .singleElement()

@@ -48,7 +48,7 @@ class TopicRulesTest {
             assertThat(drift.isFixableOnline()).isFalse();
             assertThat(drift.risk()).isEqualTo(Risk.IMPOSSIBLE);
         });
-        assertThat(report.describe()).contains("replication factor 3 at least, and a partition has 1");
+        assertThat(report.describe()).contains("a replication factor of at least 3, found 1");
         assertThat(report.describe()).contains("raise the replication factor first, then set it to 2");
     }
 
@@ -61,7 +61,7 @@ class TopicRulesTest {
                 .hasSize(1);
         assertThat(check(rules, new Seen().topic("a", 1, Map.of("min.insync.replicas", Seen.set(1))))
                         .describe())
-                .contains("set it to 2 when every ISR is full");
+                .contains("set it to 2 once all replicas are in sync");
     }
 
     @Test
@@ -70,7 +70,7 @@ class TopicRulesTest {
                 TopicRules.builder().noUncleanLeaderElection().build(),
                 new Seen().topic("a", 1, Map.of("unclean.leader.election.enable", Seen.inherited("true"))));
 
-        assertThat(report.describe()).contains("and it is true");
+        assertThat(report.describe()).contains("unclean.leader.election.enable=false, found true");
     }
 
     @Test
@@ -100,7 +100,7 @@ class TopicRulesTest {
                 .rules(TopicRules.builder().racksSpanned().build())
                 .build();
 
-        assertThat(policies.validate(state).describe()).contains("partition 0 is on [1, 4]");
+        assertThat(policies.validate(state).describe()).contains("partition 0 on brokers [1, 4]");
     }
 
     @Test

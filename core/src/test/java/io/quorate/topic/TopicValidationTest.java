@@ -38,7 +38,7 @@ class TopicValidationTest {
 
         assertThat(report.drifts()).isEmpty();
         assertThat(report.isAsDeclared()).isTrue();
-        assertThat(report.describe()).isEqualTo("All of 1 topics of cluster here are as declared.");
+        assertThat(report.describe()).isEqualTo("No differences in 1 topic of cluster here.");
         report.throwIfViolated();
     }
 
@@ -56,7 +56,8 @@ class TopicValidationTest {
         assertThat(only(report, "secret").describe()).contains("DENIED");
         assertThat(only(report, "secret").remedy()).contains("ACL");
         assertThat(only(report, "slow").describe()).contains("UNREACHABLE");
-        assertThat(only(report, "slow").remedy()).contains("can be reached");
+        assertThat(only(report, "slow").remedy())
+                .contains("check that the brokers are running and reachable, then retry");
     }
 
     @ParameterizedTest
@@ -93,7 +94,8 @@ class TopicValidationTest {
         assertThat(sized.isFixableOnline()).isTrue();
         assertThat(sized.remedy()).contains("create it");
         assertThat(unsized.isFixableOnline()).isFalse();
-        assertThat(unsized.remedy()).contains("declare its partitions");
+        assertThat(unsized.remedy())
+                .contains("declare its partition count so that it can be created, or create it manually");
         assertThat(unsized.describe()).contains("its owner is us");
     }
 
@@ -104,8 +106,8 @@ class TopicValidationTest {
         assertThat(report.of("a_b")).hasSize(2).anySatisfy(drift -> {
             assertThat(drift).isEqualTo(new TopicDrift.NameCollision("a_b", "a.b"));
             assertThat(drift.risk()).isEqualTo(Risk.IMPOSSIBLE);
-            assertThat(drift.describe()).contains("beside a.b");
-            assertThat(drift.remedy()).contains("another name");
+            assertThat(drift.describe()).contains("collides with existing topic a.b");
+            assertThat(drift.remedy()).contains("a different name");
         });
     }
 
@@ -154,7 +156,7 @@ class TopicValidationTest {
                 policy);
 
         assertThat(only(report, name).risk()).isEqualTo(risk);
-        assertThat(only(report, name).describe()).isEqualTo("it has 3 partitions, declared are 4 to 6");
+        assertThat(only(report, name).describe()).isEqualTo("expected 4 to 6 partitions, found 3");
         assertThat(only(report, name).remedy()).isNotBlank();
     }
 
@@ -168,7 +170,7 @@ class TopicValidationTest {
 
         assertThat(drift.risk()).isEqualTo(Risk.IMPOSSIBLE);
         assertThat(drift.isFixableOnline()).isFalse();
-        assertThat(drift.describe()).contains("3 partitions, declared are 2");
+        assertThat(drift.describe()).contains("expected 2 partitions, found 3");
         assertThat(drift.remedy()).contains("declare 3");
     }
 
@@ -194,7 +196,7 @@ class TopicValidationTest {
                 new Seen().topic(mixed, Map.of()).state(),
                 TopicPolicy.named("a").replicationFactor(3));
 
-        assertThat(only(report, "a").describe()).contains("1 partitions have 1, 1 partitions have 3");
+        assertThat(only(report, "a").describe()).contains("found 1 on 1 partition, 3 on 1 partition");
         assertThat(only(report, "a").risk()).isEqualTo(Risk.HEAVY);
     }
 
@@ -209,7 +211,7 @@ class TopicValidationTest {
                 "a");
 
         assertThat(drift.risk()).isEqualTo(Risk.DATA_LOSS);
-        assertThat(drift.describe()).isEqualTo("retention.ms is 1000 (DEFAULT), declared is 500");
+        assertThat(drift.describe()).isEqualTo("expected retention.ms=500, found 1000 (DEFAULT)");
         assertThat(drift.remedy()).contains("consent to DATA_LOSS").contains("are deleted");
     }
 
@@ -221,14 +223,14 @@ class TopicValidationTest {
                         TopicPolicy.named("a").config("compression.zstd.level", "3")),
                 "a");
 
-        assertThat(drift.describe()).contains("the brokers know no such config");
+        assertThat(drift.describe()).contains("the brokers do not recognize this config");
         assertThat(only(
                                 report(
                                         new Seen().topic("a", 1, Map.of()).state(),
                                         TopicPolicy.named("a").config("retention.mss", "3")),
                                 "a")
                         .describe())
-                .endsWith("is it retention.ms?)");
+                .endsWith("did you mean retention.ms?)");
     }
 
     @Test
@@ -258,7 +260,7 @@ class TopicValidationTest {
 
         assertThat(only(report(unasked, TopicPolicy.named("a").config("segment.ms", "1")), "a")
                         .remedy())
-                .contains("read topics");
+                .contains("observe topics, topic configs and brokers before validating");
         assertThat(only(report(partly, TopicPolicy.named("a").config("segment.ms", "1")), "a")
                         .describe())
                 .contains("being created or deleted");
@@ -279,10 +281,10 @@ class TopicValidationTest {
         TopicReport tolerant = report(state, TopicPolicy.named("a"));
         TopicReport exact = report(state, TopicPolicy.named("a").exact());
 
-        assertThat(only(tolerant, "a").describe()).isEqualTo("segment.ms=5 is set on the topic and not declared");
+        assertThat(only(tolerant, "a").describe()).isEqualTo("segment.ms=5 is set on the topic but not declared");
         assertThat(only(tolerant, "a").risk()).isEqualTo(Risk.UNKNOWN_OWNER);
         assertThat(tolerant.isAsDeclared()).isTrue();
-        assertThat(tolerant.describe()).contains("remark").contains("0 violations and 1 remarks");
+        assertThat(tolerant.describe()).contains("remark").contains("1 remark in 1 topic");
         assertThat(exact.isAsDeclared()).isFalse();
         assertThat(only(exact, "a").remedy()).contains("UNKNOWN_OWNER");
     }
@@ -302,7 +304,7 @@ class TopicValidationTest {
         assertThat(only(relaxed, "a").remedy()).contains("pinDefaults");
         assertThat(pinned.isAsDeclared()).isFalse();
         assertThat(only(pinned, "a").risk()).isEqualTo(Risk.SAFE);
-        assertThat(only(pinned, "a").describe()).contains("by the default of the brokers (DEFAULT)");
+        assertThat(only(pinned, "a").describe()).contains("inherited from the broker default (DEFAULT)");
         assertThat(only(pinned, "a").remedy()).contains("reconcile-safe");
     }
 
@@ -341,7 +343,7 @@ class TopicValidationTest {
         TopicPolicies policies = TopicPolicies.builder().clusterId("there").build();
 
         assertThatThrownBy(() -> policies.validate(new Seen().state()))
-                .hasMessageContaining("for cluster there, and this is cluster here");
+                .hasMessageContaining("for cluster there, but this is cluster here");
         assertThat(TopicPolicies.builder()
                         .clusterId("here")
                         .build()
@@ -361,10 +363,10 @@ class TopicValidationTest {
                 .isInstanceOfSatisfying(TopicsViolatedException.class, e -> assertThat(e.report())
                         .isSameAs(report))
                 .hasMessageContaining("3 violations")
-                .hasMessageContaining("IMPOSSIBLE: it has 3 partitions, declared are 2")
-                .hasMessageContaining("SAFE: segment.ms is 9")
+                .hasMessageContaining("expected 2 partitions, found 3 (no automatic fix)")
+                .hasMessageContaining("expected segment.ms=5, found 9 (DYNAMIC_TOPIC) (risk of the fix: SAFE)")
                 .hasMessageContaining("-> set it, for example with mode reconcile-safe")
-                .hasMessageContaining("\nb\n  SAFE: the topic does not exist");
+                .hasMessageContaining("\nb\n  topic does not exist (risk of the fix: SAFE)");
     }
 
     static TopicReport report(ClusterState state, TopicPolicy.Builder... policies) {

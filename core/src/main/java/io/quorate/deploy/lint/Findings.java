@@ -3,6 +3,7 @@ package io.quorate.deploy.lint;
 
 import io.quorate.deploy.lint.LintFinding.Place;
 import io.quorate.deploy.lint.LintFinding.Severity;
+import io.quorate.internal.Text;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -12,7 +13,6 @@ import java.util.Set;
 
 /** Where rules put what they find. What is said of several nodes in the same words stands once, with their names. */
 final class Findings {
-    private static final int MOST_NAMES = 5;
 
     private final List<KafkaNode> nodes;
     private final List<LintFinding> ofPlaces = new ArrayList<>();
@@ -80,10 +80,6 @@ final class Findings {
     }
 
     static String names(Set<String> names) {
-        if (names.size() <= MOST_NAMES) {
-            return String.join(", ", names);
-        }
-        return String.join(", ", List.copyOf(names).subList(0, MOST_NAMES - 1)) + " and "
-                + (names.size() - MOST_NAMES + 1) + " more";
+        return Text.list(names);
     }
 }

@@ -19,7 +19,7 @@ final class Templates {
         if (matcher.find()) {
             throw new UnreadableFile(
                     line(text, matcher.start()),
-                    "it is a template of a chart. Look at what helm template writes, not at the template");
+                    "it is a Helm chart template. Lint the output of helm template instead");
         }
     }
 
@@ -27,9 +27,7 @@ final class Templates {
     static void refuse(String text) {
         Matcher matcher = ANY.matcher(text);
         if (matcher.find()) {
-            throw new UnreadableFile(
-                    line(text, matcher.start()),
-                    "it is a template. Look at the file that becomes of it, not at the template");
+            throw new UnreadableFile(line(text, matcher.start()), "it is a template. Lint the rendered file instead");
         }
     }
 

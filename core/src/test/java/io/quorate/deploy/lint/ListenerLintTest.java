@@ -34,7 +34,7 @@ class ListenerLintTest {
 
     @Test
     void aServiceForAllPodsIsNoAddressOfOne() {
-        String said = " is advertised as service events, which leads to any pod";
+        String said = " is advertised as service events, which routes to any pod";
 
         assertThat(withService("events").with(POD, "CLIENT://events:9092").saidBy(LintRule.K09))
                 .filteredOn(text -> text.contains(said))
@@ -109,15 +109,15 @@ class ListenerLintTest {
         assertThat(one.saidBy(LintRule.K10)).isEmpty();
         assertThat(one.with(listeners, "KAFKA_LISTENERS: PLAINTEXT://:9092").saidBy(LintRule.K10))
                 .containsExactly(
-                        "controller.listener.names has CONTROLLER, and listeners has not: Kafka does not start");
+                        "controller.listener.names contains CONTROLLER, but listeners does not: Kafka does not start");
         assertThat(silent.saidBy(LintRule.K10))
                 .as("the image makes listeners of those that are advertised")
                 .containsExactly(
-                        "controller.listener.names has CONTROLLER, and listeners is not set: Kafka does not start");
+                        "controller.listener.names contains CONTROLLER, but listeners is not set: Kafka does not start");
         assertThat(one.with("broker,controller", "broker").saidBy(LintRule.K10))
                 .singleElement()
                 .asString()
-                .startsWith("a broker that is no controller");
+                .startsWith("a broker-only node");
         assertThat(silent.with("broker,controller", "broker").saidBy(LintRule.K10))
                 .isEmpty();
     }

@@ -30,8 +30,7 @@ class ServiceRulesTest {
         EditedFile none = EditedFile.kubernetes().without(SERVICE_NAME);
 
         assertThat(none.rules()).containsExactly(LintRule.K20);
-        assertThat(none.saidBy(LintRule.K20))
-                .containsExactly("kafka has no serviceName: its pods have no names in DNS");
+        assertThat(none.saidBy(LintRule.K20)).containsExactly("kafka has no serviceName: its pods have no DNS names");
     }
 
     @Test
@@ -41,7 +40,7 @@ class ServiceRulesTest {
                         .saidBy(LintRule.K20))
                 .singleElement()
                 .asString()
-                .startsWith("service others of kafka is not there");
+                .startsWith("service others of kafka is missing");
     }
 
     @Test
@@ -76,10 +75,10 @@ class ServiceRulesTest {
         assertThat(exposed(encrypted(), 9093).saidBy(LintRule.K27))
                 .singleElement()
                 .asString()
-                .endsWith("opens listener CONTROLLER to the outside, where controllers take orders");
+                .endsWith("exposes listener CONTROLLER outside the cluster, which is the controller listener");
         assertThat(exposed(EditedFile.kubernetes(), 9092).saidBy(LintRule.K27))
                 .singleElement()
                 .asString()
-                .endsWith("opens listener CLIENT to the outside, unencrypted");
+                .endsWith("exposes listener CLIENT outside the cluster, unencrypted");
     }
 }

@@ -126,15 +126,15 @@ public final class PoliciesOnBrokers {
         PolicyChanges changes = policy.plan(exact, Mode.RECONCILE, consents);
 
         assertThat(changes.topics().steps()).singleElement().satisfies(step -> assertThat(step.describe())
-                .isEqualTo("topic kept.hour: remove retention.ms (3600000 -> 604800000)"));
-        assertThat(changes.describe()).contains("no consent to DATA_LOSS", "default 604800000 applies");
+                .isEqualTo("alter topic kept.hour: remove retention.ms (3600000 -> 604800000)"));
+        assertThat(changes.describe()).contains("consent to DATA_LOSS is required", "default 604800000 applies");
         try (Admin reader = readerOf("kept.")) {
             assertThat(Quorate.using(reader)
                             .policy()
                             .plan(exact, Mode.RECONCILE, consents)
                             .describe())
                     .contains("is unknown")
-                    .doesNotContain("will topic");
+                    .doesNotContain("will alter topic");
         }
 
         defaultRetention(AlterConfigOp.OpType.SET, "1800000");
