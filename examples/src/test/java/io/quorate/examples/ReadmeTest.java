@@ -69,9 +69,11 @@ class ReadmeTest {
 
     @Test
     void showsTheTestOfTheSampleApplication() throws IOException {
-        String source = Files.readString(SHOP.resolve("test/java/shop/BrokerLossTest.java"));
+        String source = Files.readString(SHOP.resolve("test/java/shop/DeliveryTest.java"));
+        String sample = block("java", source.substring(source.indexOf("@SpringBootTest\n")));
 
-        assertThat(readme).contains(block("java", source.substring(source.indexOf("@SpringBootTest\n"))));
+        assertThat(readme).contains(sample);
+        assertThat(Files.readString(Path.of("../docs/testkit/delivery.md"))).contains(sample);
     }
 
     @Test

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.testkit.delivery;
 
+import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.testkit.internal.Texts;
 import io.quorate.testkit.load.internal.history.OutcomeLog.Outcome;
 import java.time.Duration;
@@ -22,12 +23,14 @@ final class ApplicationFaults {
     private static final Duration FIRST_COMMIT = Duration.ofSeconds(10);
 
     private final CheckRun run;
+    private final TestCluster cluster;
     private final Admin admin;
     private final List<CheckRun.Subject> restartable;
 
-    ApplicationFaults(CheckRun run, Admin admin) {
+    ApplicationFaults(CheckRun run, TestCluster cluster) {
         this.run = run;
-        this.admin = admin;
+        this.cluster = cluster;
+        this.admin = cluster.admin();
         this.restartable = run.subjects().stream()
                 .filter(subject -> subject.check().canRestart())
                 .toList();
@@ -56,9 +59,12 @@ final class ApplicationFaults {
                 + ", and twice more while it caught up";
     }
 
-    String loseCommits(boolean evenWithTransactions) throws InterruptedException {
+    String loseCommits(boolean selected) throws InterruptedException {
         requireHooks();
-        if (!evenWithTransactions && run.footprint().usesTransactions(run.written())) {
+        if (!selected && !cluster.isOwn()) {
+            throw new NotApplicable("it could rewind the groups of other applications; select it by name if there are none");
+        }
+        if (!selected && run.footprint().usesTransactions(run.written())) {
             throw new NotApplicable("transactions are in use; select it by name if they do not commit the offsets");
         }
         Set<String> groups = new TreeSet<>(run.footprint().activeGroups().keySet());

@@ -157,7 +157,7 @@ final class CheckRun {
     private List<Planned> plan() {
         Random random = new Random(settings.seed());
         BrokerFaults brokers = new BrokerFaults(this, cluster, random);
-        ApplicationFaults application = new ApplicationFaults(this, cluster.admin());
+        ApplicationFaults application = new ApplicationFaults(this, cluster);
         List<Planned> plan = new ArrayList<>();
         for (DeliveryFault fault : settings.faults()) {
             plan.add(new Planned(

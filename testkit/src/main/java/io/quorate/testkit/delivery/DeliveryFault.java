@@ -29,7 +29,7 @@ public enum DeliveryFault {
     /**
      * Stops the application, takes back its last offset commits, and starts it: the effect of a crash between processing and commit.
      * Needs {@link DeliveryCheck#restartWith}. Unless it is selected by name, it is skipped if transactions are in use, because they
-     * may commit the offsets together with the output.
+     * may commit the offsets together with the output, and on a cluster that is not the test's own.
      */
     LOST_COMMIT,
     /**
