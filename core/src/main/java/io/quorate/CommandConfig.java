@@ -24,15 +24,13 @@ final class CommandConfig {
         try {
             settings = new HashMap<>(DataFile.parse(TextFile.readProperties(file)));
         } catch (IOException e) {
-            throw new UncheckedIOException("Did not read " + file + ": " + TextFile.why(e), e);
+            throw new UncheckedIOException("Could not read " + file + ": " + TextFile.why(e), e);
         } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException("Did not read " + file + ": " + e.getMessage(), e);
+            throw new IllegalArgumentException("Could not read " + file + ": " + e.getMessage(), e);
         }
         if (Collections.disjoint(settings.keySet(), AdminClientConfig.configNames()) && isOfAnApplication(file)) {
             // Its security settings would be ignored, and its placeholders have defaults that may name another cluster.
-            throw new IllegalArgumentException("Did not connect: " + file
-                    + " configures an application, not Kafka's tools. Read it with ClientConfigFile,"
-                    + " and pass the settings of one of its clients to Quorate.connect.");
+            throw new IllegalArgumentException("Cannot connect: " + file + " is an application's configuration, not a --command-config file. Read it with ClientConfigFile," + " and pass the settings of one of its clients to Quorate.connect.");
         }
         return settings;
     }

@@ -36,7 +36,7 @@ import org.apache.kafka.clients.admin.Admin;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The place to start: one cluster, and what you can do with it.
+ * The entry point for working with one Kafka cluster.
  *
  * <pre>{@code
  * Quorate quorate = Quorate.using(admin);
@@ -47,15 +47,16 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <p>{@link #observe}, {@link #health}, {@link #topology} and {@link #backup} read the cluster and return what they found.
- * {@link #topics}, {@link #groups} and the others return an object to work with; nothing is read or changed before you call
- * one of its methods. There, {@code plan} decides what to do, {@code apply} and {@code start} do it, and {@code describe()} on
- * any plan or result is text for people.
+ * {@link #topics}, {@link #groups} and the others return the API of one feature, which sends no request until you call it. In
+ * each of them, {@code plan} decides what to do, {@code apply} and {@code start} do it, and {@code describe()} on
+ * any plan or result returns human-readable text.
  *
  * <p>To move replicas and to upgrade brokers, give this object to {@code Reassignments.of(quorate)} from {@code
- * quorate-reassignment} and to {@code Upgrades.of(quorate, ...)} from {@code quorate-upgrade}. To watch the health of a cluster
- * all the time, start a {@link io.quorate.health.monitor.HealthMonitor}, which has a client of its own.
+ * quorate-reassignment} and to {@code Upgrades.of(quorate, ...)} from {@code quorate-upgrade}. To monitor a cluster continuously,
+ * start a {@link io.quorate.health.monitor.HealthMonitor}, which has its own client.
  *
- * <p>Thread-safe. Close one from {@code connect}, which owns its clients. With {@link #using}, the caller owns {@code Admin} and closes it.
+ * <p>Thread-safe. An instance from {@code connect} owns its clients, so close it. With {@link #using}, the caller owns {@code
+ * Admin} and closes it.
  */
 public final class Quorate implements AutoCloseable {
     static final Duration CALL_TIMEOUT = Duration.ofSeconds(10);
@@ -67,7 +68,7 @@ public final class Quorate implements AutoCloseable {
     private final boolean assumeVisible;
     private volatile boolean closed;
 
-    /** With the settings of its {@code Admin}, it owns that. */
+    /** With client settings, this instance owns its {@code Admin}. */
     Quorate(Builder builder, @Nullable Map<String, ?> settings) {
         this.admin = builder.admin;
         this.callTimeout = builder.callTimeout;
@@ -77,19 +78,19 @@ public final class Quorate implements AutoCloseable {
     }
 
     /**
-     * {@return the entry to a cluster without security settings, as from {@link #connect(Map)}}
-     * @param bootstrapServers {@code HOST:PORT}, or several with commas between them
+     * {@return a connection to a cluster without security settings; see {@link #connect(Map)}}
+     * @param bootstrapServers {@code HOST:PORT}, or a comma-separated list of them
      */
     public static Quorate connect(String bootstrapServers) {
         return connector().connect(bootstrapServers);
     }
 
     /**
-     * Creates clients of a cluster. Does not wait for it: a cluster that is down, or a wrong password, shows in the first call.
-     * Settings for an application's group, transactions, acknowledgements, serializers and interceptors are ignored.
+     * Creates the clients for a cluster without waiting for it: an outage or a wrong password shows in the first call. An
+     * application's settings for groups, transactions, acknowledgements, serializers and interceptors are ignored.
      *
-     * @param settings of Kafka's clients, with {@code bootstrap.servers}
-     * @return the entry; close it
+     * @param settings Kafka client settings, with {@code bootstrap.servers}
+     * @return the connection, which the caller closes
      * @throws IllegalArgumentException if there is no address, or Kafka's client refuses a setting
      */
     public static Quorate connect(Map<String, ?> settings) {
@@ -97,15 +98,15 @@ public final class Quorate implements AutoCloseable {
     }
 
     /**
-     * {@return the entry, as from {@link #connect(Map)}}
-     * @param settings of Kafka's clients, with {@code bootstrap.servers}
+     * {@return a connection; see {@link #connect(Map)}}
+     * @param settings Kafka client settings, with {@code bootstrap.servers}
      */
     public static Quorate connect(Properties settings) {
         return connector().connect(settings);
     }
 
     /**
-     * {@return the entry, as from {@link #connect(Map)}; a file that cannot be read is an {@code UncheckedIOException}}
+     * {@return a connection, as from {@link #connect(Map)}; an unreadable file causes an {@code UncheckedIOException}}
      * @param commandConfig the file that Kafka's tools take as {@code --command-config}, with {@code bootstrap.servers}
      */
     public static Quorate connect(Path commandConfig) {
@@ -113,21 +114,21 @@ public final class Quorate implements AutoCloseable {
     }
 
     /**
-     * {@return the entry, as Kafka's tools connect with {@code --bootstrap-server} and {@code --command-config}}
-     * @param bootstrapServers the address, which wins over one in the file
-     * @param commandConfig properties
+     * {@return a connection, configured like Kafka's tools with {@code --bootstrap-server} and {@code --command-config}}
+     * @param bootstrapServers the address, which overrides the one in the file
+     * @param commandConfig a properties file with client settings
      */
     public static Quorate connect(String bootstrapServers, Path commandConfig) {
         return connector().connect(bootstrapServers, commandConfig);
     }
 
-    /** {@return what connects with another call timeout or clock} */
+    /** {@return a connector, to set the call timeout or the clock before connecting} */
     public static QuorateConnector connector() {
         return new QuorateConnector();
     }
 
     /**
-     * {@return the entry to a cluster, with default settings}
+     * {@return an instance that uses an existing client, with default settings}
      * @param admin a client of the cluster; you close it when you are done
      */
     public static Quorate using(Admin admin) {
@@ -135,7 +136,7 @@ public final class Quorate implements AutoCloseable {
     }
 
     /**
-     * {@return a builder, to set time-outs or the clock}
+     * {@return a builder, to set timeouts or the clock}
      * @param admin a client of the cluster; you close it when you are done
      */
     public static Builder builder(Admin admin) {
@@ -145,8 +146,8 @@ public final class Quorate implements AutoCloseable {
     /**
      * Reads the whole cluster once: brokers, topics, partitions, configs, log dirs, the metadata quorum. Changes nothing.
      *
-     * @return the cluster at this moment; what could not be read is marked, with the cause
-     * @throws ClusterObservationException if no broker answers
+     * @return the current state; anything that could not be read is a gap with its cause
+     * @throws ClusterObservationException if no broker responds
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
     public ClusterState observe() {
@@ -158,10 +159,10 @@ public final class Quorate implements AutoCloseable {
     }
 
     /**
-     * Reads the cluster and says whether it is healthy. Changes nothing. If no broker answers, that is the verdict, not an
-     * exception. For other limits than the defaults, use {@link #health(HealthPolicy)}.
+     * Checks the health of the cluster. Changes nothing. An unreachable cluster is reported as a finding, not as an exception. To
+     * set your own thresholds, use {@link #health(HealthPolicy)}.
      *
-     * @return the verdict, with every reason and what to do about it
+     * @return the status, with every finding and its remedy
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
     public ClusterHealth health() {
@@ -169,10 +170,10 @@ public final class Quorate implements AutoCloseable {
     }
 
     /**
-     * Reads the cluster and says whether it is healthy by limits of your own. Changes nothing.
+     * Checks the health of the cluster against your own thresholds. Changes nothing.
      *
      * @param policy the limits, and which brokers are expected
-     * @return the verdict, with every reason and what to do about it
+     * @return the status, with every finding and its remedy
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
     public ClusterHealth health(HealthPolicy policy) {
@@ -189,11 +190,11 @@ public final class Quorate implements AutoCloseable {
     }
 
     /**
-     * Reads the shape of the cluster: its nodes, roles and racks, and from these which failures it survives. Changes nothing.
-     * To compare it with what you have declared, use {@link ClusterTopology#difference} with {@link #observe}.
+     * Reads the topology of the cluster: its nodes, roles and racks, and the failures that it tolerates. Changes nothing. To
+     * compare it with a declared topology, use {@link ClusterTopology#difference} with {@link #observe}.
      *
-     * @return the shape
-     * @throws ClusterObservationException if no broker answers
+     * @return the topology
+     * @throws ClusterObservationException if no broker responds
      * @throws IllegalArgumentException if the brokers or the quorum could not be read
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
@@ -202,11 +203,11 @@ public final class Quorate implements AutoCloseable {
     }
 
     /**
-     * Reads what a cluster knows beside its records: topics, configs, committed offsets, ACLs, quotas. Changes nothing. {@link
-     * #restore} brings it back.
+     * Backs up the cluster's metadata: topics, configs, committed offsets, ACLs and quotas, but no records. Changes nothing. Use
+     * {@link #restore} to restore it.
      *
-     * @return the backup, to be written to a file; what could not be read is marked, with the cause
-     * @throws ClusterObservationException if no broker answers
+     * @return the backup, to be written to a file; anything that could not be read is a gap with its cause
+     * @throws ClusterObservationException if no broker responds
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
     public ClusterBackup backup() {
@@ -217,14 +218,14 @@ public final class Quorate implements AutoCloseable {
                 .observe();
     }
 
-    /** {@return what restores a backup: {@code plan} shows what it would do, {@code apply} does it} */
+    /** {@return the API for restoring a backup: {@code plan} shows the changes, and {@code apply} makes them} */
     public ClusterRestore restore() {
         ClusterRestore.Builder restore =
                 ClusterRestore.builder(admin).callTimeout(callTimeout).time(time);
         return (assumeVisible ? restore.assumeAllTopicsVisible() : restore).build();
     }
 
-    /** {@return what compares topics with what you declare, creates missing ones and repairs others} */
+    /** {@return the API for validating, creating and reconciling declared topics} */
     public TopicReconciler topics() {
         return TopicReconciler.builder(admin)
                 .callTimeout(callTimeout)
@@ -233,8 +234,8 @@ public final class Quorate implements AutoCloseable {
     }
 
     /**
-     * Returns what compares the cluster with everything that is declared about it: topics, who may use them, quotas and users. Say who
-     * you are with {@link PolicyReconciler#as} before you let it take rights from somebody.
+     * Returns the API for reconciling a full cluster policy: topics, ACLs, quotas and users. Name your own principal with {@link
+     * PolicyReconciler#as} before you let it remove ACLs.
      *
      * @return the reconciler: {@code plan} shows what it would do, {@code apply} does it
      */
@@ -242,47 +243,48 @@ public final class Quorate implements AutoCloseable {
         return PolicyReconciler.of(topics(), AccessReconciler.using(admin, callTimeout, time));
     }
 
-    /** {@return single changes of ACLs and SCRAM passwords} */
+    /** {@return the API for individual changes to ACLs and SCRAM passwords} */
     public AccessOperations access() {
         return AccessOperations.using(admin, callTimeout, time);
     }
 
-    /** {@return what reads the configs of brokers, topics, groups and loggers, and changes them by a plan} */
+    /** {@return the API for reading and changing the configs of brokers, topics, groups and loggers} */
     public Configs configs() {
         Configs configs = Configs.using(admin, callTimeout, time);
         return assumeVisible ? configs.assumeAllTopicsVisible() : configs;
     }
 
-    /** {@return single operations on single topics: list, configs, partitions, offsets, delete} */
+    /** {@return the API for individual topic operations: list, configs, partitions, offsets and deletion} */
     public TopicOperations topicOperations() {
         return TopicOperations.using(admin, callTimeout);
     }
 
-    /** {@return what reads, sends and copies records; throws an {@code IllegalStateException} unless this is from {@code connect}} */
+    /**
+     * {@return the API for reading, sending and copying records; throws {@code IllegalStateException} unless created by {@code connect}}
+     */
     public Records records() {
         if (records == null) {
-            throw new IllegalStateException("Records need a consumer or producer, and an Admin does not reveal its"
-                    + " settings. Use Quorate.connect(...) instead of Quorate.using(admin).");
+            throw new IllegalStateException("records() needs client settings to create a consumer or producer, and an Admin does not expose" + " them. Use Quorate.connect(...) instead of Quorate.using(admin).");
         }
         return records;
     }
 
-    /** {@return what deletes the oldest records of partitions by a plan} */
+    /** {@return the API for deleting the oldest records of partitions} */
     public RecordDeletion recordDeletion() {
         return RecordDeletion.using(admin, callTimeout, time);
     }
 
-    /** {@return what reads consumer groups: members, offsets, lag} */
+    /** {@return the API for reading consumer groups: members, offsets and lag} */
     public ConsumerGroups groups() {
         return ConsumerGroups.builder(admin).callTimeout(callTimeout).build();
     }
 
-    /** {@return what changes consumer groups: resets offsets by a plan, deletes groups, removes members} */
+    /** {@return the API for resetting offsets, deleting groups and removing members} */
     public GroupChanges groupChanges() {
         return GroupChanges.builder(admin).callTimeout(callTimeout).time(time).build();
     }
 
-    /** {@return what finds transactions that have been open for too long, and the groups that wait for them} */
+    /** {@return the API for finding long-running transactions and the groups that they block} */
     public OpenTransactions transactions() {
         return OpenTransactions.builder(admin)
                 .callTimeout(callTimeout)
@@ -290,28 +292,28 @@ public final class Quorate implements AutoCloseable {
                 .build();
     }
 
-    /** {@return what aborts open transactions by a plan} */
+    /** {@return the API for aborting open transactions} */
     public TransactionChanges transactionChanges() {
         return TransactionChanges.using(admin, callTimeout);
     }
 
-    /** {@return what elects leaders: the preferred ones, or by a plan the best surviving replica of an offline partition} */
+    /** {@return the API for preferred and unclean leader elections} */
     public Elections elections() {
         Elections elections = Elections.using(admin, callTimeout, time);
         return assumeVisible ? elections.assumeAllTopicsVisible() : elections;
     }
 
-    /** {@return what reads how far uploads to remote storage are behind, and whether that holds up retention} */
+    /** {@return the API for checking whether uploads to remote storage are behind and block retention} */
     public TieredStorage tieredStorage() {
         return TieredStorage.using(admin, callTimeout, time);
     }
 
-    /** {@return the client of the cluster; the caller of {@link #using} owns it} */
+    /** {@return the {@code Admin} client; after {@link #using}, the caller owns it} */
     public Admin admin() {
         return admin;
     }
 
-    /** {@return how long a single call to the cluster may take} */
+    /** {@return the timeout of a single call to the cluster} */
     public Duration callTimeout() {
         return callTimeout;
     }
@@ -347,7 +349,7 @@ public final class Quorate implements AutoCloseable {
         }
 
         /**
-         * Sets how long a single call to the cluster may take. If not set, 10 s: longer than a leader election.
+         * Sets the timeout of a single call to the cluster. The default is 10 s, which is longer than a leader election.
          *
          * @param timeout more than zero
          * @return this builder
@@ -359,7 +361,7 @@ public final class Quorate implements AutoCloseable {
         }
 
         /**
-         * Sets the clock, for tests. If not set, {@link Time#system()}.
+         * Sets the clock, for tests. The default is {@link Time#system()}.
          *
          * @param clock the clock
          * @return this builder
@@ -381,7 +383,7 @@ public final class Quorate implements AutoCloseable {
             return this;
         }
 
-        /** {@return the entry} */
+        /** {@return the new instance} */
         public Quorate build() {
             return new Quorate(this, null);
         }

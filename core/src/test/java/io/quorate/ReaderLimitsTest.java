@@ -94,7 +94,7 @@ class ReaderLimitsTest {
         refused("a.properties", "\n".repeat(400_001), "400000 lines");
         refused("a.properties", "a=b\n#---\n".repeat(1_001), "1000 documents");
         refused("a.yml", "a: [" + "x,".repeat(100_001) + "]", "100000 settings");
-        refused("a.yml", "a.".repeat(400) + "a: [" + "x,".repeat(3_000) + "]", "levels together");
+        refused("a.yml", "a.".repeat(400) + "a: [" + "x,".repeat(3_000) + "]", "levels in total");
         refused("a.json", "{\"" + "a".repeat(1_001) + "\": 1}", "1000 characters");
         refused(
                 "a.properties",

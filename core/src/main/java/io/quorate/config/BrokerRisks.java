@@ -36,7 +36,7 @@ final class BrokerRisks {
         if (key.equals("producer.id.expiration.ms") && lowered < RETRY_MILLIS) {
             return risk(
                     Risk.PRODUCER_BREAK,
-                    "idempotent producers may be forgotten while they retry, which duplicates records");
+                    "brokers may expire idempotent producers while they retry, which duplicates records");
         }
         return List.of();
     }

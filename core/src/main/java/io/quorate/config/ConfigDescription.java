@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.config;
 
+import io.quorate.internal.Text;
 import io.quorate.internal.JsonObject;
 import io.quorate.internal.JsonText;
 import java.util.Comparator;
@@ -57,7 +58,7 @@ public final class ConfigDescription {
 
     /** {@return a line for each config: its value, its source, and the values that it overrides} */
     public String describe() {
-        StringBuilder text = new StringBuilder(entries.size() + " configs of " + Resources.subject(resource));
+        StringBuilder text = new StringBuilder(Text.count(entries.size(), "config") + " of " + Resources.subject(resource));
         for (ConfigEntry entry : entries) {
             text.append("\n  ").append(line(entry, entry.name(), entry.value(), entry.source()));
             // The first synonym is the value itself.

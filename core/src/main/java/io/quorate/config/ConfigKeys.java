@@ -125,7 +125,7 @@ final class ConfigKeys {
             return "broker " + resource.name() + " reports no loggers, so " + key
                     + " cannot be changed; brokers change log levels only with Log4j";
         }
-        String advice = Resources.isBrokers(resource) ? "; for a key of a plug-in use setUnchecked" : "";
+        String advice = Resources.isBrokers(resource) ? "; for a plug-in's key, use setUnchecked" : "";
         return (Resources.isLoggers(resource)
                         ? "broker " + resource.name() + " has no logger " + key
                         : key + " is not a config of " + Resources.subject(resource))
@@ -146,6 +146,6 @@ final class ConfigKeys {
                 .collect(Collectors.toCollection(TreeSet::new));
         return names.isEmpty() || names.contains(prefix.group(1))
                 ? Optional.empty()
-                : Optional.of(key + " names no listener: expected one of " + names + ", found " + prefix.group(1));
+                : Optional.of(key + " names an unknown listener: expected one of " + names + ", found " + prefix.group(1));
     }
 }

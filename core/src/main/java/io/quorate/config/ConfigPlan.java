@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.config;
 
+import io.quorate.internal.Text;
 import io.quorate.cluster.ConfigValue;
 import io.quorate.internal.JsonObject;
 import io.quorate.internal.JsonText;
@@ -177,8 +178,7 @@ public final class ConfigPlan {
                 .collect(Collectors.groupingBy(
                         Effect::change, LinkedHashMap::new, Collectors.mapping(Effect::subject, Collectors.toList())));
         List<String> lines = new ArrayList<>();
-        subjects.forEach((change, all) -> lines.add(String.join(", ", all.subList(0, Math.min(SHOWN, all.size())))
-                + (all.size() > SHOWN ? " and " + (all.size() - SHOWN) + " more" : "") + ": " + change));
+        subjects.forEach((change, all) -> lines.add(Text.list(all, SHOWN) + ": " + change));
         return lines;
     }
 

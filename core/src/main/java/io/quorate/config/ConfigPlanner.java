@@ -95,7 +95,7 @@ final class ConfigPlanner {
         }
         basis.change().edits().forEach(this::remark);
         basis.irreversible()
-                .forEach(key -> notes.add("the current value of " + key + " cannot be read, so there is no way back"));
+                .forEach(key -> notes.add("the current value of " + key + " cannot be read, so the change cannot be rolled back"));
     }
 
     private void protectInternal(ConfigPlan.Effect effect) {
@@ -137,8 +137,7 @@ final class ConfigPlanner {
                     && to.filter(value -> value.source() == ConfigValue.Source.DYNAMIC_BROKER)
                             .isPresent();
             if (shadowed && !Values.is(to, wanted)) {
-                String text = "broker " + nodeId + " has " + key + "="
-                        + to.orElseThrow().value() + " of its own, which overrides the cluster's default";
+                String text = "broker " + nodeId + " has its own " + key + "=" + to.orElseThrow().value() + ", which overrides the cluster default";
                 if (wanted.isEmpty() || basis.change().keepsOverrides()) {
                     notes.add(text);
                 } else {

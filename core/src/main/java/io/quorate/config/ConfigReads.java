@@ -82,8 +82,7 @@ final class ConfigReads {
             }
             for (Broker broker : state.brokers().orElse(List.of())) {
                 if (brokers.putIfAbsent(broker.nodeId(), BrokerValues.unread(config)) == null) {
-                    notes.add("broker " + broker.nodeId() + (broker.isOnline() ? " did not answer" : " is down")
-                            + ": it gets the change later, unless it has a value of its own");
+                    notes.add("broker " + broker.nodeId() + (broker.isOnline() ? " did not respond" : " is down") + ": it will get the change later, unless it has its own value");
                 }
             }
         } else if (Resources.isBrokers(resource)) {
@@ -101,10 +100,10 @@ final class ConfigReads {
             notes.add("group " + resource.name() + " does not exist, or may not be described; check its name");
         }
         if (reachesTopics) {
-            TopicEffects.unseen(state).ifPresent(gap -> notes.add("could not see " + gap.describe()));
+            TopicEffects.unseen(state).ifPresent(gap -> notes.add("could not read " + gap.describe()));
             state.topicConfigs().gaps().stream()
                     .findFirst()
-                    .ifPresent(gap -> notes.add("could not see " + gap.describe()));
+                    .ifPresent(gap -> notes.add("could not read " + gap.describe()));
         }
         return new SeenConfigs(resource, config, state, brokers, notes);
     }

@@ -85,7 +85,7 @@ public final class ConfigUpdate {
     private ConfigUpdate with(String key, Optional<String> value) {
         if (key.isBlank() || edits.containsKey(key)) {
             throw new IllegalArgumentException(
-                    key.isBlank() ? "Expected a config key, found a blank one" : "The change has " + key + " twice");
+                    key.isBlank() ? "Expected a config key, found a blank one" : "The update has " + key + " twice");
         }
         if (key.contains("=")) {
             // What follows may be a secret.

@@ -101,8 +101,7 @@ final class PlanBasis {
     /** Why the resource is not the one that was planned for. */
     Optional<String> otherResource(SeenConfigs now) {
         if (!clusterId.equals(now.state().clusterId())) {
-            return Optional.of("the plan is for cluster " + clusterId + ", and this is cluster "
-                    + now.state().clusterId() + "; check bootstrap.servers");
+            return Optional.of("the plan is for cluster " + clusterId + ", but this is cluster " + now.state().clusterId() + "; check bootstrap.servers");
         }
         return topicId.equals(now.topic().map(Topic::id))
                 ? Optional.empty()
@@ -115,7 +114,7 @@ final class PlanBasis {
         change.edits().forEach((key, wanted) -> {
             Optional<ConfigValue> was = before.getOrDefault(key, Optional.empty());
             if (!now.own(key).equals(was) && !Values.is(now.own(key), wanted)) {
-                changed.add(key + " was " + Values.ownText(was) + ", and is " + Values.ownText(now.own(key)) + " now");
+                changed.add(key + " has changed from " + Values.ownText(was) + " to " + Values.ownText(now.own(key)));
             }
         });
         return changed;
@@ -141,13 +140,12 @@ final class PlanBasis {
     List<String> objectionsToUndo(SeenConfigs now) {
         List<String> objections = new ArrayList<>(otherResource(now).stream().toList());
         irreversible()
-                .forEach(key -> objections.add("the earlier value of " + key + " is sensitive, so it is unknown"));
+                .forEach(key -> objections.add("the previous value of " + key + " is sensitive, so it is unknown"));
         undo().edits().forEach((key, earlier) -> {
             Optional<ConfigValue> own = now.own(key);
             Optional<String> written = now.expected(key, writes.getOrDefault(key, Optional.empty()));
             if (!Values.mayBe(own, written) && !Values.is(own, earlier)) {
-                objections.add("somebody has changed " + key + " since, to "
-                        + (own.isEmpty() ? "its default" : Values.text(own)));
+                objections.add("another client has since changed " + key + " to " + (own.isEmpty() ? "its default" : Values.text(own)));
             }
         });
         return objections;

@@ -78,7 +78,7 @@ final class TopicEffects {
         if (unseen(state).isPresent()) {
             brokers.values()
                     .forEach(defaults -> keys.forEach(key ->
-                            all.inherit("topics that could not be seen", UNSEEN, Optional.empty(), defaults, key)));
+                            all.inherit("hidden or unreadable topics", UNSEEN, Optional.empty(), defaults, key)));
         }
         return all.effects;
     }

@@ -98,7 +98,7 @@ public final class ElectionPlan {
         List<String> lines = new ArrayList<>();
         problems.forEach(gap -> lines.add("Refused: " + gap.subject() + ": " + gap.cause()));
         choices.forEach(choice -> lines.addAll(lines(choice)));
-        leftOut.forEach(gap -> lines.add("Left out: " + gap.subject() + ": " + gap.cause()));
+        leftOut.forEach(gap -> lines.add("Skipped: " + gap.subject() + ": " + gap.cause()));
         basis.commits().gaps().forEach(gap -> lines.add("Could not read " + gap.describe()));
         if (!basis.notNeeded().isEmpty()) {
             lines.add("Partitions that have a leader and need no election: "
@@ -165,8 +165,7 @@ public final class ElectionPlan {
                             ? ": it was the last leader, and lacks at most what it had not flushed."
                             : ": it has every committed record."));
         }
-        lines.add("  Elect broker " + choice.leader() + " [DATA_LOSS]: records that it lacks are lost for good."
-                + (choice.sizes().isEmpty()
+        lines.add("  Elect broker " + choice.leader() + " [DATA_LOSS]: records that it lacks are permanently lost." + (choice.sizes().isEmpty()
                         ? " The sizes of the logs are unknown."
                         : choice.sizes().entrySet().stream()
                                 .map(size -> size.getValue() + " bytes on broker " + size.getKey())

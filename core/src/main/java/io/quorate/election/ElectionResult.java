@@ -102,7 +102,7 @@ public final class ElectionResult implements OperationResult {
         beyondEnd
                 .gaps()
                 .forEach(gap ->
-                        lines.add("Commits beyond the new end may be missing here. Could not read " + gap.describe()));
+                        lines.add("The list of offsets committed beyond the new log end may be incomplete. Could not read " + gap.describe()));
         return String.join("\n", lines);
     }
 

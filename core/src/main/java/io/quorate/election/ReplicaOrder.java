@@ -100,7 +100,7 @@ final class ReplicaOrder {
                             .isPresent()
                     || !(now.get().equals(original) || now.get().equals(changed.get(name)))) {
                 left.remove(name);
-                failures.add(notRestored(name, "somebody else has changed the replicas to " + now.get()));
+                failures.add(notRestored(name, "another client has changed the replicas to " + now.get()));
             } else if (!written.contains(name)) {
                 // Also if the original order is reported: this broker may not know of the change yet.
                 orders.put(name, original);

@@ -52,8 +52,7 @@ final class UncleanElection {
                     List.of(new Gap(
                             "plan",
                             Gap.Kind.FAILED,
-                            "it is for cluster " + plan.clusterId() + ", and this is " + state.clusterId()
-                                    + "; check bootstrap.servers")));
+                            "it is for cluster " + plan.clusterId() + ", but this is " + state.clusterId() + "; check bootstrap.servers")));
         }
         UncleanPlanning now = new UncleanPlanning(state, plan.basis().planning().wanted());
         failures.addAll(plan.leftOut());
@@ -143,7 +142,7 @@ final class UncleanElection {
                                     ? "the controller accepted the election, but no broker reported a leader in time"
                                     : AdminErrors.reason(error))));
             if (error != null) {
-                order.keep(name, "the election may still arrive, and would then take another replica")
+                order.keep(name, "the election request may still arrive, and would then elect another replica")
                         .ifPresent(failures::add);
             }
         }

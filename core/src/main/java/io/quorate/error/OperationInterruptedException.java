@@ -15,8 +15,7 @@ public final class OperationInterruptedException extends KafkaOperationException
      */
     public OperationInterruptedException(String what) {
         super(
-                "Stopped waiting for " + what
-                        + ": the thread was interrupted. What was started on the cluster continues there.",
+                "Interrupted while waiting for " + what + ". Operations already started on the cluster continue.",
                 null);
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.group;
 
+import io.quorate.internal.Text;
 import io.quorate.cluster.Observed;
 import io.quorate.internal.ByPartition;
 import io.quorate.internal.JsonText;
@@ -126,7 +127,7 @@ public record ConsumerGroup(
      */
     public String describe() {
         return "group " + groupId + ": " + phase + ", "
-                + (members.isPresent() ? members.getAsInt() + " members" : "members unknown") + ", lag "
+                + (members.isPresent() ? Text.count(members.getAsInt(), "member") : "members unknown") + ", lag "
                 + lag().map(LagSum::describe).orElse("unknown");
     }
 

@@ -20,8 +20,9 @@ import org.apache.kafka.clients.admin.Admin;
 
 /**
  * Reads the consumer groups of a cluster, their committed offsets and their lag, as values. It changes nothing in the
- * cluster; {@link GroupChanges} does. {@link #list} and {@link #observeMembers} know groups of every type. {@link #observe} is about
- * commits and lag: share and Streams groups are in it with {@link Builder#everyType}, the groups of Connect workers never.
+ * cluster; {@link GroupChanges} does. {@link #list} and {@link #observeMembers} cover groups of every type. {@link #observe}
+ * reads offsets and lag; it includes share and Streams groups only with {@link Builder#everyType}, and never the groups of
+ * Connect workers.
  *
  * <pre>{@code
  * for (ConsumerGroup group : quorate.groups().observe().orElse(Map.of()).values()) {
@@ -30,12 +31,11 @@ import org.apache.kafka.clients.admin.Admin;
  * }</pre>
  *
  * <ol>
- *   <li>Commits are read before the ends of the logs: the other way round, a busy group seems to be ahead of its log.
- *   <li>Groups are asked about in requests of at most 200, partitions of at most 1000, each call with a deadline of its
- *       own; one that fails leaves a gap where it belongs.
- *   <li>What does not come back is a gap, never an empty group or a lag of 0. A partition of a topic that the group reads, and in which
- *       it has no commit, is there as {@link PartitionLag.NoCommit}: nobody knows where the group will begin.
- *   <li>Kafka leaves out groups, and commits in topics, that the principal may not describe. If there can be such, the result has a
+ *   <li>Committed offsets are read before log end offsets; otherwise a busy group would appear to be ahead of its log.
+ *   <li>A request has at most 200 groups or 1000 partitions, and its own timeout.
+ *   <li>A failed request leaves a gap, never an empty group or a lag of 0. A partition without a committed offset, in a topic
+ *       that the group reads, is {@link PartitionLag.NoCommit}, because the group's starting point there is unknown.
+ *   <li>Kafka leaves out groups, and commits in topics, that the principal may not describe. If that is possible, the result has a
  *       {@code DENIED} gap.
  * </ol>
  *
@@ -90,9 +90,9 @@ public final class ConsumerGroups {
     }
 
     /**
-     * Reads the groups once. Blocks for a few call time-outs at most.
+     * Reads the groups once. Blocks for a few call timeouts at most.
      *
-     * @return the groups by id, in alphabetical order; partial if a coordinator did not answer, and then groups may be
+     * @return the groups by id, in alphabetical order; partial if a coordinator did not respond, and then groups may be
      *     missing
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
@@ -111,7 +111,7 @@ public final class ConsumerGroups {
     }
 
     /**
-     * Reads one group of any type, whatever {@link Builder#groups} says.
+     * Reads one group of any type, regardless of {@link Builder#groups}.
      *
      * @param groupId its id
      * @return the group; unavailable with a {@code VANISHED} gap if it does not exist
@@ -122,7 +122,7 @@ public final class ConsumerGroups {
     }
 
     /**
-     * Reads one group of any type, and returns it as a table for people.
+     * Reads one group of any type, and returns it as a human-readable table.
      *
      * @param groupId its id
      * @return its state; a row for each partition with commit, log end, lag and owner; and what could not be read
@@ -148,7 +148,7 @@ public final class ConsumerGroups {
     /**
      * Lists the groups of every type: classic ones of any protocol, consumer, share and streams groups.
      *
-     * @return the groups by id, in alphabetical order; partial if a coordinator did not answer
+     * @return the groups by id, in alphabetical order; partial if a coordinator did not respond
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
     public Observed<Map<String, ListedGroup>> list() {
@@ -159,7 +159,7 @@ public final class ConsumerGroups {
     }
 
     /**
-     * Reads the groups of every type with their members. Groups of workers of Connect have members without partitions.
+     * Reads the groups of every type with their members. Groups of Connect workers have members without partitions.
      *
      * @return the groups by id, in alphabetical order; a group that could not be described has its gap in its place
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
@@ -186,7 +186,7 @@ public final class ConsumerGroups {
         }
 
         /**
-         * Sets the deadline of each single call. If not set, 10 s, as for {@link
+         * Sets the timeout of each call. The default is 10 s, as for {@link
          * io.quorate.observe.ClusterObserver.Builder#callTimeout}.
          *
          * @param timeout more than zero
@@ -199,9 +199,9 @@ public final class ConsumerGroups {
         }
 
         /**
-         * Sets which groups are read. If not set, all.
+         * Sets which groups are read. The default is all groups.
          *
-         * @param wanted tells by group id
+         * @param wanted tests a group id
          * @return this builder
          */
         public Builder groups(Predicate<String> wanted) {
@@ -211,9 +211,9 @@ public final class ConsumerGroups {
 
         /**
          * Sets which groups read with {@code isolation.level=read_committed}, which the brokers do not know. Their logs end at the
-         * last stable offset, where the oldest open transaction begins. If not set, none.
+         * last stable offset, where the oldest open transaction begins. The default is none.
          *
-         * @param which tells by group id
+         * @param which tests a group id
          * @return this builder
          */
         public Builder readCommitted(Predicate<String> which) {
@@ -222,9 +222,9 @@ public final class ConsumerGroups {
         }
 
         /**
-         * Lets {@link ConsumerGroups#observe} read share and Streams groups, too. Of a share group, the commit is the offset before which
-         * every record is done with, and the lag is what the brokers count after it; both need kafka-clients 4.2, and without them
-         * there is a gap. If not set, only classic and consumer groups are read.
+         * Makes {@link ConsumerGroups#observe} include share and Streams groups. For a share group, the committed offset is its
+         * start offset, and the lag is what the brokers report after it. Both need kafka-clients 4.2; an older client leaves a
+         * gap. By default, only classic and consumer groups are read.
          *
          * @return this builder
          */
@@ -234,10 +234,10 @@ public final class ConsumerGroups {
         }
 
         /**
-         * Sets who knows how many partitions topics have, for example the last look at the cluster; of the others the brokers are
-         * asked. If not set, the brokers are asked for all topics that groups have commits in.
+         * Sets a source of partition counts, for example the last poll of the cluster, which saves describing those topics. By
+         * default, every topic with committed offsets is described.
          *
-         * @param known tells by topic; empty if it does not know
+         * @param known returns the partition count of a topic, or empty if it is unknown
          * @return this builder
          */
         public Builder partitionCounts(Function<String, OptionalInt> known) {

@@ -29,8 +29,8 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Changes groups of consumers, share groups and Streams groups: resets their offsets by a plan that shows what will be skipped and read again, deletes groups and
- * commits, and removes members. What is not said here is not touched.
+ * Changes consumer, share and Streams groups: resets offsets, deletes groups and committed offsets, and removes members. A reset
+ * is planned first, and the plan shows what will be skipped and reread.
  *
  * <pre>{@code
  * GroupChanges groups = GroupChanges.using(admin);
@@ -39,7 +39,7 @@ import org.apache.kafka.common.TopicPartition;
  * groups.apply(plan).throwIfIncomplete();
  * }</pre>
  *
- * <p>Needs Kafka 2.5, and 2.3 for static members to be removed. Thread-safe. The caller owns {@code Admin} and closes it.
+ * <p>Needs Kafka 2.5, and 2.3 to remove static members. Thread-safe. The caller owns {@code Admin} and closes it.
  */
 public final class GroupChanges {
 
@@ -54,10 +54,10 @@ public final class GroupChanges {
     }
 
     /**
-     * Returns one with default settings.
+     * Returns an instance with default settings.
      *
      * @param admin a client of the cluster; the caller closes it
-     * @return the changes
+     * @return the instance
      */
     public static GroupChanges using(Admin admin) {
         return builder(admin).build();
@@ -76,8 +76,8 @@ public final class GroupChanges {
     /**
      * Plans a reset. Changes nothing.
      *
-     * @param request which group should continue where
-     * @return what would happen, and everything that stands against it
+     * @param request the group and its target offsets
+     * @return the changes, and every reason to refuse them
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
     public ResetPlan plan(ResetRequest request) {
@@ -85,8 +85,8 @@ public final class GroupChanges {
     }
 
     /**
-     * Applies a plan, unless it has problems, or the group has members by now, or a commit is another one than in the plan, or an
-     * offset is not in its log any more: then nothing is written.
+     * Applies a plan. Nothing is written if the plan has problems, the group now has members, a committed offset has changed, or
+     * a target offset is no longer in its log.
      *
      * @param plan the plan
      * @return what was written, and why the rest was not
@@ -99,7 +99,7 @@ public final class GroupChanges {
     /**
      * Plans a reset of every classic and consumer group that has commits; share and Streams groups are left out. Changes nothing.
      *
-     * @param target where they should continue
+     * @param target the offsets to reset to
      * @return a plan for each group, by id; if groups may be missing from the listing, also a refused one for the group {@code *}
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
@@ -110,7 +110,7 @@ public final class GroupChanges {
     /**
      * Plans resets of several groups, for example those of {@link OffsetsCsv#read(java.nio.file.Path)}. Changes nothing.
      *
-     * @param targets where each group should continue, by group id
+     * @param targets the offsets to reset to, by group id
      * @return a plan for each group, by id
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
@@ -123,7 +123,7 @@ public final class GroupChanges {
     }
 
     /**
-     * Applies plans in turn. A group that is refused does not stop the others.
+     * Applies plans in order. A refused plan does not stop the others.
      *
      * @param plans the plans
      * @return a success if every plan was applied in full
@@ -177,8 +177,8 @@ public final class GroupChanges {
     }
 
     /**
-     * Deletes commits. Kafka refuses those of topics that members are subscribed to. A share group forgets whole topics: name one
-     * partition of each.
+     * Deletes committed offsets. Kafka refuses this for topics that members are subscribed to. For a share group, the offsets of
+     * entire topics are deleted: name one partition of each.
      *
      * @param groupId the group
      * @param partitions the partitions whose commits are deleted
@@ -208,16 +208,16 @@ public final class GroupChanges {
                         some -> recheck(
                                 resets.commits(groupId),
                                 (commits, partition) -> Recheck.appliedIf(!commits.containsKey(partition)))),
-                partition -> "commit of group " + groupId + " for " + partition);
+                partition -> "committed offset of group " + groupId + " for " + partition);
     }
 
     /**
      * Removes static members, for example of a machine that will not come back, so that the group need not wait for their session
-     * to end. A member that runs joins again.
+     * to end. A member that is still running rejoins.
      *
      * @param groupId the group
      * @param instanceIds their {@code group.instance.id}
-     * @param reason why, for the brokers' logs
+     * @param reason the reason, for the brokers' logs
      * @return the members that were not removed, and why; empty if all were
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
@@ -238,11 +238,11 @@ public final class GroupChanges {
     }
 
     /**
-     * Removes all members, static ones whose clients are gone too. Those that run join again.
+     * Removes all members, including static members whose clients have stopped. Members that are still running rejoin.
      *
      * @param groupId the group
-     * @param reason why, for the brokers' logs
-     * @return why that was not done, for example since there is no such group; empty if no member of then is left
+     * @param reason the reason, for the brokers' logs
+     * @return the failures, for example that the group does not exist; empty if all previous members were removed
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
     public List<Gap> removeAllMembers(String groupId, String reason) {
@@ -280,7 +280,7 @@ public final class GroupChanges {
         }
 
         /**
-         * Sets the deadline of each single call. If not set, 10 s.
+         * Sets the timeout of each call. The default is 10 s.
          *
          * @param timeout more than zero
          * @return this builder
@@ -292,7 +292,7 @@ public final class GroupChanges {
         }
 
         /**
-         * Sets the clock that {@link ResetTarget.Ago} is counted by. If not set, the system's.
+         * Sets the clock for {@link ResetTarget.Ago}. The default is the system clock.
          *
          * @param clock the clock
          * @return this builder
@@ -302,7 +302,7 @@ public final class GroupChanges {
             return this;
         }
 
-        /** {@return the changes} */
+        /** {@return the new instance} */
         public GroupChanges build() {
             return new GroupChanges(this);
         }

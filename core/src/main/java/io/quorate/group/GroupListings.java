@@ -54,7 +54,7 @@ final class GroupListings {
         if (ClientFeature.GROUPS_OF_EVERY_TYPE.isAvailable()) {
             return read(calls.groups()::list, EveryGroup::listed, wanted, List.of());
         }
-        Gap others = ClientFeature.GROUPS_OF_EVERY_TYPE.gap("groups that are no consumer groups");
+        Gap others = ClientFeature.GROUPS_OF_EVERY_TYPE.gap("groups other than consumer groups");
         return read(calls.groups()::listConsumerGroups, GroupListings::listed, wanted, List.of(others));
     }
 

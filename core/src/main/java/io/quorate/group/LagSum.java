@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.group;
 
+import io.quorate.internal.Text;
 import java.util.Collection;
 
 /**
@@ -71,8 +72,8 @@ public record LagSum(long offsets, long lost, int withoutCommit, int unknown, in
     public String describe() {
         return offsets
                 + (lost > 0 ? ", " + lost + " lost to retention" : "")
-                + (withoutCommit > 0 ? ", " + withoutCommit + " partitions without a commit" : "")
-                + (beyondEnd > 0 ? ", " + beyondEnd + " partitions whose log ends before the commit" : "")
-                + (unknown > 0 ? ", " + unknown + " partitions unknown" : "");
+                + (withoutCommit > 0 ? ", " + Text.count(withoutCommit, "partition") + " without a committed offset" : "")
+                + (beyondEnd > 0 ? ", " + Text.count(beyondEnd, "partition") + " committed beyond the log end" : "")
+                + (unknown > 0 ? ", " + Text.count(unknown, "partition") + " unknown" : "");
     }
 }

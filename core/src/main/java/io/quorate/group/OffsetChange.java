@@ -36,7 +36,7 @@ public record OffsetChange(TopicPartition partition, OptionalLong from, long to,
         String before = from.isPresent() ? String.valueOf(from.getAsLong()) : "no commit";
         String effect = skipped() > 0
                 ? "skips " + skipped()
-                : readAgain() > 0 ? "reads " + readAgain() + " again" : "no record is skipped or read again";
+                : readAgain() > 0 ? "rereads " + readAgain() : "nothing is skipped or reread";
         return partition + ": " + before + " -> " + to + " (log " + logStart + " to " + logEnd + "), " + effect;
     }
 }

@@ -84,11 +84,10 @@ public final class OffsetsCsv {
 
     private static String lines(ResetPlan plan, String prefix) {
         if (plan.problems().stream().anyMatch(problem -> problem.kind() != ResetProblem.Kind.GROUP_NOT_EMPTY)) {
-            throw new IllegalArgumentException("Did not export the offsets of a refused plan: " + plan.describe());
+            throw new IllegalArgumentException("Cannot export the offsets of a refused plan: " + plan.describe());
         }
         if (ResetNotes.mayMissCommits(plan) && !(plan.request().target() instanceof ResetTarget.Offsets)) {
-            throw new IllegalArgumentException("Did not export offsets that may be incomplete. Name the topics in the"
-                    + " request, or grant DESCRIBE on all topics: " + plan.describe());
+            throw new IllegalArgumentException("Cannot export offsets that may be incomplete. Name the topics in the request, or grant DESCRIBE" + " on all topics: " + plan.describe());
         }
         return plan.changes().stream()
                 .map(change -> prefix + change.partition().topic() + ","
@@ -162,13 +161,13 @@ public final class OffsetsCsv {
             long offset = Long.parseLong(cells.get(2));
             // Old clients can commit with an empty group id.
             if (partition.topic().isEmpty() || partition.partition() < 0 || offset < 0) {
-                return Optional.of("expected the name of a topic, and numbers of 0 or more");
+                return Optional.of("expected a topic name, and a partition and offset of 0 or more");
             }
             return offsets.put(partition, offset) == null
                     ? Optional.empty()
-                    : Optional.of(partition + " is there twice");
+                    : Optional.of(partition + " is listed twice");
         } catch (NumberFormatException e) {
-            return Optional.of("expected whole numbers for partition and offset, and no heading");
+            return Optional.of("expected integers for partition and offset, and no header line");
         }
     }
 
@@ -189,6 +188,6 @@ public final class OffsetsCsv {
     }
 
     private static IllegalArgumentException wrong(Path file, String why) {
-        return new IllegalArgumentException("Did not read offsets from " + file + ": " + why + ".");
+        return new IllegalArgumentException("Could not read offsets from " + file + ": " + why + ".");
     }
 }

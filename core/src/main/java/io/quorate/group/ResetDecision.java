@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.group;
 
+import io.quorate.internal.Text;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.internal.ByPartition;
@@ -40,7 +41,7 @@ final class ResetDecision {
         if (seen.commits().value().isEmpty()) {
             decision.problem(
                     ResetProblem.Kind.UNREADABLE,
-                    "commits of group " + request.groupId(),
+                    "committed offsets of group " + request.groupId(),
                     seen.commits().gaps().get(0).describe());
         } else if (seen.logs().isEmpty()) {
             decision.problem(
@@ -63,7 +64,7 @@ final class ResetDecision {
         }
         return request.target() instanceof ResetTarget.Offsets
                 ? "the target has no offsets"
-                : "it has no commits" + (seen.commits().isComplete() ? "" : " that this principal may see");
+                : "it has no committed offsets" + (seen.commits().isComplete() ? "" : " in topics that this principal may describe");
     }
 
     /** What has changed since a plan was made: the group, a commit, or a log that is shorter now. */
@@ -74,7 +75,7 @@ final class ResetDecision {
         if (seen.commits().value().isEmpty()) {
             decision.problem(
                     ResetProblem.Kind.UNREADABLE,
-                    "commits of group " + plan.request().groupId(),
+                    "committed offsets of group " + plan.request().groupId(),
                     seen.commits().gaps().get(0).describe());
             return decision.problems;
         }
@@ -85,7 +86,7 @@ final class ResetDecision {
                 decision.problem(
                         ResetProblem.Kind.MOVED_SINCE,
                         change.partition().toString(),
-                        "its commit was " + shown(planned) + " and is " + shown(now) + " now; plan again");
+                        "its committed offset has changed from " + shown(planned) + " to " + shown(now) + "; plan again");
             }
             Optional<SeenForReset.Range> log = decision.range(change.partition());
             if (now.equals(planned)
@@ -94,7 +95,7 @@ final class ResetDecision {
                 decision.problem(
                         ResetProblem.Kind.MOVED_SINCE,
                         change.partition().toString(),
-                        "the group has acknowledged more records since; plan again");
+                        "the group has acknowledged more records since the plan was made; plan again");
             }
             log.filter(range -> change.to() < range.start() || change.to() > range.end())
                     .filter(range -> !decision.keeps(planned, change.to()))
@@ -128,7 +129,7 @@ final class ResetDecision {
                 problem(
                         ResetProblem.Kind.GROUP_MISSING,
                         subject,
-                        "there is no such group; correct the name, or use createGroup() in the request");
+                        "the group does not exist; correct the name, or use createGroup() in the request");
             }
             return;
         }
@@ -137,7 +138,7 @@ final class ResetDecision {
             problem(
                     ResetProblem.Kind.GROUP_NOT_EMPTY,
                     subject,
-                    "it is " + phase + " with " + standing.get().members() + " members; stop them first");
+                    "it is " + phase + " with " + Text.count(standing.get().members(), "member") + "; stop its consumers first");
         }
     }
 
@@ -147,7 +148,7 @@ final class ResetDecision {
             problem(
                     ResetProblem.Kind.UNREADABLE,
                     partition.toString(),
-                    log == null ? "its log was not requested" : why(log.gaps().get(0)));
+                    log == null ? "its log offsets were not requested" : why(log.gaps().get(0)));
             return Optional.empty();
         }
         return log.value();
@@ -192,8 +193,7 @@ final class ResetDecision {
         problem(
                 ResetProblem.Kind.OUT_OF_RANGE,
                 partition.toString(),
-                wanted + " is not in its log, which has " + range.start() + " to " + range.end()
-                        + "; choose another offset, or clamp");
+                "offset " + wanted + " is outside the log (" + range.start() + " to " + range.end() + "); choose another offset, or use OutOfRange.CLAMP");
     }
 
     private Optional<Long> wanted(TopicPartition partition, OptionalLong from, SeenForReset.Range range) {
@@ -217,7 +217,7 @@ final class ResetDecision {
     private Optional<Long> ofBackup(TopicPartition partition, ResetTarget.Offsets each) {
         Long offset = each.offsets().get(partition);
         if (offset == null) {
-            problem(ResetProblem.Kind.NO_COMMIT, partition.toString(), "the target has no offset for it; leave it out");
+            problem(ResetProblem.Kind.NO_COMMIT, partition.toString(), "the target has no offset for this partition; remove it from the request");
         }
         return Optional.ofNullable(offset);
     }
@@ -227,7 +227,7 @@ final class ResetDecision {
             problem(
                     ResetProblem.Kind.NO_COMMIT,
                     partition.toString(),
-                    "there is nothing to count from; leave it out, or use earliest or latest for it");
+                    "there is no committed offset to start from; remove the partition from the request, or reset it" + " to earliest or latest");
             return Optional.empty();
         }
         long start = from.getAsLong();
@@ -243,7 +243,7 @@ final class ResetDecision {
                     ResetProblem.Kind.UNREADABLE,
                     partition.toString(),
                     found == null
-                            ? "the time was not requested"
+                            ? "the offset for the timestamp was not requested"
                             : found.gaps().get(0).describe());
             return Optional.empty();
         }
@@ -265,8 +265,8 @@ final class ResetDecision {
                 ResetProblem.Kind.AFTER_LAST_RECORD,
                 partition.toString(),
                 inFuture
-                        ? "the time is in the future; correct it, use latest, or clamp"
-                        : "every record is older than that, and unread ones would be skipped; use latest, or clamp");
+                        ? "the timestamp is in the future; correct it, reset to latest, or use OutOfRange.CLAMP"
+                        : "every record is older than the timestamp, so unread records would be skipped; reset to latest," + " or use OutOfRange.CLAMP");
         return Optional.empty();
     }
 }

@@ -4,12 +4,12 @@ package io.quorate.group;
 import java.util.List;
 
 /**
- * What a reset of offsets will do, or why it is refused. Nothing has been changed yet.
+ * The changes of an offset reset, or the reasons why it is refused. Nothing has been changed yet.
  *
  * @param request what was asked for
  * @param changes what happens in each partition, in order
- * @param problems everything that stands against it; empty if it can be applied
- * @param notes what it does not do although one might think so, for people; it can be applied all the same
+ * @param problems the reasons to refuse it; empty if it can be applied
+ * @param notes human-readable caveats, which do not prevent applying it
  */
 public record ResetPlan(
         ResetRequest request, List<OffsetChange> changes, List<ResetProblem> problems, List<String> notes) {
@@ -18,8 +18,8 @@ public record ResetPlan(
      *
      * @param request what was asked for
      * @param changes what happens in each partition
-     * @param problems everything that stands against it
-     * @param notes what it does not do although one might think so
+     * @param problems the reasons to refuse it
+     * @param notes human-readable caveats
      */
     public ResetPlan {
         changes = List.copyOf(changes);
@@ -28,20 +28,20 @@ public record ResetPlan(
     }
 
     /**
-     * Makes one without notes.
+     * Creates a plan without notes.
      *
      * @param request what was asked for
      * @param changes what happens in each partition
-     * @param problems everything that stands against it
+     * @param problems the reasons to refuse it
      */
     public ResetPlan(ResetRequest request, List<OffsetChange> changes, List<ResetProblem> problems) {
         this(request, changes, problems, List.of());
     }
 
     /**
-     * Returns all of it for people.
+     * Returns the plan as human-readable text.
      *
-     * @return a line for each problem, each partition and each note, and the sums
+     * @return a line for each problem, each partition and each note, and the totals
      */
     public String describe() {
         StringBuilder text = new StringBuilder("group " + request.groupId() + "\n");
@@ -51,11 +51,11 @@ public record ResetPlan(
         notes.forEach(note -> text.append("  note: ").append(note).append('\n'));
         long skipped = changes.stream().mapToLong(OffsetChange::skipped).sum();
         long again = changes.stream().mapToLong(OffsetChange::readAgain).sum();
-        return text.append("  in all: skips ")
+        return text.append("  total: skips ")
                 .append(skipped)
-                .append(", reads ")
+                .append(", rereads ")
                 .append(again)
-                .append(" again\n")
+                .append("\n")
                 .toString();
     }
 

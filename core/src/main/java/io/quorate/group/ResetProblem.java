@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.group;
 
+import io.quorate.result.Finding;
+
 /**
  * Why a reset is refused.
  *
@@ -8,7 +10,7 @@ package io.quorate.group;
  * @param subject the group or the partition
  * @param detail what was seen, and what to do
  */
-public record ResetProblem(Kind kind, String subject, String detail) {
+public record ResetProblem(Kind kind, String subject, String detail) implements Finding {
     /**
      * What is wrong.
      *
@@ -37,8 +39,25 @@ public record ResetProblem(Kind kind, String subject, String detail) {
         NOT_WRITTEN
     }
 
-    /** {@return one line for people} */
+    /** {@return {@code ERROR}: every problem makes the reset fail} */
+    @Override
+    public Level level() {
+        return Level.ERROR;
+    }
+
+    @Override
+    public String message() {
+        return subject + ": " + detail;
+    }
+
+    /** {@return an empty string, because the message includes the remedy} */
+    @Override
+    public String remedy() {
+        return "";
+    }
+
+    /** {@return one human-readable line} */
     public String describe() {
-        return kind + " " + subject + ": " + detail;
+        return kind + " " + message();
     }
 }

@@ -200,7 +200,7 @@ final class ResetReader {
                 .getOrDefault(
                         groupId,
                         Observed.unavailable(
-                                new Gap("group " + groupId, Gap.Kind.NOT_ASKED, "the client left it out")));
+                                new Gap("group " + groupId, Gap.Kind.NOT_ASKED, "missing from the client's response")));
         return described
                 .value()
                 .map(one -> Observed.present(Optional.of(new SeenForReset.Standing(

@@ -11,7 +11,7 @@ import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
-/** Which group is to be reset, and to which offsets. Immutable. */
+/** A request to reset the offsets of a group. Immutable. */
 public final class ResetRequest {
     private final String groupId;
     private final ResetTarget target;
@@ -24,7 +24,7 @@ public final class ResetRequest {
     /** Set in the request of a plan, whose own components are fixed. */
     private final Optional<ResetOrigin> origin;
 
-    /** Likewise: how many offsets after its start offset a share group was done with, where there are any. */
+    /** Likewise: how many offsets after its start offset a share group had acknowledged, if any. */
     private final Map<TopicPartition, Long> done;
 
     private ResetRequest(Builder builder, Optional<ResetOrigin> origin, Map<TopicPartition, Long> done) {
@@ -39,7 +39,7 @@ public final class ResetRequest {
         this.create = builder.create;
     }
 
-    /** What to do about an offset that is not in the log. The broker takes any. */
+    /** What to do about an offset outside the log. Brokers do not check this. */
     public enum OutOfRange {
         /** Refuse the plan. */
         REFUSE,
@@ -63,17 +63,17 @@ public final class ResetRequest {
         return groupId;
     }
 
-    /** {@return where the group should continue} */
+    /** {@return the offsets to reset to} */
     public ResetTarget target() {
         return target;
     }
 
-    /** {@return the topics all of whose partitions are meant} */
+    /** {@return the topics whose partitions are all selected} */
     public Set<String> topics() {
         return topics;
     }
 
-    /** {@return the single partitions that are meant} */
+    /** {@return the individually selected partitions} */
     public Set<TopicPartition> partitions() {
         return partitions;
     }
@@ -157,8 +157,9 @@ public final class ResetRequest {
         }
 
         /**
-         * Means all partitions of these topics. If not set, and no partitions are, those that the group has commits for, or that
-         * the target names. An empty set selects nothing, and a plan that selects nothing is refused.
+         * Selects all partitions of these topics. If neither topics nor partitions are set, the reset covers the partitions that
+         * have committed offsets, or that the target names. An empty set selects nothing, and a plan that selects nothing is
+         * refused.
          *
          * @param names the topics
          * @return this builder
@@ -170,7 +171,7 @@ public final class ResetRequest {
         }
 
         /**
-         * Means these partitions. If not set, or empty, see {@link #topics}.
+         * Selects these partitions. If not set, or empty, see {@link #topics}.
          *
          * @param some the partitions
          * @return this builder
@@ -183,7 +184,7 @@ public final class ResetRequest {
 
         /**
          * Sets what to do about offsets that are not in the log, about a time in the future, and about a time after the last record
-         * of every partition that would skip records. If not set, {@link OutOfRange#REFUSE}.
+         * of every partition that would skip records. The default is {@link OutOfRange#REFUSE}.
          *
          * @param what refuse or clamp
          * @return this builder
@@ -194,8 +195,8 @@ public final class ResetRequest {
         }
 
         /**
-         * Allows a group that is not there: the commits make it, as an empty classic group. If not set, it is refused, since
-         * Kafka would make a group of a name that is spelt wrong.
+         * Allows a group that does not exist: the reset creates it as an empty classic group. By default this is refused, because
+         * Kafka would create a group for a misspelled name.
          *
          * @return this builder
          */

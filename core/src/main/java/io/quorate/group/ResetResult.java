@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.group;
 
+import io.quorate.internal.Text;
 import io.quorate.result.OperationResult;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -38,10 +39,7 @@ public record ResetResult(ResetPlan plan, List<OffsetChange> applied, List<Reset
      */
     @Override
     public String describe() {
-        return "Reset " + applied.size() + " of " + plan.changes().size() + " partitions of group "
-                + plan.request().groupId()
-                + problems.stream().map(problem -> "\n  " + problem.describe()).collect(Collectors.joining())
-                + plan.notes().stream().map(note -> "\n  note: " + note).collect(Collectors.joining());
+        return "Reset " + applied.size() + " of " + Text.count(plan.changes().size(), "partition") + " of group " + plan.request().groupId() + problems.stream().map(problem -> "\n  " + problem.describe()).collect(Collectors.joining()) + plan.notes().stream().map(note -> "\n  note: " + note).collect(Collectors.joining());
     }
 
     /**

@@ -9,50 +9,50 @@ import org.apache.kafka.common.TopicPartition;
 
 /** The offsets to which a group is reset. */
 public sealed interface ResetTarget {
-    /** At the first record that is kept. */
+    /** The log start offset. */
     record Earliest() implements ResetTarget {}
 
-    /** After the last record. */
+    /** The log end offset. */
     record Latest() implements ResetTarget {}
 
     /**
-     * Where it is: writes its commits again. That keeps the commits of groups of the newer protocol ({@code
-     * group.protocol=consumer}) and of groups that only commit. It does not keep those of a classic group that had members: they expire
-     * {@code offsets.retention.minutes} after the last member has left, whenever they were written, and the plan says so.
-     * A commit outside the log stays as it is, with a note, unless the request clamps.
+     * The current offsets, committed again. This prevents their expiry for groups with {@code group.protocol=consumer} and for
+     * groups that only commit. The offsets of a classic group that had members still expire {@code offsets.retention.minutes}
+     * after the last member left, and the plan notes that. An offset outside the log is kept, with a note, unless the request
+     * clamps it.
      */
     record Current() implements ResetTarget {}
 
     /**
-     * At one offset in every partition.
+     * The same offset in every partition.
      *
      * @param offset the next offset to read
      */
     record Offset(long offset) implements ResetTarget {}
 
     /**
-     * So many offsets from its commit.
+     * The committed offset plus a number of offsets.
      *
-     * @param by forward if it is more than 0, back if less
+     * @param by positive to skip records, negative to reread them
      */
     record Shift(long by) implements ResetTarget {}
 
     /**
-     * At the first record that is not older.
+     * The first record at or after a time.
      *
-     * @param time the time that records are compared with; before 1970 every record is younger
+     * @param time the time; one before 1970 selects the first record
      */
     record Timestamp(Instant time) implements ResetTarget {}
 
     /**
-     * At the first record that is not older than so long ago.
+     * The first record that is no older than a duration.
      *
      * @param ago how long ago, counted from when the plan is made
      */
     record Ago(Duration ago) implements ResetTarget {}
 
     /**
-     * At an offset for each partition, for example those of a backup of the same cluster. Offsets mean nothing on another one.
+     * An offset for each partition, for example from a backup of the same cluster. Offsets are not valid on another cluster.
      *
      * @param offsets the next offset to read, by partition
      */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.health;
 
+import io.quorate.internal.Text;
 import io.quorate.cluster.Bytes;
 import java.time.Duration;
 import java.util.Collection;
@@ -22,26 +23,26 @@ public record BehindBroker(int nodeId, int partitions, Duration lasting, long mi
     /** What explains that replicas are out of sync, the surest first. */
     public enum Cause {
         /** The broker is fenced or not registered. */
-        BROKER_DOWN("is not online", "Start the broker."),
+        BROKER_DOWN("is offline", "Start the broker."),
         /** The broker is listed as online and does not follow the metadata log. */
-        BROKER_SILENT("does not follow the metadata log", "See whether the broker hangs or is cut off."),
+        BROKER_SILENT("is not fetching the metadata log", "Check whether the broker is hung or disconnected."),
         /** The broker was not online a while ago, and has not caught up since. */
         RESTARTED(
-                "has just come back and catches up", "Wait until the broker has caught up before restarting another."),
+                "has just restarted and is catching up", "Wait until the broker has caught up before restarting another."),
         /** A log dir of the broker failed. */
         LOG_DIR_FAILED("has a failed log dir", "Repair the disk and restart the broker, or reassign its replicas."),
         /** A log dir of the broker is all but full. */
-        LOG_DIR_FULL("has a log dir that is all but full", "Make room on the disk."),
+        LOG_DIR_FULL("has a log dir that is almost full", "Free up disk space."),
         /** A replication throttle is set for the replica or for its leader. */
-        THROTTLED("is held back by a replication throttle", "Remove the throttle, or raise it."),
+        THROTTLED("is limited by a replication throttle", "Remove or raise the throttle."),
         /** The partition is being reassigned, and this replica is not one of the new. */
-        REASSIGNMENT("is part of a reassignment", "Wait for the reassignment, or look why it does not end."),
+        REASSIGNMENT("is part of a reassignment", "Wait for the reassignment to complete, or check why it is stuck."),
         /** The replica has much less than the others and catches up. */
-        FAR_BEHIND("has much to catch up", "Wait; if it does not get less, look at the disk and the network."),
+        FAR_BEHIND("has a large backlog to replicate", "Wait; if the lag does not shrink, check the disk and the network."),
         /** Nothing that can be seen through Admin explains it. */
         UNEXPLAINED(
-                "runs, and nothing that can be seen from outside explains it",
-                "Look in the broker's log for its replica fetchers, and at the network between the brokers.");
+                "is online, and the Admin API shows no cause",
+                "Check the broker's log for replica fetcher errors, and the network between the brokers.");
 
         private final String words;
         private final String remedy;
@@ -78,9 +79,6 @@ public record BehindBroker(int nodeId, int partitions, Duration lasting, long mi
 
     /** {@return it as a sentence for people} */
     public String describe() {
-        return "Broker " + nodeId + " is behind in " + Few.count(partitions, "partition", "partitions")
-                + (lasting.isZero() ? "" : " for " + Few.time(lasting))
-                + (missingBytes > 0 ? ", by " + Bytes.describe(missingBytes) : "") + ": it "
-                + causes.stream().map(cause -> cause.words).collect(Collectors.joining(" and ")) + ".";
+        return "Broker " + nodeId + " is out of sync in " + Text.count(partitions, "partition") + (lasting.isZero() ? "" : " for " + Text.duration(lasting)) + (missingBytes > 0 ? " (" + Text.bytes(missingBytes) + " behind)" : "") + ": it " + causes.stream().map(cause -> cause.words).collect(Collectors.joining(" and ")) + ".";
     }
 }

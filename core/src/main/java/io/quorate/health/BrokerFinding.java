@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.health;
 
+import io.quorate.internal.Text;
 import java.time.Duration;
 import java.util.List;
 
@@ -66,17 +67,17 @@ public sealed interface BrokerFinding extends HealthFinding {
 
         @Override
         public String what() {
-            return Few.count(brokers.size(), "broker is", "brokers are") + " not online: " + Few.of(brokers) + ".";
+            return Text.count(brokers.size(), "broker is", "brokers are") + " offline: " + Text.list(brokers) + ".";
         }
 
         @Override
-        public String writers() {
-            return "Those of partitions that have too few replicas left stop; the findings on partitions say which.";
+        public String producerImpact() {
+            return "Blocked on partitions with too few replicas left; the partition findings list them.";
         }
 
         @Override
-        public String readers() {
-            return "Those of partitions that have no replica left stop.";
+        public String consumerImpact() {
+            return "Blocked on partitions with no replica left.";
         }
 
         @Override
@@ -84,10 +85,8 @@ public sealed interface BrokerFinding extends HealthFinding {
             boolean restarting = brokers.stream()
                     .allMatch(broker -> broker.state() == Absence.SHUT_DOWN || broker.state() == Absence.STARTING);
             return (restarting
-                            ? "Wait, if a restart is under way, and restart no other until then; else start"
-                            : "Start")
-                    + " the brokers. If one will never come back, reassign its replicas and then unregister it"
-                    + " (ReassignmentExecutor.unregister of quorate-reassignment).";
+                            ? "If a restart is in progress, wait for it and restart no other broker; otherwise start"
+                            : "Start") + " the brokers. If one is permanently lost, reassign its replicas and then unregister it" + " (ReassignmentExecutor.unregister in quorate-reassignment).";
         }
     }
 
@@ -121,24 +120,22 @@ public sealed interface BrokerFinding extends HealthFinding {
 
         @Override
         public String what() {
-            return "Listed as online, yet not following the metadata log for up to " + Few.time(longest) + ": "
-                    + Few.counted(brokers, "broker", "brokers") + ".";
+            return Few.counted(brokers, "broker is", "brokers are") + " listed as online but " + Text.plural(brokers.size(), "has", "have") + " not caught up with the metadata log for up to " + Text.duration(longest) + ".";
         }
 
         @Override
-        public String writers() {
-            return "Those of partitions that they lead wait until another replica leads.";
+        public String producerImpact() {
+            return "Blocked on the partitions that these brokers lead, until a new leader is elected.";
         }
 
         @Override
-        public String readers() {
-            return "As writers.";
+        public String consumerImpact() {
+            return producerImpact();
         }
 
         @Override
         public String remedy() {
-            return "See whether the process runs, hangs (SIGSTOP, a full garbage collection, a dead disk) or is cut off"
-                    + " from the controllers; restart it if it hangs.";
+            return "Check whether the process is running, hung (SIGSTOP, a full garbage collection, a failed disk)" + " or disconnected from the controllers; restart it if it is hung.";
         }
     }
 
@@ -171,23 +168,22 @@ public sealed interface BrokerFinding extends HealthFinding {
 
         @Override
         public String what() {
-            return Few.counted(brokers, "broker has", "brokers have") + " been fenced for more than " + Few.time(after)
-                    + " and " + (brokers.size() == 1 ? "holds" : "hold") + " no replica.";
+            return Few.counted(brokers, "broker has", "brokers have") + " been fenced for more than " + Text.duration(after) + " and " + Text.plural(brokers.size(), "hosts", "host") + " no replicas.";
         }
 
         @Override
-        public String writers() {
-            return "Topics that are created now may get replicas there, and be under-replicated from the start.";
+        public String producerImpact() {
+            return "New topics may get replicas on these brokers and be under-replicated from the start.";
         }
 
         @Override
-        public String readers() {
-            return "Nothing.";
+        public String consumerImpact() {
+            return "Unaffected.";
         }
 
         @Override
         public String remedy() {
-            return "Unregister them (ReassignmentExecutor.unregister of quorate-reassignment).";
+            return "Unregister the brokers (ReassignmentExecutor.unregister in quorate-reassignment).";
         }
     }
 }

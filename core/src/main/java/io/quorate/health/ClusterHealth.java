@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * The verdict on a cluster at one instant, with all its reasons.
+ * The health of a cluster at one instant: a status and the findings behind it.
  *
  * <pre>{@code
  * ClusterHealth health = quorate.health();
@@ -21,7 +21,7 @@ import java.util.stream.Collectors;
  * }
  * }</pre>
  *
- * <p>Immutable. Made by {@link HealthCheck}, or by {@link #unreachable} where nobody answered.
+ * <p>Immutable. Created by {@link HealthCheck}, or by {@link #unreachable} if no broker responded.
  */
 public final class ClusterHealth {
     private static final Comparator<HealthFinding> WORST_FIRST = Comparator.comparing(HealthFinding::status)
@@ -48,10 +48,10 @@ public final class ClusterHealth {
     }
 
     /**
-     * Returns the verdict on a cluster of which nobody answers, and of which nothing was known before.
+     * Returns the health of a cluster that is unreachable and has not been read before.
      *
-     * @param gap why nobody could be asked
-     * @param at when that was seen
+     * @param gap why the cluster is unreachable
+     * @param at when that was observed
      * @return critical and stale, with one finding
      */
     public static ClusterHealth unreachable(Gap gap, Instant at) {
@@ -60,10 +60,10 @@ public final class ClusterHealth {
     }
 
     /**
-     * Returns the verdict on the same cluster when nobody answers any more. It remembers since when brokers were gone.
+     * Returns the health of this cluster after it has become unreachable. The result remembers since when brokers have been offline.
      *
-     * @param gap why nobody could be asked
-     * @param at when that was seen
+     * @param gap why the cluster is unreachable
+     * @param at when that was observed
      * @return critical and stale, with one finding
      */
     public ClusterHealth lost(Gap gap, Instant at) {
@@ -71,11 +71,11 @@ public final class ClusterHealth {
     }
 
     /**
-     * Returns the verdict with what was seen of transactions, which {@code ClusterObserver} does not look at.
+     * Returns this health with findings about transactions, which {@code ClusterObserver} does not read.
      *
-     * @param open the transactions that have been open for long
-     * @param at when they were seen
-     * @return the verdict, with a finding if some of them hang
+     * @param open the transactions that have been open for a long time
+     * @param at when they were observed
+     * @return the health, with a finding if any of them is hanging
      */
     public ClusterHealth withTransactions(List<OpenTransaction> open, Instant at) {
         List<OpenTransaction> hanging = open.stream()
@@ -90,16 +90,16 @@ public final class ClusterHealth {
     }
 
     /**
-     * Returns which cluster it is.
+     * Returns the cluster id.
      *
-     * @return its id, or empty if nobody ever answered
+     * @return the id, or empty if no broker has ever responded
      */
     public Optional<String> clusterId() {
         return clusterId;
     }
 
     /**
-     * Returns when the cluster was looked at.
+     * Returns when the cluster was read.
      *
      * @return the time at which reading began
      */
@@ -108,7 +108,7 @@ public final class ClusterHealth {
     }
 
     /**
-     * Returns the verdict.
+     * Returns the overall status.
      *
      * @return the worst status of any finding; {@link HealthStatus#HEALTHY} if there is none
      */
@@ -117,21 +117,21 @@ public final class ClusterHealth {
     }
 
     /**
-     * Tells whether what was seen may be old: no quorum vouches for it, so brokers tell what they heard last.
+     * Returns whether the observed state may be out of date. Without a quorum, brokers keep reporting their last metadata.
      *
-     * @return {@code true} if the quorum could not be read or has no leader, or if nobody answered
+     * @return {@code true} if the quorum could not be read or has no leader, or if no broker responded
      */
     public boolean isStale() {
         return stale;
     }
 
-    /** {@return everything that is wrong or could not be seen} */
+    /** {@return every problem, and everything that could not be read} */
     public List<HealthFinding> findings() {
         return findings;
     }
 
     /**
-     * Returns the findings by what has to be fixed: what follows from a broker that is gone stands with it.
+     * Returns the findings grouped by root cause: the consequences of a failed broker are listed under that broker's finding.
      *
      * @return each finding once, as a cause or as an effect; the worst first
      */
@@ -151,7 +151,7 @@ public final class ClusterHealth {
     }
 
     /**
-     * Returns the names of all findings.
+     * Returns the ids of all findings.
      *
      * @return {@link HealthFinding#id() ids}, the worst first
      */
@@ -160,20 +160,20 @@ public final class ClusterHealth {
     }
 
     /**
-     * Returns the verdict as text for people. It stays short whatever the size of the cluster.
+     * Returns a human-readable report, which stays short regardless of the size of the cluster.
      *
-     * @return a line for the verdict and a few for each finding
+     * @return a line for the status and a few for each finding
      */
     public String describe() {
-        String head = status() + ": cluster " + clusterId.orElse("(never seen)") + " at " + observedAt
+        String head = status() + ": cluster " + clusterId.orElse("(unknown id)") + " at " + observedAt
                 + (stale ? " (stale: without a quorum, brokers may report what is no longer true)" : "");
         return findings.isEmpty()
-                ? head + "\nNothing is wrong, and everything was seen."
+                ? head + "\nAll checks ran and found no problems."
                 : causes().stream().map(HealthCause::describe).collect(Collectors.joining("\n", head + "\n", ""));
     }
 
     /**
-     * Returns the verdict as a JSON object with {@code clusterId}, {@code observedAt}, {@code status}, {@code stale},
+     * Returns the health as a JSON object with {@code clusterId}, {@code observedAt}, {@code status}, {@code stale},
      * {@code findings} and {@code causes}. See {@code docs/json.md}.
      *
      * @return the JSON

@@ -51,8 +51,7 @@ public record HealthCause(HealthFinding finding, List<HealthFinding> effects) {
     public String describe() {
         return finding.describe()
                 + effects.stream()
-                        .map(effect -> "\n  so also " + effect.severity() + " " + effect.id() + ": " + effect.what()
-                                + "\n    writers: " + effect.writers() + "\n    readers: " + effect.readers())
+                        .map(effect -> "\n  resulting in " + effect.severity() + " " + effect.id() + ": " + effect.what() + Few.impact(effect, "    "))
                         .collect(Collectors.joining());
     }
 

@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.health;
 
+import io.quorate.result.Finding;
+
 /**
- * One problem of a cluster, or something that could not be read: what it is, what it means for producers and consumers,
- * and what to do. There is one finding of a kind for the whole cluster, however many partitions it is about; its text
- * stays short, its lists are complete.
+ * A problem in a cluster, or something that could not be read, with its impact on producers and consumers and a remedy. There is at
+ * most one finding of each kind for a cluster, however many partitions are affected. Its text is truncated, but its lists are complete.
  */
-public sealed interface HealthFinding
+public sealed interface HealthFinding extends Finding
         permits BrokerFinding,
                 LogDirFinding,
                 PartitionFinding,
@@ -17,13 +18,13 @@ public sealed interface HealthFinding
                 TieredStorageFinding,
                 TransactionFinding {
     /**
-     * Returns the name of the kind of finding, which never changes: for dashboards, alerts and tests.
+     * Returns the stable id of this kind of finding, for dashboards, alerts and tests.
      *
      * @return lower case with hyphens, for example {@code partitions-offline}
      */
     String id();
 
-    /** {@return how bad it is} */
+    /** {@return the severity} */
     HealthSeverity severity();
 
     /** {@return the best status that a cluster with this finding can have} */
@@ -35,21 +36,47 @@ public sealed interface HealthFinding
         };
     }
 
-    /** {@return what was seen; a sentence with values, of bounded length} */
+    /** {@return {@code ERROR} if the {@link #status()} is critical or unknown, {@code WARNING} if it is degraded, and otherwise {@code INFO}} */
+    @Override
+    default Level level() {
+        return switch (status()) {
+            case HEALTHY -> Level.INFO;
+            case DEGRADED -> Level.WARNING;
+            case UNKNOWN, CRITICAL -> Level.ERROR;
+        };
+    }
+
+    /** {@return what was observed, as sentences of bounded length} */
     String what();
 
-    /** {@return what it means for producers; a sentence} */
-    String writers();
+    /** {@return the same as {@link #what()}} */
+    @Override
+    default String message() {
+        return what();
+    }
 
-    /** {@return what it means for consumers; a sentence} */
-    String readers();
+    /** {@return how producers are affected, as a sentence} */
+    String producerImpact();
 
-    /** {@return what to do; a sentence} */
+    /** {@return how consumers are affected, as a sentence} */
+    String consumerImpact();
+
+    /** {@return the same as {@link #producerImpact()}} */
+    default String writers() {
+        return producerImpact();
+    }
+
+    /** {@return the same as {@link #consumerImpact()}} */
+    default String readers() {
+        return consumerImpact();
+    }
+
+    /** {@return what to do, as sentences} */
+    @Override
     String remedy();
 
-    /** {@return the finding as text for people} */
+    /** {@return the finding as human-readable text} */
     default String describe() {
-        return severity() + " " + id() + ": " + what() + "\n  writers: " + writers() + "\n  readers: " + readers()
-                + "\n  remedy:  " + remedy();
+        return severity() + " " + id() + ": " + what() + Few.impact(this, "  ") + "\n  remedy:    " + remedy();
     }
 }

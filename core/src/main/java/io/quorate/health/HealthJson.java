@@ -27,8 +27,8 @@ final class HealthJson {
                 .put("severity", finding.severity().name())
                 .put("status", finding.status().name())
                 .put("what", finding.what())
-                .put("writers", finding.writers())
-                .put("readers", finding.readers())
+                .put("writers", finding.producerImpact())
+                .put("readers", finding.consumerImpact())
                 .put("remedy", finding.remedy());
         if (finding instanceof PartitionFinding some) {
             json.put("partitions", JsonParts.partitions(some.partitions()));

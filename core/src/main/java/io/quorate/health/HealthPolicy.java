@@ -14,8 +14,8 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * Defines when a cluster is healthy. Every setting has a default; the one to set is {@link Builder#expectedBrokers},
- * without which a broker that never came up and holds nothing cannot be missed.
+ * Defines when a cluster is healthy. Every setting has a default. Set at least {@link Builder#expectedBrokers}: without it, a
+ * broker that never started and hosts no replicas is not reported as missing.
  *
  * <p>Immutable.
  */
@@ -28,7 +28,7 @@ public final class HealthPolicy {
     private final double usableWarning;
     private final double usableCritical;
     private final double leaderImbalance;
-    private final Set<HealthSection> notToBeSeen;
+    private final Set<HealthSection> ignored;
     private final boolean visibleTopicsOnly;
 
     private HealthPolicy(Builder builder) {
@@ -40,11 +40,11 @@ public final class HealthPolicy {
         this.usableWarning = builder.usableWarning;
         this.usableCritical = builder.usableCritical;
         this.leaderImbalance = builder.leaderImbalance;
-        this.notToBeSeen = builder.notToBeSeen.clone();
+        this.ignored = builder.ignored.clone();
         this.visibleTopicsOnly = builder.visibleTopicsOnly;
     }
 
-    /** {@return a policy in which everything has its default} */
+    /** {@return a policy with the default settings} */
     public static HealthPolicy defaults() {
         return builder().build();
     }
@@ -54,7 +54,7 @@ public final class HealthPolicy {
         return new Builder();
     }
 
-    /** Empty: whoever is registered or holds a replica is expected. */
+    /** If empty, every broker that is registered or hosts a replica is expected. */
     Optional<SortedSet<Integer>> expectedBrokers() {
         return expectedBrokers;
     }
@@ -88,7 +88,7 @@ public final class HealthPolicy {
     }
 
     boolean isToBeSeen(HealthSection section) {
-        return !notToBeSeen.contains(section);
+        return !ignored.contains(section);
     }
 
     boolean visibleTopicsOnly() {
@@ -106,12 +106,12 @@ public final class HealthPolicy {
         private double usableCritical = 0.05;
         private double leaderImbalance = 0.10;
         private boolean visibleTopicsOnly;
-        private EnumSet<HealthSection> notToBeSeen = EnumSet.noneOf(HealthSection.class);
+        private EnumSet<HealthSection> ignored = EnumSet.noneOf(HealthSection.class);
 
         private Builder() {}
 
         /**
-         * Sets which brokers should be online. If not set, those that are registered or hold a replica.
+         * Sets which brokers should be online. If not set, those that are registered or host a replica.
          *
          * @param nodeIds their node ids
          * @return this builder
@@ -122,9 +122,9 @@ public final class HealthPolicy {
         }
 
         /**
-         * Sets which brokers should be online. If not set, those that are registered or hold a replica.
+         * Sets which brokers should be online. If not set, those that are registered or host a replica.
          *
-         * @param topology a cluster whose brokers they are
+         * @param topology the declared topology, whose brokers are expected
          * @return this builder
          */
         public Builder expected(ClusterTopology topology) {
@@ -134,8 +134,8 @@ public final class HealthPolicy {
         }
 
         /**
-         * Sets how many brokers may be missing before that alone is critical. If not set, 1: what a replication factor of
-         * 3 with {@code min.insync.replicas=2} survives without a writer noticing.
+         * Sets how many brokers may be missing before that alone is critical. The default is 1, which a replication factor of 3
+         * with {@code min.insync.replicas=2} tolerates without affecting producers.
          *
          * @param brokers 0 or more
          * @return this builder
@@ -147,9 +147,8 @@ public final class HealthPolicy {
         }
 
         /**
-         * Sets how many voters of the metadata quorum may be gone before it is critical that the quorum stops with the next.
-         * If not set, 0: a quorum that lost a voter and can lose no other is critical. A cluster of three combined nodes
-         * is that during each restart; who does not want to be called then sets 1.
+         * Sets how many voters may be down before a metadata quorum that tolerates no further failure is critical. With the
+         * default of 0, a cluster of three combined nodes is critical during every restart; set 1 to avoid those alerts.
          *
          * @param voters 0 or more
          * @return this builder
@@ -161,8 +160,8 @@ public final class HealthPolicy {
         }
 
         /**
-         * Sets how far a voter or broker may be behind the leader of the metadata quorum. If not set, 5 s: more than {@code
-         * controller.quorum.fetch.timeout.ms} (2 s), because a reading is itself some time old.
+         * Sets how far a voter or broker may be behind the leader of the metadata quorum. The default is 5 s: more than {@code
+         * controller.quorum.fetch.timeout.ms} (2 s), because the reported times are already slightly old.
          *
          * @param behind more than zero
          * @return this builder
@@ -174,7 +173,7 @@ public final class HealthPolicy {
         }
 
         /**
-         * Sets how long a broker without replicas must be fenced before its registration is stale. If not set, 24 h.
+         * Sets how long a broker without replicas must be fenced before its registration is stale. The default is 24 h.
          *
          * @param fenced more than zero
          * @return this builder
@@ -186,17 +185,16 @@ public final class HealthPolicy {
         }
 
         /**
-         * Sets which share of the volume of a log dir must be usable. If not set, 0.15 and 0.05.
+         * Sets the thresholds for free space in a log dir, as fractions of its volume. The defaults are 0.15 and 0.05.
          *
-         * @param warning below it is a warning, 0 to 1
-         * @param critical below it is critical, 0 to {@code warning}
+         * @param warning the threshold for a warning, 0 to 1
+         * @param critical the threshold for a critical finding, 0 to {@code warning}
          * @return this builder
          * @throws IllegalArgumentException if they are out of range or in the wrong order
          */
         public Builder usable(double warning, double critical) {
             if (!(critical >= 0 && critical <= warning && warning <= 1)) {
-                throw new IllegalArgumentException("usable must have 0 <= critical <= warning <= 1, not warning="
-                        + warning + " and critical=" + critical);
+                throw new IllegalArgumentException("usable requires 0 <= critical <= warning <= 1, but found warning=" + warning + " and critical=" + critical);
             }
             this.usableWarning = warning;
             this.usableCritical = critical;
@@ -204,8 +202,8 @@ public final class HealthPolicy {
         }
 
         /**
-         * Sets which share of partitions may be led by another than their preferred leader although that is in sync. If not
-         * set, 0.10, as {@code leader.imbalance.per.broker.percentage}.
+         * Sets the fraction of partitions that may be led by a replica other than their in-sync preferred leader. The default is
+         * 0.10, like that of {@code leader.imbalance.per.broker.percentage}.
          *
          * @param ratio 0 to 1
          * @return this builder
@@ -213,38 +211,47 @@ public final class HealthPolicy {
          */
         public Builder leaderImbalance(double ratio) {
             if (!(ratio >= 0 && ratio <= 1)) {
-                throw new IllegalArgumentException("leaderImbalance must be 0 to 1, not " + ratio);
+                throw new IllegalArgumentException("leaderImbalance must be between 0 and 1, but is " + ratio);
             }
             this.leaderImbalance = ratio;
             return this;
         }
 
         /**
-         * Sets what is meant not to be seen: because the principal may not, the release cannot tell or nobody asks. It is
-         * then worth an INFO and does not keep the cluster from being healthy; that it cannot be read although it should is
-         * not excused. If not set, everything is to be seen.
+         * Sets the sections that are expected to be unavailable, because the principal may not read them, the cluster does not
+         * support them, or they are not requested. Such a section gives an INFO finding and the cluster can still be healthy. A
+         * request that should work and fails is still reported. By default, every section is required.
          *
-         * <p>Brokers and topics cannot be excused: there would be no verdict. Who excuses the quorum gives up to be told when
-         * what brokers tell is old.
+         * <p>Brokers and topics cannot be ignored. If you ignore the quorum, you are not told when the brokers' metadata is stale.
          *
-         * @param sections what is meant not to be seen
+         * @param sections the sections to ignore; replaces those of an earlier call
          * @return this builder
          * @throws IllegalArgumentException if brokers or topics are among them
          */
-        public Builder notToBeSeen(HealthSection... sections) {
+        public Builder ignoring(HealthSection... sections) {
             EnumSet<HealthSection> excused = EnumSet.noneOf(HealthSection.class);
             excused.addAll(Arrays.asList(sections));
             if (excused.contains(HealthSection.BROKERS) || excused.contains(HealthSection.TOPICS)) {
                 throw new IllegalArgumentException(
-                        "notToBeSeen must not have BROKERS or TOPICS: without them there is no verdict; was "
-                                + excused);
+                        "BROKERS and TOPICS cannot be ignored, because every health check needs them; found " + excused);
             }
-            this.notToBeSeen = excused;
+            this.ignored = excused;
             return this;
         }
 
         /**
-         * Limits the verdict to the topics that the principal may describe. Hidden topics are then an INFO finding. If not set, they make
+         * The same as {@link #ignoring}.
+         *
+         * @param sections the sections to ignore
+         * @return this builder
+         */
+        public Builder notToBeSeen(HealthSection... sections) {
+            return ignoring(sections);
+        }
+
+        /**
+         * Limits the health check to the topics that the principal may describe. Hidden topics are then an INFO finding. If not
+         * set, they make
          * the status {@link HealthStatus#UNKNOWN}.
          *
          * @return this builder
@@ -261,7 +268,7 @@ public final class HealthPolicy {
 
         private static int notNegative(String setting, int value) {
             if (value < 0) {
-                throw new IllegalArgumentException(setting + " must be 0 or more, not " + value);
+                throw new IllegalArgumentException(setting + " must be 0 or more, but is " + value);
             }
             return value;
         }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.health;
 
+import io.quorate.internal.Text;
 import io.quorate.cluster.Bytes;
 import java.util.List;
 
@@ -52,18 +53,18 @@ public sealed interface LogDirFinding extends HealthFinding {
         }
 
         @Override
-        public String writers() {
-            return "Those of partitions that have too few replicas elsewhere stop; the findings on partitions say which.";
+        public String producerImpact() {
+            return "Blocked on partitions with too few replicas elsewhere; the partition findings list them.";
         }
 
         @Override
-        public String readers() {
-            return "Those of partitions that have no replica elsewhere stop.";
+        public String consumerImpact() {
+            return "Blocked on partitions with no replica elsewhere.";
         }
 
         @Override
         public String remedy() {
-            return "Repair or replace the disk and restart the broker: it does not take the log dir back while it runs.";
+            return "Repair or replace the disk and restart the broker: a failed log dir stays offline until a restart.";
         }
     }
 
@@ -77,7 +78,7 @@ public sealed interface LogDirFinding extends HealthFinding {
     record Fill(Place place, double usable, long usableBytes) {
         @Override
         public String toString() {
-            return place + " has " + Few.percent(usable) + ", " + Bytes.describe(usableBytes);
+            return place + " has " + Few.percent(usable) + " free (" + Text.bytes(usableBytes) + ")";
         }
     }
 
@@ -105,23 +106,22 @@ public sealed interface LogDirFinding extends HealthFinding {
 
         @Override
         public String what() {
-            return Few.count(logDirs.size(), "log dir has", "log dirs have") + " little room left: " + Few.of(logDirs)
-                    + ".";
+            return Text.count(logDirs.size(), "log dir is", "log dirs are") + " low on disk space: " + Text.list(logDirs) + ".";
         }
 
         @Override
-        public String writers() {
-            return "A log dir that is full fails; a broker whose log dirs have all failed shuts down.";
+        public String producerImpact() {
+            return "At risk: a full log dir fails, and a broker shuts down when all its log dirs have failed.";
         }
 
         @Override
-        public String readers() {
-            return "As writers.";
+        public String consumerImpact() {
+            return producerImpact();
         }
 
         @Override
         public String remedy() {
-            return "Shorten retention, reassign replicas elsewhere, or give the volume more room.";
+            return "Shorten retention, reassign replicas to other brokers or disks, or expand the volume.";
         }
     }
 
@@ -156,18 +156,18 @@ public sealed interface LogDirFinding extends HealthFinding {
         }
 
         @Override
-        public String writers() {
-            return "Nothing, as long as enough other log dirs take new replicas.";
+        public String producerImpact() {
+            return "Unaffected, as long as enough other log dirs accept new replicas.";
         }
 
         @Override
-        public String readers() {
-            return "Nothing.";
+        public String consumerImpact() {
+            return "Unaffected.";
         }
 
         @Override
         public String remedy() {
-            return "Remove them from cordoned.log.dirs when the work on them is done.";
+            return "Remove them from cordoned.log.dirs when the maintenance is done.";
         }
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.health;
 
+import io.quorate.internal.Text;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -49,21 +50,20 @@ public sealed interface PartitionFinding extends HealthFinding {
         }
 
         @Override
-        public String writers() {
-            return "Stopped: TimeoutException after delivery.timeout.ms.";
+        public String producerImpact() {
+            return "Blocked: sends fail with a TimeoutException after delivery.timeout.ms.";
         }
 
         @Override
-        public String readers() {
-            return "Stopped.";
+        public String consumerImpact() {
+            return "Blocked.";
         }
 
         @Override
         public String remedy() {
             return startFirst.isEmpty()
-                    ? "Start the brokers that hold their replicas."
-                    : startFirst.stream().limit(3).map(StartFirst::describe).collect(Collectors.joining(" Then: "))
-                            + " Look again after each start: who may lead changes with every one.";
+                    ? "Start the brokers that host their replicas."
+                    : startFirst.stream().limit(3).map(StartFirst::describe).collect(Collectors.joining(" Then: ")) + " Check again after each start, because the eligible leaders can change.";
         }
     }
 
@@ -99,20 +99,18 @@ public sealed interface PartitionFinding extends HealthFinding {
         }
 
         @Override
-        public String writers() {
-            return "Stopped with acks=all: they see a TimeoutException after delivery.timeout.ms, not"
-                    + " NotEnoughReplicas. Those with acks=1 continue and may lose records.";
+        public String producerImpact() {
+            return "Blocked with acks=all (a TimeoutException after delivery.timeout.ms, not NotEnoughReplicas);" + " with acks=1, writes continue and may be lost.";
         }
 
         @Override
-        public String readers() {
-            return "Read on up to what is committed; nothing new comes.";
+        public String consumerImpact() {
+            return "Can read up to the high watermark, but receive no new records.";
         }
 
         @Override
         public String remedy() {
-            return "Bring the missing replicas back (see partitions-under-replicated). Do not lower"
-                    + " min.insync.replicas: that trades acknowledged records for time.";
+            return "Bring the missing replicas back (see partitions-under-replicated). Do not lower" + " min.insync.replicas: that risks losing acknowledged records.";
         }
     }
 
@@ -143,23 +141,22 @@ public sealed interface PartitionFinding extends HealthFinding {
 
         @Override
         public String what() {
-            return Few.counted(partitions, "partition has", "partitions have")
-                    + " just min.insync.replicas in-sync replicas, with others out of sync.";
+            return Few.counted(partitions, "partition has", "partitions have") + " exactly min.insync.replicas in-sync replicas, with others out of sync.";
         }
 
         @Override
-        public String writers() {
-            return "Those with acks=all stop when one more replica goes.";
+        public String producerImpact() {
+            return "At risk: writes with acks=all fail if one more replica is lost.";
         }
 
         @Override
-        public String readers() {
-            return Few.NOTHING_YET;
+        public String consumerImpact() {
+            return Few.NOT_YET_AFFECTED;
         }
 
         @Override
         public String remedy() {
-            return "Restart nothing now; bring the missing replicas back (see partitions-under-replicated).";
+            return "Do not restart any broker; bring the missing replicas back first (see partitions-under-replicated).";
         }
     }
 
@@ -196,18 +193,18 @@ public sealed interface PartitionFinding extends HealthFinding {
             boolean common = behind.size() == 1 && partitions.size() > 1;
             return Few.counted(partitions, "partition is", "partitions are") + " under-replicated. "
                     + behind.stream().limit(3).map(BehindBroker::describe).collect(Collectors.joining(" "))
-                    + (behind.size() > 3 ? " " + (behind.size() - 3) + " more brokers are behind." : "")
-                    + (common ? " No other broker is behind." : "");
+                    + (behind.size() > 3 ? " " + Text.count(behind.size() - 3L, "more broker is", "more brokers are") + " out of sync." : "")
+                    + (common ? " All other brokers are in sync." : "");
         }
 
         @Override
-        public String writers() {
-            return "Nothing yet: what they write has fewer copies than it should.";
+        public String producerImpact() {
+            return "Unaffected so far, but new records have fewer copies than configured.";
         }
 
         @Override
-        public String readers() {
-            return Few.NOTHING_YET;
+        public String consumerImpact() {
+            return Few.NOT_YET_AFFECTED;
         }
 
         @Override

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.health;
 
+import io.quorate.internal.Text;
 import java.util.List;
 import org.apache.kafka.common.TopicPartition;
 
@@ -35,23 +36,22 @@ public sealed interface PlacementFinding extends HealthFinding {
 
         @Override
         public String what() {
-            return Few.counted(partitions, "partition has", "partitions have") + " two replicas in one rack, with "
-                    + racks + " racks to choose from.";
+            return Few.counted(partitions, "partition has", "partitions have") + " two replicas in the same rack, although the cluster has " + racks + " racks.";
         }
 
         @Override
-        public String writers() {
-            return "Those with acks=all may stop when that rack goes.";
+        public String producerImpact() {
+            return "At risk: writes with acks=all may fail if that rack is lost.";
         }
 
         @Override
-        public String readers() {
-            return "They may stop when that rack goes.";
+        public String consumerImpact() {
+            return "At risk: reads may fail if that rack is lost.";
         }
 
         @Override
         public String remedy() {
-            return "Reassign with a goal of rack safety (quorate-reassignment).";
+            return "Reassign the replicas across racks (quorate-reassignment).";
         }
     }
 
@@ -85,22 +85,22 @@ public sealed interface PlacementFinding extends HealthFinding {
         @Override
         public String what() {
             return Few.counted(partitions, "partition has", "partitions have") + " a single replica"
-                    + (internal > 0 ? ", " + internal + " of them Kafka's own" : "") + ".";
+                    + (internal > 0 ? ", " + internal + " of them in internal topics" : "") + ".";
         }
 
         @Override
-        public String writers() {
-            return "Stopped whenever that broker is; what is on its disk is the only copy.";
+        public String producerImpact() {
+            return "Blocked whenever that broker is down; its disk has the only copy.";
         }
 
         @Override
-        public String readers() {
-            return internal > 0 ? "Consumer groups of those partitions stop with that broker, too." : "As writers.";
+        public String consumerImpact() {
+            return internal > 0 ? "Blocked whenever that broker is down, as are the groups that it coordinates." : "Blocked whenever that broker is down.";
         }
 
         @Override
         public String remedy() {
-            return "Raise the replication factor to 3 (DurabilityPlanner of quorate-reassignment).";
+            return "Raise the replication factor to 3 (DurabilityPlanner in quorate-reassignment).";
         }
     }
 
@@ -131,18 +131,17 @@ public sealed interface PlacementFinding extends HealthFinding {
 
         @Override
         public String what() {
-            return Few.counted(topics, "topic has", "topics have")
-                    + " min.insync.replicas as high as the replication factor or higher.";
+            return Few.counted(topics, "topic has", "topics have") + " a min.insync.replicas equal to or above the replication factor.";
         }
 
         @Override
-        public String writers() {
-            return "Those with acks=all stop when any one broker goes, for a restart too.";
+        public String producerImpact() {
+            return "At risk: writes with acks=all fail when any replica is down, even for a restart.";
         }
 
         @Override
-        public String readers() {
-            return "Nothing.";
+        public String consumerImpact() {
+            return "Unaffected.";
         }
 
         @Override
@@ -184,18 +183,17 @@ public sealed interface PlacementFinding extends HealthFinding {
 
         @Override
         public String what() {
-            return partitions + " of " + of + " partitions (" + Few.percent((double) partitions / of)
-                    + ") are not led by their preferred leader.";
+            return partitions + " of " + Text.count(of, "partition") + " (" + Few.percent((double) partitions / of) + ") " + Text.plural(partitions, "is", "are") + " not led by the preferred leader.";
         }
 
         @Override
-        public String writers() {
-            return "Some brokers may have more than their share of the load.";
+        public String producerImpact() {
+            return "Load may be uneven across the brokers.";
         }
 
         @Override
-        public String readers() {
-            return "As writers.";
+        public String consumerImpact() {
+            return producerImpact();
         }
 
         @Override

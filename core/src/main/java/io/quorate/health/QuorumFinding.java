@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.health;
 
+import io.quorate.internal.Text;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.ReplacedVoter;
 import java.util.ArrayList;
@@ -42,23 +43,22 @@ public sealed interface QuorumFinding extends HealthFinding {
         }
 
         @Override
-        public String writers() {
-            return isFailure() ? "If the quorum is lost, they " + Few.FROZEN : "Not known.";
+        public String producerImpact() {
+            return isFailure() ? "If the quorum is lost: " + Few.FROZEN : Few.UNKNOWN;
         }
 
         @Override
-        public String readers() {
-            return writers();
+        public String consumerImpact() {
+            return producerImpact();
         }
 
         @Override
         public String remedy() {
             return switch (gap.kind()) {
-                case DENIED -> "Allow the principal DESCRIBE on the CLUSTER resource.";
-                case NOT_ASKED -> "Observe the section QUORUM, too.";
+                case DENIED -> "Grant the principal DESCRIBE on the cluster.";
+                case NOT_ASKED -> "Include Section.QUORUM in the observation.";
                 default ->
-                    "Start controllers until a majority of them runs; look at their logs and at the network"
-                            + " between brokers and controllers.";
+                    "Start controllers until a majority is running; check their logs and the network between brokers" + " and controllers.";
             };
         }
     }
@@ -97,19 +97,18 @@ public sealed interface QuorumFinding extends HealthFinding {
         }
 
         @Override
-        public String writers() {
-            return "They " + Few.FROZEN;
+        public String producerImpact() {
+            return "At risk: " + Few.FROZEN;
         }
 
         @Override
-        public String readers() {
-            return writers();
+        public String consumerImpact() {
+            return producerImpact();
         }
 
         @Override
         public String remedy() {
-            return "Start controllers until a majority of " + (voters.size() / 2 + 1)
-                    + " runs; an election takes a few seconds.";
+            return "Start controllers until a majority (" + (voters.size() / 2 + 1) + ") is running; the election then takes a few seconds.";
         }
     }
 
@@ -163,34 +162,29 @@ public sealed interface QuorumFinding extends HealthFinding {
 
         @Override
         public String what() {
-            return Few.count(behind.size(), "voter", "voters") + " of " + voters + " (" + Few.of(behind)
-                    + ") " + (behind.size() == 1 ? "does" : "do") + " not follow the metadata log; "
-                    + (spare() > 0
-                            ? Few.count(spare(), "more", "more") + " may go."
-                            : "the quorum stops with the next one that goes.")
-                    + replaced.stream()
+            return behind.size() + " of " + Text.count(voters, "voter") + " (" + Text.list(behind) + ") " + Text.plural(behind.size(), "is", "are") + " not caught up with the metadata log; " + (spare() > 0
+                            ? "the quorum tolerates " + Text.count(spare(), "more failure") + "."
+                            : "the quorum is lost if one more fails.") + replaced.stream()
                             .map(voter -> " C" + voter.describe().substring(1) + ".")
                             .collect(Collectors.joining());
         }
 
         @Override
-        public String writers() {
-            return Few.NOTHING_YET;
+        public String producerImpact() {
+            return Few.NOT_YET_AFFECTED;
         }
 
         @Override
-        public String readers() {
-            return Few.NOTHING_YET;
+        public String consumerImpact() {
+            return Few.NOT_YET_AFFECTED;
         }
 
         @Override
         public String remedy() {
             List<Integer> down = new ArrayList<>(behind);
             replaced.forEach(voter -> down.remove((Integer) voter.nodeId()));
-            String repair = down.isEmpty() ? "" : "Start or repair controllers " + Few.of(down) + ". ";
-            return repair
-                    + replaced.stream().map(voter -> voter.remedy() + " ").collect(Collectors.joining())
-                    + "Restart no other controller before.";
+            String repair = down.isEmpty() ? "" : "Start or repair " + Text.named("controller", down) + ". ";
+            return repair + replaced.stream().map(voter -> voter.remedy() + " ").collect(Collectors.joining()) + "Do not restart any other controller until then.";
         }
     }
 
@@ -212,22 +206,22 @@ public sealed interface QuorumFinding extends HealthFinding {
 
         @Override
         public String what() {
-            return "The metadata quorum has " + Few.count(voters, "voter", "voters") + ": it stops when one goes.";
+            return "The metadata quorum has " + Text.count(voters, "voter") + " and cannot tolerate a failure.";
         }
 
         @Override
-        public String writers() {
-            return Few.NOTHING_YET;
+        public String producerImpact() {
+            return Few.NOT_YET_AFFECTED;
         }
 
         @Override
-        public String readers() {
-            return Few.NOTHING_YET;
+        public String consumerImpact() {
+            return Few.NOT_YET_AFFECTED;
         }
 
         @Override
         public String remedy() {
-            return "Run three controllers, or five.";
+            return "Run three or five controllers.";
         }
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.health;
 
+import io.quorate.internal.Text;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
@@ -31,17 +32,17 @@ final class ReadinessCheck {
     TopicReadiness check(Set<String> topics) {
         if (topics.isEmpty()) {
             return state.onlineBrokers().isEmpty()
-                    ? new TopicReadiness(Status.UNKNOWN, "no online broker was seen")
+                    ? new TopicReadiness(Status.UNKNOWN, "no broker is online")
                     : new TopicReadiness(Status.UP, "the brokers respond; no topics were checked");
         }
         for (String name : new TreeSet<>(topics)) {
             state.topic(name).ifPresentOrElse(this::check, () -> absent(name));
         }
         if (!down.isEmpty()) {
-            return new TopicReadiness(Status.DOWN, some(down));
+            return new TopicReadiness(Status.DOWN, Text.clauses(down, SHOWN));
         }
         if (!unknown.isEmpty()) {
-            return new TopicReadiness(Status.UNKNOWN, some(unknown));
+            return new TopicReadiness(Status.UNKNOWN, Text.clauses(unknown, SHOWN));
         }
         return new TopicReadiness(
                 Status.UP,
@@ -118,10 +119,5 @@ final class ReadinessCheck {
     private static String first(List<String> ofPartitions) {
         return ofPartitions.get(0)
                 + (ofPartitions.size() == 1 ? "" : " (" + ofPartitions.size() + " partitions are affected)");
-    }
-
-    private static String some(List<String> ofTopics) {
-        return String.join("; ", ofTopics.subList(0, Math.min(SHOWN, ofTopics.size())))
-                + (ofTopics.size() > SHOWN ? "; and " + (ofTopics.size() - SHOWN) + " more" : "");
     }
 }

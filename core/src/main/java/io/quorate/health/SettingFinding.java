@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.health;
 
+import io.quorate.internal.Text;
 import java.util.List;
 
 /** Settings that were left behind, or work that was not finished. */
@@ -36,27 +37,22 @@ public sealed interface SettingFinding extends HealthFinding {
 
         @Override
         public String what() {
-            return "No reassignment is going on, and replication throttles are set: rates: "
-                    + (rates.isEmpty() ? "none" : Few.of(rates)) + "; topics: "
-                    + (topics.isEmpty() ? "none" : Few.of(topics)) + ".";
+            return "Replication throttles are set although no reassignment is in progress. Rates: " + (rates.isEmpty() ? "none" : Text.list(rates)) + "; topics: " + (topics.isEmpty() ? "none" : Text.list(topics)) + ".";
         }
 
         @Override
-        public String writers() {
-            return "Nothing, until a replica must catch up: then it is held back, and the partition stays"
-                    + " under-replicated.";
+        public String producerImpact() {
+            return "Unaffected until a replica has to catch up: it is then throttled, and the partition stays" + " under-replicated.";
         }
 
         @Override
-        public String readers() {
-            return "Nothing.";
+        public String consumerImpact() {
+            return "Unaffected.";
         }
 
         @Override
         public String remedy() {
-            return "Delete leader. and follower.replication.throttled.rate of the brokers and"
-                    + " leader. and follower.replication.throttled.replicas of the topics"
-                    + " (ThrottleJanitor of quorate-reassignment does).";
+            return "Delete leader.replication.throttled.rate and follower.replication.throttled.rate from the" + " brokers, and the two *.replication.throttled.replicas configs from the topics (ThrottleJanitor" + " in quorate-reassignment does this).";
         }
     }
 
@@ -78,19 +74,18 @@ public sealed interface SettingFinding extends HealthFinding {
         }
 
         @Override
-        public String writers() {
-            return "Nothing.";
+        public String producerImpact() {
+            return "Unaffected.";
         }
 
         @Override
-        public String readers() {
-            return "Nothing.";
+        public String consumerImpact() {
+            return "Unaffected.";
         }
 
         @Override
         public String remedy() {
-            return "Nothing, unless a controller is to be added or replaced: then upgrade kraft.version to 1 (Kafka 4.1"
-                    + " and later, kafka-features.sh).";
+            return "No action needed. To add or replace a controller, first upgrade kraft.version to 1 with" + " kafka-features.sh (Kafka 4.1 or later).";
         }
     }
 
@@ -113,24 +108,22 @@ public sealed interface SettingFinding extends HealthFinding {
 
         @Override
         public String what() {
-            return "The finalized metadata.version is level " + finalized + ", and the broker that was asked knows "
-                    + supported + ".";
+            return "The finalized metadata.version is level " + finalized + ", but the broker that responded supports level " + supported + ".";
         }
 
         @Override
-        public String writers() {
-            return "Nothing.";
+        public String producerImpact() {
+            return "Unaffected.";
         }
 
         @Override
-        public String readers() {
-            return "Nothing.";
+        public String consumerImpact() {
+            return "Unaffected.";
         }
 
         @Override
         public String remedy() {
-            return "When every node runs the new version and there is no way back any more to be kept, finalize it"
-                    + " (Upgrades.finalizeUpgrade of quorate-upgrade).";
+            return "When every node runs the new version and you no longer need a rollback, finalize the upgrade" + " (Upgrades.finalizeUpgrade in quorate-upgrade).";
         }
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.health;
 
+import io.quorate.internal.Text;
 import io.quorate.cluster.Gap;
 import java.util.List;
 
@@ -24,22 +25,22 @@ public sealed interface SightFinding extends HealthFinding {
 
         @Override
         public String what() {
-            return "No broker of the cluster answered (" + gap.kind() + ": " + Few.cut(gap.cause()) + ").";
+            return "No broker responded (" + gap.kind() + ": " + Few.cut(gap.cause()) + ").";
         }
 
         @Override
-        public String writers() {
-            return "Stopped, if they see what we see.";
+        public String producerImpact() {
+            return "Blocked, if the cluster is unreachable for them too.";
         }
 
         @Override
-        public String readers() {
-            return "Stopped, if they see what we see.";
+        public String consumerImpact() {
+            return producerImpact();
         }
 
         @Override
         public String remedy() {
-            return "Check that brokers run, and bootstrap.servers, the security settings and the network from here.";
+            return "Check that the brokers are running. Then check bootstrap.servers, the security settings and the" + " network from this host.";
         }
     }
 
@@ -72,27 +73,22 @@ public sealed interface SightFinding extends HealthFinding {
 
         @Override
         public String what() {
-            return "Not seen: "
-                    + Few.of(gaps.stream().map(gap -> Few.cut(gap.describe())).toList()) + ".";
+            return "Could not read: " + Text.list(gaps.stream().map(gap -> Few.cut(gap.describe())).toList()) + ".";
         }
 
         @Override
-        public String writers() {
-            return Few.NOBODY_KNOWS;
+        public String producerImpact() {
+            return Few.UNKNOWN;
         }
 
         @Override
-        public String readers() {
-            return Few.NOBODY_KNOWS;
+        public String consumerImpact() {
+            return Few.UNKNOWN;
         }
 
         @Override
         public String remedy() {
-            return "DENIED: allow the principal DESCRIBE on the cluster and the topics, and DESCRIBE_CONFIGS;"
-                    + " for transactions also READ on the topics and DESCRIBE on the transactional ids."
-                    + " UNREACHABLE: look at the broker that was asked. NOT_ASKED: observe that section, or say in the"
-                    + " HealthPolicy that it is not to be seen. To check only the topics that this principal may describe,"
-                    + " use visibleTopicsOnly() in the HealthPolicy.";
+            return "DENIED: grant DESCRIBE and DESCRIBE_CONFIGS on the cluster and the topics; for transactions," + " also READ on the topics and DESCRIBE on the transactional ids. UNREACHABLE: check the broker" + " that did not respond. NOT_ASKED: observe that section, or exclude it with ignoring(...) in the" + " HealthPolicy. To check only the topics that this principal may describe, use" + " visibleTopicsOnly() in the HealthPolicy.";
         }
     }
 
@@ -121,30 +117,26 @@ public sealed interface SightFinding extends HealthFinding {
 
         @Override
         public String what() {
-            return "Not to be seen on this cluster: "
-                    + Few.of(gaps.stream()
+            return "Not available on this cluster: " + Text.list(gaps.stream()
                             .map(gap ->
                                     gap.subject() + " (" + (gap.needsNewerClient() ? gap.cause() : gap.kind()) + ")")
-                            .toList())
-                    + ".";
+                            .toList()) + ".";
         }
 
         @Override
-        public String writers() {
-            return Few.NOBODY_KNOWS;
+        public String producerImpact() {
+            return Few.UNKNOWN;
         }
 
         @Override
-        public String readers() {
-            return Few.NOBODY_KNOWS;
+        public String consumerImpact() {
+            return Few.UNKNOWN;
         }
 
         @Override
         public String remedy() {
             boolean client = gaps.stream().anyMatch(Gap::needsNewerClient);
-            return "Nothing, if that is meant: HealthPolicy.notToBeSeen(...) says so. An upgrade of "
-                    + (client ? "kafka-clients shows what needs a newer one, one of the brokers" : "the brokers shows")
-                    + " what is UNSUPPORTED.";
+            return "If this is expected, accept it with ignoring(...) in the HealthPolicy. To read what is" + " UNSUPPORTED, upgrade " + (client ? "the brokers, or kafka-clients where the finding says so" : "the brokers") + ".";
         }
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.health;
 
+import io.quorate.internal.Text;
 /**
  * A broker to start so that partitions get a leader again.
  *
@@ -16,11 +17,9 @@ public record StartFirst(int nodeId, int partitions, Recovery recovery, boolean 
         NOTHING_LOST("it has every committed record"),
         /** It is the last that was known to be eligible, and it did not shut down cleanly since. */
         LAST_KNOWN(
-                "it was the last to be eligible; it did not shut down cleanly, so the records that it had not flushed"
-                        + " may be lost"),
+                "it was the last eligible leader, but did not shut down cleanly, so unflushed records may be lost"),
         /** It is some replica; only an unclean leader election makes it a leader. */
-        UNCLEAN("nobody is known to have every record: it leads only by an unclean leader election, and what it had not"
-                + " replicated is lost");
+        UNCLEAN("no replica is known to have every record, so it needs an unclean leader election, which loses" + " the records that it had not replicated");
 
         private final String words;
 
@@ -31,10 +30,9 @@ public record StartFirst(int nodeId, int partitions, Recovery recovery, boolean 
 
     /** {@return it as a sentence for people} */
     public String describe() {
-        String brings = Few.count(partitions, "partition", "partitions") + ": " + recovery.words + ".";
+        String brings = Text.count(partitions, "partition") + ": " + recovery.words + ".";
         return online
-                ? "Broker " + nodeId + " runs and does not lead " + brings
-                        + " Look at its log dirs and its log, repair the disk and restart it."
-                : "Start broker " + nodeId + " first, for " + brings;
+                ? "Broker " + nodeId + " is running but does not lead " + brings + " Check its log dirs and its log, repair the disk and restart it."
+                : "Start broker " + nodeId + " first, to recover " + brings;
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.health;
 
+import io.quorate.internal.Text;
 import io.quorate.cluster.TieredPartition;
 import java.util.Comparator;
 import java.util.List;
@@ -40,27 +41,26 @@ public sealed interface TieredStorageFinding extends HealthFinding {
 
         @Override
         public String what() {
-            return "Uploads to remote storage are behind in " + Few.count(partitions.size(), "partition", "partitions")
+            return "Uploads to remote storage are behind in " + Text.count(partitions.size(), "partition")
                     + ": "
-                    + Few.of(partitions.stream().map(TieredPartition::describe).toList()) + ".";
+                    + Text.list(partitions.stream().map(TieredPartition::describe).toList()) + ".";
         }
 
         @Override
-        public String writers() {
+        public String producerImpact() {
             return severity() == HealthSeverity.INFO
-                    ? Few.NOTHING_YET
-                    : "Go on until the disks are full: retention deletes nothing that has not been uploaded.";
+                    ? Few.NOT_YET_AFFECTED
+                    : "Unaffected until the disks are full: retention cannot delete segments that have not been uploaded.";
         }
 
         @Override
-        public String readers() {
-            return Few.NOTHING_YET;
+        public String consumerImpact() {
+            return Few.NOT_YET_AFFECTED;
         }
 
         @Override
         public String remedy() {
-            return "Look for errors of the remote storage in the leaders' logs, and check"
-                    + " remote.log.manager.copy.max.bytes.per.second. An open transaction holds back uploads, too.";
+            return "Check the leaders' logs for remote storage errors, and check" + " remote.log.manager.copy.max.bytes.per.second. An open transaction also delays uploads.";
         }
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.health;
 
+import io.quorate.internal.Text;
 import io.quorate.group.transaction.OpenTransaction;
 import java.time.Duration;
 import java.time.Instant;
@@ -50,22 +51,20 @@ public sealed interface TransactionFinding extends HealthFinding {
                     .map(open -> open.partition() + " for "
                             + (open.since().isAfter(observedAt)
                                     ? "an unknown time"
-                                    : Few.time(Duration.between(open.since(), observedAt)))
+                                    : Text.duration(Duration.between(open.since(), observedAt)))
                             + " by producer " + open.writer().producerId())
                     .toList();
-            return Few.count(transactions.size(), "transaction is", "transactions are")
-                    + " open that no coordinator will end: " + Few.of(places) + ".";
+            return Text.count(transactions.size(), "transaction is", "transactions are") + " hanging (open, and no coordinator will end " + Text.plural(transactions.size(), "it", "them") + "): " + Text.list(places) + ".";
         }
 
         @Override
-        public String writers() {
-            return "Go on.";
+        public String producerImpact() {
+            return "Unaffected.";
         }
 
         @Override
-        public String readers() {
-            return "Those with isolation.level=read_committed get nothing that was written since"
-                    + (groups().isEmpty() ? "." : "; groups that wait for it, or will: " + Few.of(groups()) + ".");
+        public String consumerImpact() {
+            return "Blocked at the start of the transaction with isolation.level=read_committed" + (groups().isEmpty() ? "." : "; groups that are or will be blocked: " + Text.list(groups()) + ".");
         }
 
         @Override

@@ -22,7 +22,7 @@ public final class AclHosts {
     /** What is wrong and what was probably meant. Ranges pass, because newer brokers know them. */
     public static Optional<String> slip(String host) {
         if (host.equals("0.0.0.0") || host.equals("::") || host.equals("0:0:0:0:0:0:0:0")) {
-            return Optional.of("matches no client, because it is no wildcard in an ACL; write '*' for all");
+            return Optional.of("matches no client, because it is not a wildcard in an ACL; write '*' for all");
         }
         if (host.equals("*") || V4.matcher(host).matches()) {
             return Optional.empty();

@@ -71,7 +71,7 @@ public final class BrokerKeys {
         }
         return switch (found.type) {
             case "INT", "LONG", "SHORT" ->
-                WHOLE.matcher(value.strip()).matches() ? Optional.empty() : Optional.of("a whole number");
+                WHOLE.matcher(value.strip()).matches() ? Optional.empty() : Optional.of("an integer");
             case "BOOLEAN" ->
                 value.strip().equalsIgnoreCase("true") || value.strip().equalsIgnoreCase("false")
                         ? Optional.empty()
@@ -130,7 +130,7 @@ public final class BrokerKeys {
     private static Map<String, Key> read() {
         InputStream resource = BrokerKeys.class.getResourceAsStream("broker-keys.txt");
         if (resource == null) {
-            throw new IllegalStateException("broker-keys.txt is not beside " + BrokerKeys.class.getName());
+            throw new IllegalStateException("Resource broker-keys.txt is missing from the package of " + BrokerKeys.class.getName());
         }
         Map<String, Key> keys = new TreeMap<>();
         try (BufferedReader lines = new BufferedReader(new InputStreamReader(resource, UTF_8))) {

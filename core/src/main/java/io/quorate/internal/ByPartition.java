@@ -41,7 +41,7 @@ public final class ByPartition<V> {
     public V get(TopicPartition partition) {
         V value = topics.getOrDefault(partition.topic(), Map.of()).get(partition.partition());
         if (value == null) {
-            throw new IllegalArgumentException("Nothing is known about " + partition);
+            throw new IllegalArgumentException("No entry for partition " + partition);
         }
         return value;
     }

@@ -28,7 +28,7 @@ public final class DataFile {
     public static Map<String, String> read(Class<?> beside, String name) {
         try (InputStream resource = beside.getResourceAsStream(name)) {
             if (resource == null) {
-                throw new IllegalStateException(name + " is not beside " + beside.getName());
+                throw new IllegalStateException("Resource " + name + " is missing from the package of " + beside.getName());
             }
             return load(new InputStreamReader(resource, UTF_8));
         } catch (IOException e) {
@@ -47,7 +47,7 @@ public final class DataFile {
         try {
             return load(new StringReader(text));
         } catch (IOException e) {
-            throw new UncheckedIOException("Cannot read a text", e);
+            throw new UncheckedIOException("Cannot read the text", e);
         }
     }
 

@@ -86,9 +86,9 @@ public final class FileLease implements AutoCloseable {
     private static String owner(Path file) {
         try {
             String owner = Files.readString(file).strip();
-            return owner.isEmpty() ? "it does not say who" : owner;
+            return owner.isEmpty() ? "owner unknown" : owner;
         } catch (IOException e) {
-            return "who it is could not be read: " + e;
+            return "owner unreadable: " + e;
         }
     }
 
@@ -113,8 +113,7 @@ public final class FileLease implements AutoCloseable {
         private static final long serialVersionUID = 1L;
 
         HeldException(Path file, String owner) {
-            super("another run holds " + file + " (" + owner
-                    + "). Wait for it, or end that process; then this can be resumed.");
+            super("another run holds " + file + " (" + owner + "). Wait for it to finish, or stop that process; then resume.");
         }
     }
 }

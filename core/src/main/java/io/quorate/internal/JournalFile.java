@@ -54,7 +54,7 @@ public final class JournalFile implements AutoCloseable {
     /** Returns the name of the file or directory of an id: whatever is in it, it does not lead elsewhere. */
     public static String name(String id) {
         if (id.isEmpty()) {
-            throw new IllegalArgumentException("A journal needs the ids of what it is about, and one is empty");
+            throw new IllegalArgumentException("A journal id must not be empty");
         }
         return URLEncoder.encode(id, StandardCharsets.UTF_8).replace(".", "%2E").replace("*", "%2A");
     }
@@ -124,7 +124,7 @@ public final class JournalFile implements AutoCloseable {
         } catch (NoSuchFileException e) {
             return;
         } catch (IOException e) {
-            throw failure.because("Did not read the journal " + file + ": " + e + ".", e);
+            throw failure.because("Could not read the journal " + file + ": " + e + ".", e);
         }
     }
 
@@ -137,8 +137,7 @@ public final class JournalFile implements AutoCloseable {
     public void append(List<String> texts) {
         if (broken) {
             throw failure.because(
-                    "Did not write to the journal " + file
-                            + ": an earlier write failed, and what is in it is not known. Open it again.",
+                    "Cannot write to the journal " + file + ": an earlier write failed, so its content is unknown. Open it again.",
                     null);
         }
         StringBuilder lines = new StringBuilder();
@@ -153,7 +152,7 @@ public final class JournalFile implements AutoCloseable {
             // After a failed fsync the next one may succeed without having written what the first one did not.
             broken = true;
             throw failure.because(
-                    "Did not write to the journal " + file + ": " + e + ". The step that it announces was not taken.",
+                    "Could not write to the journal " + file + ": " + e + ". The step to be recorded was not executed.",
                     e);
         }
     }
@@ -180,8 +179,7 @@ public final class JournalFile implements AutoCloseable {
             Files.deleteIfExists(file);
         } catch (IOException e) {
             throw failure.because(
-                    "Did not delete the journal " + file + " of what has ended: " + e
-                            + ". Nothing waits for it; delete it by hand.",
+                    "Could not delete the journal " + file + " of a finished run: " + e + ". It is no longer needed; delete it manually.",
                     e);
         }
     }

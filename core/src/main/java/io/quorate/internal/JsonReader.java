@@ -60,7 +60,7 @@ final class JsonReader {
     Object document() throws IOException {
         Object document = json.nextToken() == null ? null : value(root, "", 0);
         if (json.nextToken() != null) {
-            throw new IllegalArgumentException("there is more after its end");
+            throw new IllegalArgumentException("unexpected content after the end of the document");
         }
         return document;
     }
@@ -110,7 +110,7 @@ final class JsonReader {
         while (json.nextToken() == JsonToken.FIELD_NAME) {
             String name = json.currentName();
             if (fields.containsKey(name)) {
-                throw new IllegalArgumentException("the field " + name + " is there twice");
+                throw new IllegalArgumentException("duplicate field " + name);
             }
             json.nextToken();
             Step next = step == null ? null : step.fields.getOrDefault(name, step.fields.get("*"));
@@ -144,7 +144,7 @@ final class JsonReader {
             throw beyondLimit("there are more than " + VALUES + " values");
         }
         if (characters > CHARACTERS) {
-            throw beyondLimit("names and texts have more than " + CHARACTERS + " characters");
+            throw beyondLimit("names and strings have more than " + CHARACTERS + " characters in total");
         }
     }
 

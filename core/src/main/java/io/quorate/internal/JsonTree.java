@@ -87,18 +87,18 @@ public record JsonTree(String path, @Nullable Object value) {
 
     /** A text. */
     public String text() {
-        return as(String.class, "a text");
+        return as(String.class, "a string");
     }
 
     /** A whole number. */
     public long number() {
-        return as(Long.class, "a whole number");
+        return as(Long.class, "an integer");
     }
 
     /** A whole number of 32 bits. */
     public int integer() {
         long number = number();
-        return parsed(() -> Math.toIntExact(number), "a whole number of 32 bits");
+        return parsed(() -> Math.toIntExact(number), "a 32-bit integer");
     }
 
     /** A number that may have decimals. */

@@ -88,7 +88,7 @@ public final class Slips {
             return Optional.of("is not a regular expression here, but the prefix '.'; write '*' for all names");
         }
         if (YAML_WORDS.contains(name.toLowerCase(Locale.ROOT))) {
-            return Optional.of("would be taken for a name; list the names, write '*' for all, or remove the key");
+            return Optional.of("would be treated as a name; list the names, write '*' for all, or remove the key");
         }
         return exact(type, name.endsWith("*") ? name.substring(0, name.length() - 1) : name, name);
     }
@@ -108,8 +108,7 @@ public final class Slips {
             return Optional.of("is one name with a comma in it; for several, write [" + name + "]");
         }
         if (stem.contains("*")) {
-            return Optional.of("has a * that is no wildcard, because Kafka matches only whole names and prefixes;"
-                    + " list the names, or write a prefix such as 'shop.*'");
+            return Optional.of("has a * that is not a wildcard, because Kafka matches only full names and prefixes; list the" + " names, or write a prefix such as 'shop.*'");
         }
         if (type == ResourceType.TOPIC && !TOPIC.matcher(stem).matches()) {
             return Optional.of("matches no topic, because topic names have only letters, digits, '.', '_' and '-';"
@@ -124,7 +123,7 @@ public final class Slips {
         String type = principal.substring(0, Math.max(0, colon));
         String name = principal.substring(colon + 1);
         if (!type.equals("User") && ALMOST_USER.matcher(type.strip()).matches()) {
-            return Optional.of("matches nobody, because the type is spelled 'User'; write 'User:" + name.strip() + "'");
+            return Optional.of("matches no principal, because the type is spelled 'User'; write 'User:" + name.strip() + "'");
         }
         return anyName(principal).or(() -> aclUser(name));
     }
@@ -141,15 +140,14 @@ public final class Slips {
 
     public static Optional<String> user(String name) {
         if (name.equals(DEFAULT_NAME)) {
-            return Optional.of("is taken for a name, because only quotas have a default; name the user, or write '*'"
-                    + " for everybody in access");
+            return Optional.of("is treated as a name, because only quotas have a default; name the user, or write '*' for all" + " users in access");
         }
         if (PRINCIPAL.matcher(name).matches()) {
             return Optional.of("is a principal where a user name is expected; write '"
                     + name.substring(name.indexOf(':') + 1).strip() + "', or use the key 'principal' in access");
         }
         if (name.equals("~") || name.equals("null")) {
-            return Optional.of("would be taken for a user name; name the user");
+            return Optional.of("would be treated as a user name; name the user");
         }
         // The subject of a certificate has commas, and may have a star.
         if (name.contains("=")) {
@@ -162,14 +160,14 @@ public final class Slips {
             return Optional.of("is one user with a comma in its name; write an entry for each user");
         }
         return name.contains("*")
-                ? Optional.of("has a * that is no wildcard, because Kafka matches whole user names; name each user")
+                ? Optional.of("has a * that is not a wildcard, because Kafka matches only full user names; name each user")
                 : blanks(name);
     }
 
     public static Optional<String> clientId(String id) {
         if (DEFAULT.matcher(id).matches() && !id.equals(DEFAULT_NAME)) {
             return Optional.of(
-                    "is taken for a name; write " + DEFAULT_NAME + " for all that have no quota of their own");
+                    "is treated as a name; write " + DEFAULT_NAME + " for all that have no quota of their own");
         }
         if (id.contains("*") || id.contains(",")) {
             return Optional.of("is taken literally, because a quota has no wildcards or lists; write an entry for"

@@ -118,7 +118,7 @@ public final class TextFile {
             return "there is no such file";
         }
         if (problem instanceof AccessDeniedException) {
-            return "you may not read it";
+            return "permission denied";
         }
         return problem instanceof CharConversionException ? String.valueOf(problem.getMessage()) : problem.toString();
     }
@@ -133,8 +133,7 @@ public final class TextFile {
             result = decoder.decode(in, block.clear(), true);
         } while (result.isOverflow());
         if (result.isError()) {
-            throw new CharConversionException("line " + line(bytes, in.position()) + " is not in " + charset
-                    + ", but perhaps in Windows-1252 or ISO-8859-1. Save the file as UTF-8");
+            throw new CharConversionException("line " + line(bytes, in.position()) + " is not valid " + charset + "; the file may be in Windows-1252 or ISO-8859-1. Save the file as UTF-8");
         }
         int mark = utf8Mark(bytes);
         String text = new String(bytes, mark, bytes.length - mark, charset);

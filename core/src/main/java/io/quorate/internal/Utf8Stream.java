@@ -48,7 +48,7 @@ final class Utf8Stream extends InputStream {
             return length > 0;
         } catch (CharacterCodingException e) {
             IOException problem =
-                    new CharConversionException("the file begins as UTF-16 and is not valid. Save the file as UTF-8");
+                    new CharConversionException("the file starts as UTF-16 but is not valid UTF-16. Save the file as UTF-8");
             problem.initCause(e);
             throw problem;
         }

@@ -58,10 +58,10 @@ final class ApiVersionsExchange {
             DataInputStream in = new DataInputStream(socket.getInputStream());
             int length = in.readInt();
             if (length >>> 16 == TLS_ALERT) {
-                throw new IOException("it wants TLS: say how to connect, with sockets(ClientSockets.of(clientConfig))");
+                throw new IOException("the listener requires TLS: configure it with sockets(ClientSockets.of(clientConfig))");
             }
             if (length < 6 || length > MAX_ANSWER) {
-                throw new IOException("no Kafka protocol: an answer of " + length + " bytes");
+                throw new IOException("not a Kafka response: its length is " + length + " bytes");
             }
             byte[] response = new byte[length];
             in.readFully(response);
@@ -91,14 +91,14 @@ final class ApiVersionsExchange {
         ByteBuffer buffer = ByteBuffer.wrap(bytes);
         int correlationId = buffer.getInt();
         if (correlationId != CORRELATION_ID) {
-            throw new IOException("no Kafka protocol: correlation id " + correlationId + ", not " + CORRELATION_ID);
+            throw new IOException("not a Kafka response: expected correlation id " + CORRELATION_ID + ", found " + correlationId);
         }
         // Whoever does not know the version says so in the oldest form of the answer.
         boolean refused = buffer.getShort(buffer.position()) == Errors.UNSUPPORTED_VERSION.code();
         try {
             return new ApiVersionsResponseData(new ByteBufferAccessor(buffer), refused ? (short) 0 : version);
         } catch (RuntimeException e) {
-            throw new IOException("no Kafka protocol: " + e.getMessage(), e);
+            throw new IOException("not a Kafka response: " + e.getMessage(), e);
         }
     }
 }

@@ -49,7 +49,7 @@ public final class ClusterConditions {
             new TreeSet<>(names)
                     .stream()
                             .filter(name -> state.topic(name).isEmpty())
-                            .forEach(name -> missing.add("topic " + name + " is not seen"));
+                            .forEach(name -> missing.add("topic " + name + " was not found"));
             return missing;
         };
     }
@@ -128,8 +128,7 @@ public final class ClusterConditions {
     private static String role(MetadataQuorum quorum, int nodeId) {
         String old = quorum.replacedVoters().stream()
                 .filter(voter -> voter.nodeId() == nodeId)
-                .map(voter -> ": its vote belongs to metadata directory " + voter.votingDirectoryId()
-                        + ", which it no longer has")
+                .map(voter -> ": its voter entry is for metadata directory " + voter.votingDirectoryId() + ", which it no longer has")
                 .findFirst()
                 .orElse("");
         return quorum.replica(nodeId).isPresent()

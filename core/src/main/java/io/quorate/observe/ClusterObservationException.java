@@ -12,8 +12,7 @@ public final class ClusterObservationException extends KafkaOperationException {
 
     ClusterObservationException(Gap gap, Throwable cause) {
         super(
-                "Did not observe the cluster: " + gap.describe()
-                        + ". Check bootstrap.servers, the security settings and that a broker runs.",
+                "Could not read the cluster: " + gap.describe() + ". Check bootstrap.servers, the security settings and that a broker is running.",
                 cause);
         this.gap = gap;
     }

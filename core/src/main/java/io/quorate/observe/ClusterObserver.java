@@ -25,16 +25,16 @@ import org.jspecify.annotations.Nullable;
  *
  * <ol>
  *   <li>The brokers are read first, fenced ones too; the active controller is taken from the metadata quorum.
- *   <li>What brokers know by themselves is asked at the same time, topics in requests of at most 200, brokers one by one
- *       and only those that are online, each call with a deadline of its own.
- *   <li>What brokers must ask the active controller for comes last: where the quorum is lost, it would hold up the rest.
- *   <li>What does not come back is a gap in its section, never an empty section.
+ *   <li>Data that brokers serve locally is requested concurrently: topics in batches of at most 200, and each online broker
+ *       separately. Each call has its own timeout.
+ *   <li>Requests that brokers forward to the active controller are sent last, because without a quorum they would delay the others.
+ *   <li>A failed request leaves a gap in its section, never an empty section.
  * </ol>
  *
- * <p>A client with {@code bootstrap.controllers} sees the quorum and the features, also while no broker answers; what only brokers
- * tell is {@code UNSUPPORTED} then.
+ * <p>A client with {@code bootstrap.controllers} reads the quorum and the features even while all brokers are down; the sections
+ * that only brokers serve are then {@code UNSUPPORTED}.
  *
- * <p>Run on Kafka 4.3.1; what an older release does not know is {@code UNSUPPORTED} in its section.
+ * <p>A section that an older Kafka release does not support has an {@code UNSUPPORTED} gap.
  * Thread-safe. The caller owns {@code Admin} and closes it.
  */
 public final class ClusterObserver {
@@ -76,11 +76,11 @@ public final class ClusterObserver {
     }
 
     /**
-     * Reads the cluster once. Blocks for a few call time-outs at most, however many brokers do not answer, and no longer than
+     * Reads the cluster once. Blocks for a few call timeouts at most, however many brokers do not respond, and no longer than
      * {@link Builder#timeout}.
      *
-     * @return what was seen
-     * @throws ClusterObservationException if no broker answers
+     * @return the observed state
+     * @throws ClusterObservationException if no broker responds
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
     public ClusterState observe() {
@@ -107,8 +107,8 @@ public final class ClusterObserver {
         }
 
         /**
-         * Sets the deadline of each single call. If not set, 10 s: longer than a leader election, and short enough not to
-         * wait for the default of {@code Admin}, 60 s, when a broker has just died.
+         * Sets the timeout of each call. The default is 10 s: longer than a leader election, but shorter than the 60 s that
+         * {@code Admin} would wait for a broker that has just failed.
          *
          * @param timeout more than zero
          * @return this builder
@@ -120,7 +120,8 @@ public final class ClusterObserver {
         }
 
         /**
-         * Sets the limit of each whole {@link ClusterObserver#observe()}, including retries. It runs on the system clock. A section that
+         * Sets the overall timeout of each {@link ClusterObserver#observe()}, including retries. It runs on the system clock. A
+         * section that
          * is not read in time has an {@code UNREACHABLE} gap; if the brokers are not, {@code observe()} throws. If not set, only
          * {@link #callTimeout} applies.
          *
@@ -137,7 +138,7 @@ public final class ClusterObserver {
         }
 
         /**
-         * Sets the clock. If not set, {@link Time#system()}.
+         * Sets the clock. The default is {@link Time#system()}.
          *
          * @param clock the clock
          * @return this builder
@@ -148,7 +149,7 @@ public final class ClusterObserver {
         }
 
         /**
-         * Sets what is asked for beside the brokers. If not set, everything.
+         * Sets the sections to read in addition to the brokers. By default, all are read.
          *
          * @param wanted the sections
          * @return this builder
@@ -159,9 +160,9 @@ public final class ClusterObserver {
         }
 
         /**
-         * Sets which topics are asked for. If not set, all, internal ones too.
+         * Sets the topics to read. By default, all are read, including internal ones.
          *
-         * @param wanted tells by name
+         * @param wanted tests a topic name
          * @return this builder
          */
         public Builder topics(Predicate<String> wanted) {
@@ -170,10 +171,10 @@ public final class ClusterObserver {
         }
 
         /**
-         * Sets topics that are asked for by name, also where the brokers do not list them: a listing leaves out what the
-         * principal may not describe, so only an answer about the name tells denied from absent. If not set, none are.
+         * Sets topics to describe by name, even if the brokers do not list them. A listing omits topics that the principal may
+         * not describe, so only a request by name distinguishes a denied topic from a missing one. The default is none.
          *
-         * @param names the topics; one that does not exist is simply not seen, one that may not be described is a gap
+         * @param names the topics; one that does not exist is absent from the state, and one that may not be described is a gap
          * @return this builder
          */
         public Builder topicsByName(Set<String> names) {
@@ -182,8 +183,8 @@ public final class ClusterObserver {
         }
 
         /**
-         * Asks for the topics of {@link #topicsByName} alone: the brokers list no others, which costs them much where there are
-         * many. If not set, they do.
+         * Reads only the topics of {@link #topicsByName}, without listing the others, which is expensive on a large cluster. By
+         * default, topics are listed.
          *
          * @return this builder
          */
@@ -196,7 +197,7 @@ public final class ClusterObserver {
          * Sets the topics whose configs are read for {@link Section#TOPIC_CONFIGS}, which needs DESCRIBE_CONFIGS on each. The others have
          * neither configs nor a gap, and no request is sent if none is wanted. If not set, all topics that are read.
          *
-         * @param wanted tells by name
+         * @param wanted tests a topic name
          * @return this builder
          */
         public Builder topicConfigs(Predicate<String> wanted) {
@@ -205,8 +206,8 @@ public final class ClusterObserver {
         }
 
         /**
-         * Sets which configs of topics are read beside those that decide about safety and those that are set on the topic.
-         * If not set, no others.
+         * Sets further topic configs to read, in addition to those that affect safety and those that are set on the topic. The
+         * default is none.
          *
          * @param keys spelled as Kafka spells them
          * @return this builder

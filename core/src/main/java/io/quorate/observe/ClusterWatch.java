@@ -12,15 +12,15 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Waits until a cluster meets a condition: reads it repeatedly, and says what is still missing when the time is up. A
- * cluster that does not answer is a condition that is not met yet, not an error.
+ * Waits until a cluster meets a condition: reads it repeatedly, and reports the unmet conditions after the timeout. A
+ * cluster that does not respond is a condition that is not met yet, not an error.
  *
  * <pre>{@code
  * ClusterWatch.using(observer).await(ClusterConditions.brokersOnline(Set.of(1, 2, 3)), Duration.ofMinutes(2));
  * }</pre>
  *
  * <p>Observe only the sections that the conditions need: {@link Section#BROKER_CONFIGS} and {@link Section#LOG_DIRS} ask
- * each broker, and one that has just died holds up every look for a call time-out until it is fenced.
+ * each broker, and one that has just died delays every poll for a call timeout until it is fenced.
  *
  * <p>Thread-safe.
  */
@@ -29,22 +29,22 @@ public final class ClusterWatch {
 
     private final Supplier<ClusterState> look;
     private final Time time;
-    private final int looks;
+    private final int polls;
 
     ClusterWatch(Supplier<ClusterState> look, Time time) {
         this(look, time, 1);
     }
 
-    private ClusterWatch(Supplier<ClusterState> look, Time time, int looks) {
+    private ClusterWatch(Supplier<ClusterState> look, Time time, int polls) {
         this.look = Objects.requireNonNull(look, "look");
         this.time = Objects.requireNonNull(time, "time");
-        this.looks = looks;
+        this.polls = polls;
     }
 
     /**
      * Returns a watch.
      *
-     * @param observer how to look; its sections must include those that the conditions need
+     * @param observer reads the cluster; its sections must include those that the conditions need
      * @return the watch
      */
     public static ClusterWatch using(ClusterObserver observer) {
@@ -52,9 +52,9 @@ public final class ClusterWatch {
     }
 
     /**
-     * Returns a watch with a clock of its own.
+     * Returns a watch with its own clock.
      *
-     * @param observer how to look
+     * @param observer reads the cluster
      * @param time the clock to wait by
      * @return the watch
      */
@@ -63,33 +63,33 @@ public final class ClusterWatch {
     }
 
     /**
-     * Returns a watch for which a condition is met when several looks in a row, 200 ms apart, meet it. Brokers hear of a change
-     * one after the other and any of them may answer: what one look sees, the next call may not know yet.
+     * Returns a watch that requires the condition to hold in several consecutive polls, 200 ms apart. Brokers learn of a change
+     * at different times and any of them may respond, so a single poll does not prove that the next call sees the change.
      *
-     * @param looks how many, at least 1
+     * @param polls the number of polls, at least 1
      * @return the watch
      * @throws IllegalArgumentException if it is less than 1
      */
-    public ClusterWatch inARow(int looks) {
-        if (looks < 1) {
-            throw new IllegalArgumentException("A condition is met at 1 look or more, not at " + looks);
+    public ClusterWatch inARow(int polls) {
+        if (polls < 1) {
+            throw new IllegalArgumentException("polls must be at least 1, but is " + polls);
         }
-        return new ClusterWatch(look, time, looks);
+        return new ClusterWatch(look, time, polls);
     }
 
     /**
      * Waits. Changes nothing in the cluster.
      *
      * @param condition what to wait for
-     * @param timeout for how long; the last look may end up to a few call time-outs later
-     * @return the state that met the condition, the last of them
-     * @throws ConditionNotMetException if the time is over; it says what is missing
+     * @param timeout how long to wait; the last poll may end up to a few call timeouts later
+     * @return the last state that met the condition
+     * @throws ConditionNotMetException after the timeout; it lists the unmet conditions
      * @throws OperationInterruptedException if the thread is interrupted
      */
     public ClusterState await(ClusterCondition condition, Duration timeout) {
         Poller.Result<Poll> result = Poller.every(INTERVAL, time)
                 .timeout(timeout)
-                .inARow(looks)
+                .inARow(polls)
                 .until("a condition of the cluster", () -> poll(condition), poll -> poll.missing()
                         .isEmpty());
         if (result.isMet()) {
@@ -99,7 +99,7 @@ public final class ClusterWatch {
         throw new ConditionNotMetException(
                 timeout,
                 missing.isEmpty()
-                        ? List.of("met at " + result.metInARow() + " looks in a row, not yet at " + looks)
+                        ? List.of("the condition held for only " + result.metInARow() + " of " + polls + " consecutive polls")
                         : missing);
     }
 

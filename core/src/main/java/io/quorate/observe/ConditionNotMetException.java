@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.observe;
 
+import io.quorate.internal.Text;
 import io.quorate.error.KafkaOperationException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -17,9 +18,7 @@ public final class ConditionNotMetException extends KafkaOperationException {
 
     ConditionNotMetException(Duration timeout, List<String> missing) {
         super(
-                "Gave up waiting for the cluster after " + timeout + ". Still missing (" + missing.size() + "): "
-                        + missing.stream().limit(SHOWN).collect(Collectors.joining("; "))
-                        + (missing.size() > SHOWN ? "; and more" : "") + ".",
+                "Timed out after " + Text.duration(timeout) + " waiting for the cluster. " + Text.count(missing.size(), "unmet condition") + ": " + Text.clauses(missing, SHOWN) + ".",
                 null);
         this.missing = new ArrayList<>(missing);
     }

@@ -224,7 +224,7 @@ public final class KafkaVersionProbe {
         String subject = "ApiVersions of node " + node;
         Endpoint endpoint = known.get(node);
         if (endpoint == null) {
-            return Observed.unavailable(new Gap(subject, Gap.Kind.NOT_ASKED, "its endpoint is not known"));
+            return Observed.unavailable(new Gap(subject, Gap.Kind.NOT_ASKED, "its endpoint is unknown"));
         }
         try {
             return Observed.present(SelfDescription.of(exchange.ask(endpoint)));
@@ -237,11 +237,11 @@ public final class KafkaVersionProbe {
     }
 
     private static <T> Observed<T> none(int node) {
-        return Observed.unavailable(new Gap(PROTOCOL + " of node " + node, Gap.Kind.UNSUPPORTED, "this node has none"));
+        return Observed.unavailable(new Gap(PROTOCOL + " of node " + node, Gap.Kind.UNSUPPORTED, "this node does not report it"));
     }
 
     private static <T> Observed<T> notAsked(int node) {
-        return Observed.unavailable(new Gap("ApiVersions of node " + node, Gap.Kind.NOT_ASKED, "Admin told enough"));
+        return Observed.unavailable(new Gap("ApiVersions of node " + node, Gap.Kind.NOT_ASKED, "the Admin API was sufficient"));
     }
 
     /** Builds a {@link KafkaVersionProbe}. Not thread-safe. */

@@ -66,7 +66,7 @@ final class Observation {
 
     private TopicVisibility visibility(Observed<Set<String>> listed, ClusterState.Builder state) {
         if (!request.checkVisibility() || !topics.listing() || !sections.contains(Section.TOPICS)) {
-            return TopicVisibility.unknown(new Gap("the check", Gap.Kind.NOT_ASKED, "it was not requested"));
+            return TopicVisibility.unknown(new Gap("visibility check", Gap.Kind.NOT_ASKED, "it was not requested"));
         }
         if (listed.value().isEmpty()) {
             return TopicVisibility.unknown(listed.gaps().get(0));

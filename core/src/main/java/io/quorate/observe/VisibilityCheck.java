@@ -97,7 +97,7 @@ final class VisibilityCheck {
                 && hosted.containsAll(listed);
         return exhaustive
                 ? TopicVisibility.complete()
-                : TopicVisibility.unknown(new Gap("log dirs", Gap.Kind.UNREACHABLE, "not all were read"));
+                : TopicVisibility.unknown(new Gap("log dirs", Gap.Kind.UNREACHABLE, "some could not be read"));
     }
 
     /** Returns why a topic may be hidden; empty if none can be. */

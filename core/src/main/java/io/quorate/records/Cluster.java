@@ -69,7 +69,7 @@ record Cluster(AdminCalls calls, ClientSettings settings, BooleanSupplier closed
                 ? new Gap(
                         subject,
                         gap.kind(),
-                        gap.cause() + "; check bootstrap.servers, the security settings and that a broker runs")
+                        gap.cause() + "; check bootstrap.servers, the security settings and that a broker is running")
                 : gap;
     }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.records;
 
+import io.quorate.internal.Text;
 import io.quorate.cluster.Gap;
 import io.quorate.result.OperationResult;
 import java.util.List;
@@ -60,7 +61,7 @@ public final class CopyResult implements OperationResult {
 
     @Override
     public String describe() {
-        return "Copied " + ReadResult.records(copied) + " from topic " + topic
+        return "Copied " + Text.count(copied, "record") + " from topic " + topic
                 + (isSuccess() ? "." : "; the copy is incomplete.")
                 + (unknown == 0 ? "" : " " + unknown + " more may have been written.")
                 + read.details()

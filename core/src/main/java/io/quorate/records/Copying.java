@@ -3,6 +3,7 @@ package io.quorate.records;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.internal.Text;
 import io.quorate.cluster.Gap;
 import io.quorate.error.OperationInterruptedException;
 import io.quorate.records.SendResult.Delivery;
@@ -63,7 +64,7 @@ final class Copying<K, V> {
             } catch (OperationInterruptedException e) {
                 // The producer is closed, so each record that is not acknowledged has been noted.
                 OperationInterruptedException told = new OperationInterruptedException("the copy of topic "
-                        + reading.selection.topic + " after " + ReadResult.records(copied.get()) + " ("
+                        + reading.selection.topic + " after " + Text.count(copied.get(), "record") + " ("
                         + read().continuation() + ")");
                 told.addSuppressed(e);
                 throw told;

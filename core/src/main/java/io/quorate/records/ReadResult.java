@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.records;
 
+import io.quorate.internal.Text;
 import io.quorate.cluster.Gap;
 import io.quorate.result.OperationResult;
 import java.util.Collections;
@@ -77,17 +78,16 @@ public final class ReadResult<K, V> implements OperationResult {
 
     @Override
     public String describe() {
-        return "Read " + records(count) + " of topic " + topic + (isSuccess() ? "." : "; the result is incomplete.")
+        return "Read " + Text.count(count, "record") + " of topic " + topic + (isSuccess() ? "." : "; the result is incomplete.")
                 + details();
     }
 
     /** A line for each thing that was left out, each after a line break. */
     String details() {
         return lines(gaps.stream().map(gap -> "Not read: " + gap.describe()).toList())
-                + (unreadable == 0 ? "" : "\n" + records(unreadable) + " could not be deserialized.")
+                + (unreadable == 0 ? "" : "\n" + Text.count(unreadable, "record") + " could not be deserialized.")
                 + lines(heldBack.entrySet().stream()
-                        .map(held -> "An open transaction holds back " + held.getValue() + " offsets of " + topic + "-"
-                                + held.getKey() + ".")
+                        .map(held -> "An open transaction holds back " + Text.count(held.getValue(), "offset") + " of " + topic + "-" + held.getKey() + ".")
                         .toList());
     }
 
@@ -103,12 +103,7 @@ public final class ReadResult<K, V> implements OperationResult {
     }
 
     static String lines(List<String> lines) {
-        return lines.stream().limit(MAX_LINES).map(line -> "\n" + line).collect(Collectors.joining())
-                + (lines.size() > MAX_LINES ? "\n... and " + (lines.size() - MAX_LINES) + " more" : "");
-    }
-
-    static String records(long count) {
-        return count + (count == 1 ? " record" : " records");
+        return String.join("", Text.lines(lines, MAX_LINES, "\n"));
     }
 
     @Override

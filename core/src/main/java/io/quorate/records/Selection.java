@@ -52,7 +52,7 @@ final class Selection {
 
     Selection(String topic) {
         if (requireNonNull(topic, "topic").isBlank()) {
-            throw new IllegalArgumentException("The name of the topic is empty");
+            throw new IllegalArgumentException("The topic name is empty");
         }
         this.topic = topic;
     }
@@ -76,8 +76,7 @@ final class Selection {
     /** A follower would go on for ever after the end time, and drop every record. */
     void requireEndOfFollow() {
         if (untilTime != null && untilOffset == null) {
-            throw new IllegalArgumentException("Did not follow topic " + topic + ": until(time) cannot end it, because"
-                    + " a late record may always arrive. Use forEach, or end it with the stop condition.");
+            throw new IllegalArgumentException("Cannot follow topic " + topic + " with until(time), because a late record can always arrive. Use forEach, or end it with the" + " stop condition.");
         }
     }
 
@@ -119,7 +118,7 @@ final class Selection {
         }
         if (!problems.isEmpty()) {
             throw new IllegalArgumentException(
-                    "Did not read topic " + topic + ": " + String.join("; ", problems) + ".");
+                    "Cannot read topic " + topic + ": " + String.join("; ", problems) + ".");
         }
         return numbers.stream().map(number -> new TopicPartition(topic, number)).toList();
     }

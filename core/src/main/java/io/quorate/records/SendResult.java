@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.records;
 
+import io.quorate.internal.Text;
 import io.quorate.cluster.Gap;
 import io.quorate.result.OperationResult;
 import java.util.List;
@@ -86,7 +87,7 @@ public final class SendResult implements OperationResult {
                 .mapToObj(index ->
                         "Record " + index + ": " + deliveries.get(index).describe())
                 .toList();
-        return "Wrote " + (deliveries.size() - failures.size()) + " of " + ReadResult.records(deliveries.size()) + "."
+        return "Wrote " + (deliveries.size() - failures.size()) + " of " + Text.count(deliveries.size(), "record") + "."
                 + ReadResult.lines(failures);
     }
 

@@ -74,7 +74,7 @@ final class Targets {
     }
 
     private static Optional<Gap> internal(String name) {
-        return refusal(name, "it is internal to Kafka, and a foreign record can corrupt the state of the brokers");
+        return refusal(name, "it is an internal Kafka topic, and writing to it can corrupt the brokers' state");
     }
 
     private static Optional<Gap> refusal(String name, String cause) {

@@ -51,7 +51,7 @@ public final class ManualTime implements Time {
      */
     public synchronized void advance(Duration duration) {
         if (duration.isNegative()) {
-            throw new IllegalArgumentException("A clock does not go back: " + duration);
+            throw new IllegalArgumentException("Cannot move the clock backwards: " + duration);
         }
         elapsedNanos += duration.toNanos();
     }

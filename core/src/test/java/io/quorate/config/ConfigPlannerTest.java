@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.config;
 
+import static io.quorate.architecture.Golden.assertGolden;
 import static io.quorate.config.Scene.entry;
 import static org.apache.kafka.clients.admin.ConfigEntry.ConfigSource.DYNAMIC_BROKER_CONFIG;
 import static org.apache.kafka.clients.admin.ConfigEntry.ConfigSource.DYNAMIC_BROKER_LOGGER_CONFIG;
@@ -38,6 +39,14 @@ class ConfigPlannerTest {
     }
 
     @Test
+    void plansAndRefusalsAreThoseOfTheGoldenFile() {
+        scene.withTopic("orders", Map.of(), 1);
+        ConfigPlan risky = scene.plan(ONE_DAY);
+
+        assertGolden("config-plan", String.join("\n\n", risky.describe(), scene.objection(risky), scene.plan(BROKER.set("log.retention.hours", "1").set("log.retension.ms", "1")).describe()));
+    }
+
+    @Test
     void onlyTopicsThatInheritALowerValueOnOneOfTheirBrokersAreAtRisk() {
         scene.withBroker(2, entry("log.retention.hours", "1", STATIC_BROKER_CONFIG))
                 .withTopic("both", Map.of(), 1, 2)
@@ -63,7 +72,7 @@ class ConfigPlannerTest {
 
         assertThat(atRisk(scene.plan(ONE_DAY)))
                 .containsExactly(
-                        "topic denied (its configs could not be read)", "topic down", "topics that could not be seen");
+                        "topic denied (its configs could not be read)", "topic down", "hidden or unreadable topics");
         assertThat(scene.plan(FOREVER).risks()).isEmpty();
     }
 
@@ -117,7 +126,7 @@ class ConfigPlannerTest {
         ConfigPlan unvalidated = ConfigPlanner.plan(seen, update, writes -> Optional.of(new TimeoutException("late")));
 
         assertThat(rejected.refusals()).singleElement().asString().endsWith("bad [hidden]");
-        assertThat(unvalidated.describe()).contains("not validated", "no way back", "consent to [AVAILABILITY]");
+        assertThat(unvalidated.describe()).contains("not validated", "cannot be rolled back", "consent to [AVAILABILITY]");
         assertThat(unvalidated.basis().objectionsToUndo(seen))
                 .singleElement()
                 .asString()

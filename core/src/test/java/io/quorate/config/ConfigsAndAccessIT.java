@@ -186,7 +186,7 @@ class ConfigsAndAccessIT {
         assertThat(refusal(one.set("num.io.threads", "100"))).contains("brokers would reject");
         assertThat(refusal(one.set("min.insync.replicas", "2"))).contains("brokers would reject");
         assertThat(refusal(ConfigUpdate.of(Configs.cluster()).set("log.cleaner.io.max.bytes.per.second", "10000000")))
-                .contains("log.cleaner.io.max.bytes.per.second=2000000 of its own");
+                .contains("its own log.cleaner.io.max.bytes.per.second=2000000");
         apply(ConfigUpdate.of(Configs.cluster())
                 .set("log.cleaner.io.max.bytes.per.second", "10000000")
                 .keepBrokerOverrides());
@@ -326,7 +326,7 @@ class ConfigsAndAccessIT {
                     .throwIfFailed();
             ConfigPlan plan =
                     ops.configs().plan(ConfigUpdate.of(Configs.cluster()).set("log.retention.ms", "1000"));
-            assertThat(plan.describe()).contains("topics that could not be seen", "DATA_LOSS");
+            assertThat(plan.describe()).contains("hidden or unreadable topics", "DATA_LOSS");
 
             AccessOperations access = ops.access().as(Caller.of("User:ops"));
             OperationResult result =

@@ -91,7 +91,7 @@ class GroupChangesIT {
 
         assertThat(lag).isEqualTo(new LagSum(0, 0, 1, 0));
         assertThat(plan.problems()).isEmpty();
-        assertThat(plan.describe()).contains("left out", topic + "-1");
+        assertThat(plan.describe()).contains("not reset, because the group has no committed offset", topic + "-1");
     }
 
     @Test
@@ -126,7 +126,7 @@ class GroupChangesIT {
         commit(cluster, group, partition, 6);
         assertThatThrownBy(() -> groups.apply(old).throwIfIncomplete())
                 .isInstanceOf(GroupResetException.class)
-                .hasMessageContaining("was 5 and is 6 now");
+                .hasMessageContaining("has changed from 5 to 6");
         assertThat(committed(cluster, group)).containsEntry(partition, 6L);
     }
 

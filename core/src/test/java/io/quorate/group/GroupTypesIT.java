@@ -93,7 +93,7 @@ class GroupTypesIT {
         for (String type : List.of("-classic", "-consumer")) {
             ResetPlan again = changes.plan(ResetRequest.builder(topic + type, new ResetTarget.Current())
                     .build());
-            assertThat(again.describe().contains("does not keep the commits"))
+            assertThat(again.describe().contains("does not prevent expiry"))
                     .as(again.describe())
                     .isEqualTo(type.equals("-classic"));
         }

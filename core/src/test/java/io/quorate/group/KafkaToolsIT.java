@@ -301,7 +301,7 @@ class KafkaToolsIT {
                                 0L))
                         .describe())
                 .contains(
-                        "99 is not in its log",
+                        "offset 99 is outside the log",
                         topic + "-9 does not exist",
                         "typo does not exist",
                         "cleanup.policy=compact",

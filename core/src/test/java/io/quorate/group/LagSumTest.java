@@ -33,7 +33,7 @@ class LagSumTest {
         assertThat(new LagSum(0, 0, 1, 0).isExact()).isFalse();
         assertThat(new LagSum(0, 0, 0, 1).isExact()).isFalse();
         assertThat(group.lag().orElseThrow().describe())
-                .isEqualTo("8, 2 lost to retention, 1 partitions without a commit, 1 partitions unknown");
+                .isEqualTo("8, 2 lost to retention, 1 partition without a committed offset, 1 partition unknown");
     }
 
     @Test

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.group;
 
+import io.quorate.result.Finding;
+import static io.quorate.architecture.Golden.assertGolden;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
@@ -31,6 +33,19 @@ class ResetDecisionTest {
             new SeenForReset.Standing(GroupType.CLASSIC, GroupPhase.EMPTY, 0);
 
     @Test
+    void plansAndRefusalsAreThoseOfTheGoldenFile() {
+        var running = new SeenForReset.Standing(GroupType.CLASSIC, GroupPhase.STABLE, 1);
+        ResetPlan allowed = decide(request(new ResetTarget.Earliest()), seen(EMPTY, 40L, 60L));
+        ResetPlan refused = decide(request(new ResetTarget.Offset(500)), seen(running, 40L, 60L));
+
+        assertGolden("offset-reset", allowed.describe() + "\n" + refused.describe());
+        assertThat(refused.problems()).hasSize(2).allSatisfy(problem -> {
+            assertThat(problem.level()).isEqualTo(Finding.Level.ERROR);
+            assertThat(problem.describe()).endsWith(problem.message());
+        });
+    }
+
+    @Test
     void partitionsWithoutACommitThatNobodyNamedAreToldAndDoNotStopTheReset() {
         SeenForReset seen = seen(EMPTY, 40L, 60L);
         SeenForReset grown = new SeenForReset(
@@ -43,7 +58,7 @@ class ResetDecisionTest {
         ResetPlan plan = decide(request(new ResetTarget.Earliest()), grown);
 
         assertThat(plan.problems()).isEmpty();
-        assertThat(plan.describe()).contains("left out", "orders-1, orders-2", "auto.offset.reset");
+        assertThat(plan.describe()).contains("not reset, because the group has no committed offset", "orders-1, orders-2", "auto.offset.reset");
     }
 
     @Test
@@ -73,7 +88,7 @@ class ResetDecisionTest {
             assertThat(change.skipped()).isEqualTo(skipped);
             assertThat(change.readAgain()).isEqualTo(again);
         });
-        assertThat(plan.describe()).contains("40 -> " + to).contains("in all: skips " + skipped + ", reads " + again);
+        assertThat(plan.describe()).contains("40 -> " + to).contains("total: skips " + skipped + ", rereads " + again);
     }
 
     static Stream<Arguments> everyTargetIsAnOffsetAndShowsWhatItCosts() {
@@ -259,14 +274,14 @@ class ResetDecisionTest {
 
         assertThat(decide(request(new ResetTarget.Offsets(Map.of(ORDERS, 20L))), seen)
                         .notes())
-                .containsExactly("not among the given offsets, so their commits stay: orders-1");
+                .containsExactly("not reset, because the target has no offsets for them: orders-1");
     }
 
     @Test
     void whatAShareGroupHasAcknowledgedAfterItsStartOffsetIsReadAgain() {
         ResetPlan plan = decide(request(new ResetTarget.Earliest()), acknowledged(50));
 
-        assertThat(plan.describe()).contains("60 -> 10", "reads 50 again", "acknowledged");
+        assertThat(plan.describe()).contains("60 -> 10", "rereads 50", "acknowledged");
         assertThat(decide(request(new ResetTarget.Latest()), acknowledged(50)).describe())
                 .contains("skips 40");
         assertThat(ResetDecision.since(plan, acknowledged(50))).isEmpty();
@@ -284,7 +299,7 @@ class ResetDecisionTest {
         for (ResetTarget target : List.of(new ResetTarget.Current(), imported)) {
             ResetPlan plan = decide(request(target), seen);
             assertThat(OffsetsCsv.of(plan)).isEqualTo("orders,0," + commit + "\n");
-            assertThat(plan.describe()).contains("stays outside the log in orders-0", "skips 0, reads 0 again");
+            assertThat(plan.describe()).contains("stays outside the log in orders-0", "skips 0, rereads 0");
             assertThat(ResetDecision.since(plan, seen)).isEmpty();
         }
         assertThat(kinds(decide(request(imported), seen(EMPTY, 40L, -1L))))

@@ -31,7 +31,7 @@ class BehindBrokerTest {
     @Test
     void nothingExplainsIt() {
         assertThat(only(behind).causes()).containsExactly(Cause.UNEXPLAINED);
-        assertThat(Seen.check(behind).describe()).contains("Broker 3 is behind in 1 partition: it runs, and nothing");
+        assertThat(Seen.check(behind).describe()).contains("Broker 3 is out of sync in 1 partition: it is online, and the Admin API shows no cause");
     }
 
     @Test
@@ -72,7 +72,7 @@ class BehindBrokerTest {
                 .build());
 
         assertThat(far.causes()).containsExactly(Cause.FAR_BEHIND);
-        assertThat(far.describe()).contains("by 512.0 MiB").contains("catch up");
+        assertThat(far.describe()).contains("(512 MiB behind)").contains("large backlog");
         assertThat(causesWith(sized(50, 1 << 30), sized(50, (1 << 30) - 1000)))
                 .as("the last segment is no lag")
                 .containsExactly(Cause.UNEXPLAINED);
@@ -139,8 +139,8 @@ class BehindBrokerTest {
         assertThat(finding.behind().get(0).lasting()).isEqualTo(Duration.ofMinutes(10));
         assertThat(finding.behind().get(1).lasting()).isZero();
         assertThat(finding.what())
-                .contains("Broker 3 is behind in 3 partitions for 10 min")
-                .doesNotContain("No other");
+                .contains("Broker 3 is out of sync in 3 partitions for 10 min")
+                .doesNotContain("All other");
     }
 
     @Test
@@ -171,8 +171,8 @@ class BehindBrokerTest {
                 "orders",
                 Clusters.partition(0, IntStream.rangeClosed(1, 6).boxed().toList(), List.of(1, 2)));
 
-        assertThat(Seen.check(Seen.with(common)).describe()).contains("No other broker is behind.");
-        assertThat(Seen.check(Seen.with(many)).describe()).contains("1 more brokers are behind");
+        assertThat(Seen.check(Seen.with(common)).describe()).contains("All other brokers are in sync.");
+        assertThat(Seen.check(Seen.with(many)).describe()).contains("1 more broker is out of sync");
     }
 
     private List<Cause> throttled(String replicasKey, String replicas, String rateKey, int broker) {

@@ -25,7 +25,7 @@ class BrokerHealthTest {
 
         assertThat(health.status()).isEqualTo(HealthStatus.DEGRADED);
         assertThat(health.findingIds()).containsExactly("brokers-missing");
-        assertThat(health.describe()).contains("1 broker is not online: 3 starting or shutting down.");
+        assertThat(health.describe()).contains("1 broker is offline: 3 starting or shutting down.");
     }
 
     @Test
@@ -53,7 +53,7 @@ class BrokerHealthTest {
                 HealthPolicy.builder().expectedBrokers(Set.of(1, 2, 3, 4)).build();
 
         assertThat(HealthCheck.with(four).check(Seen.healthy()).describe())
-                .contains("1 broker is not online: 4 not registered.");
+                .contains("1 broker is offline: 4 not registered.");
     }
 
     @Test
@@ -65,7 +65,7 @@ class BrokerHealthTest {
         HealthPolicy declared = HealthPolicy.builder().expected(topology).build();
 
         assertThat(HealthCheck.with(declared).check(Seen.healthy()).describe())
-                .contains("1 broker is not online: 5 not registered.");
+                .contains("1 broker is offline: 5 not registered.");
     }
 
     @Test
@@ -138,7 +138,7 @@ class BrokerHealthTest {
 
         assertThat(HealthCheck.with(four).check(later, first).findingIds()).containsExactly("brokers-missing");
         assertThat(HealthCheck.with(HealthPolicy.defaults()).check(later, first).describe())
-                .contains("not online: 3 ")
+                .contains("offline: 3 ")
                 .contains("stale-registrations");
         assertThat(HealthCheck.with(HealthPolicy.defaults()).check(blind, first).findingIds())
                 .doesNotContain("stale-registrations");
@@ -153,7 +153,7 @@ class BrokerHealthTest {
         assertThat(never.isStale()).isTrue();
         assertThat(never.clusterId()).isEmpty();
         assertThat(never.findingIds()).containsExactly("cluster-unreachable");
-        assertThat(never.describe()).contains("(never seen)").contains("bootstrap.servers");
+        assertThat(never.describe()).contains("(unknown id)").contains("bootstrap.servers");
         assertThat(lost.clusterId()).contains("cluster");
         assertThat(lost.observedAt()).isEqualTo(NOW);
         assertThat(lost).hasToString("CRITICAL [cluster-unreachable]");

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Faults of real clusters and the verdicts on them. The build runs the quick ones, on three combined nodes with short time-outs. {@code
- * -Dquorate.health.matrix=RELEASE:LAYOUT[:FAULT,...]} runs a column of the table in docs/health.md with Kafka's own time-outs.
+ * -Dquorate.health.matrix=RELEASE:LAYOUT[:FAULT,...]} runs a column of the table in docs/benchmarks.md with Kafka's own timeouts.
  */
 class HealthFaultMatrixIT {
     private static final Set<MatrixFault> QUICK = EnumSet.complementOf(EnumSet.of(

@@ -38,7 +38,7 @@ class LogDirHealthTest {
         ClusterHealth critical = check(Seen.dir(14), Seen.dir(5), Seen.dir(4));
 
         assertThat(warning.status()).isEqualTo(HealthStatus.DEGRADED);
-        assertThat(warning.describe()).contains("1 log dir has little room left: broker 3: /data has 14 %, 14.0 GiB");
+        assertThat(warning.describe()).contains("1 log dir is low on disk space: broker 3: /data has 14 % free (14.0 GiB)");
         assertThat(critical.status()).isEqualTo(HealthStatus.CRITICAL);
         assertThat(critical.finding(LogDirFinding.Filling.class).orElseThrow().logDirs())
                 .extracting(fill -> fill.place().nodeId())

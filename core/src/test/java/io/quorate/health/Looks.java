@@ -44,7 +44,7 @@ final class Looks implements AutoCloseable {
         HealthPolicy.Builder policy =
                 HealthPolicy.builder().expectedBrokers(Set.of(1, 2, 3)).usable(0, 0);
         if (cluster.zooKeeper().isPresent()) {
-            policy.notToBeSeen(HealthSection.QUORUM);
+            policy.ignoring(HealthSection.QUORUM);
         }
         check = HealthCheck.with(policy.build());
     }

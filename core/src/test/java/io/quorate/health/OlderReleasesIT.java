@@ -118,11 +118,11 @@ class OlderReleasesIT {
                         Map.Entry::getKey, topic -> topic.getValue().replicas()));
     }
 
-    private static ClusterHealth verdict(Live live, HealthSection... notToBeSeen) {
+    private static ClusterHealth verdict(Live live, HealthSection... ignoring) {
         HealthPolicy.Builder policy =
                 HealthPolicy.builder().expectedBrokers(Set.of(1, 2, 3)).quorumTolerance(Duration.ofSeconds(2));
-        if (notToBeSeen.length > 0) {
-            policy.notToBeSeen(notToBeSeen);
+        if (ignoring.length > 0) {
+            policy.ignoring(ignoring);
         }
         return Quorate.builder(live.admin())
                 .callTimeout(Duration.ofSeconds(2))

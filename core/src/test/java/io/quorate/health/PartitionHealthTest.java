@@ -90,7 +90,7 @@ class PartitionHealthTest {
         assertThat(offline(health).startFirst()).containsExactly(new StartFirst(2, 1, Recovery.NOTHING_LOST, false));
         assertThat(health.describe())
                 .contains("1 partition (orders-0) has no leader")
-                .contains("Start broker 2 first, for 1 partition: it has every committed record.");
+                .contains("Start broker 2 first, to recover 1 partition: it has every committed record.");
     }
 
     @Test
@@ -144,7 +144,7 @@ class PartitionHealthTest {
         Topic topic = Clusters.topic("orders", Seen.offline(0, List.of(1), List.of(1), List.of()));
 
         assertThat(Seen.check(Seen.with(topic)).describe())
-                .contains("Broker 1 runs and does not lead 1 partition")
+                .contains("Broker 1 is running but does not lead 1 partition")
                 .contains("repair the disk");
     }
 
@@ -155,7 +155,7 @@ class PartitionHealthTest {
         ClusterHealth health = Seen.check(Seen.with(topic));
 
         assertThat(offline(health).startFirst()).isEmpty();
-        assertThat(offline(health).remedy()).isEqualTo("Start the brokers that hold their replicas.");
+        assertThat(offline(health).remedy()).isEqualTo("Start the brokers that host their replicas.");
     }
 
     @Test

@@ -29,7 +29,7 @@ class PlacementHealthTest {
         assertThat(ids(state, "a", null, "b")).as("not known to be the same").isEmpty();
         assertThat(Seen.check(state.toBuilder().brokers(Seen.racks("a", "a", "b")))
                         .describe())
-                .contains("1 partition (pair-0) has two replicas in one rack, with 2 racks");
+                .contains("1 partition (pair-0) has two replicas in the same rack, although the cluster has 2 racks");
     }
 
     @Test
@@ -69,9 +69,9 @@ class PlacementHealthTest {
         assertThat(both.status()).isEqualTo(HealthStatus.HEALTHY);
         assertThat(both.findingIds()).containsExactly("partitions-single-replica");
         assertThat(both.describe())
-                .contains("2 partitions (z-own-0, a-user-0) have a single replica, 1 of them Kafka's own")
-                .contains("Consumer groups");
-        assertThat(one.describe()).contains("As writers.").doesNotContain("Kafka's own");
+                .contains("2 partitions (z-own-0, a-user-0) have a single replica, 1 of them in internal topics")
+                .contains("the groups that it coordinates");
+        assertThat(one.describe()).contains("consumers: blocked whenever that broker is down\n").doesNotContain("internal topics");
         assertThat(Seen.check(oneIsEnough(own)).findingIds()).containsExactly("partitions-single-replica");
     }
 
@@ -82,7 +82,7 @@ class PlacementHealthTest {
 
         assertThat(equal.status()).isEqualTo(HealthStatus.DEGRADED);
         assertThat(equal.findingIds()).containsExactly("min-isr-without-spare");
-        assertThat(above.describe()).contains("1 topic (orders: 4 of 3) has min.insync.replicas as high");
+        assertThat(above.describe()).contains("1 topic (orders: 4 of 3) has a min.insync.replicas equal to or above");
     }
 
     @Test

@@ -23,7 +23,7 @@ class QuorumHealthTest {
         assertThat(health.status()).isEqualTo(HealthStatus.HEALTHY);
         assertThat(health.findings()).isEmpty();
         assertThat(health.isStale()).isFalse();
-        assertThat(health.describe()).startsWith("HEALTHY: cluster cluster at ").contains("everything was seen");
+        assertThat(health.describe()).startsWith("HEALTHY: cluster cluster at ").contains("All checks ran");
     }
 
     @Test
@@ -34,7 +34,7 @@ class QuorumHealthTest {
         assertThat(health.status()).isEqualTo(HealthStatus.CRITICAL);
         assertThat(health.isStale()).isTrue();
         assertThat(health.findingIds()).containsExactly("quorum-unreadable");
-        assertThat(health.describe()).contains("stale").contains("UNREACHABLE").contains("nobody elects another");
+        assertThat(health.describe()).contains("stale").contains("UNREACHABLE").contains("no new leader is elected");
     }
 
     @Test
@@ -45,7 +45,7 @@ class QuorumHealthTest {
 
         assertThat(health.status()).isEqualTo(HealthStatus.UNKNOWN);
         assertThat(health.isStale()).isTrue();
-        assertThat(health.describe()).contains("DESCRIBE on the CLUSTER").contains("Not known.");
+        assertThat(health.describe()).contains("DESCRIBE on the cluster").contains("producers: unknown");
     }
 
     @Test
@@ -55,7 +55,7 @@ class QuorumHealthTest {
         ClusterHealth health = Seen.check(Seen.healthy().toBuilder().quorum(Observed.unavailable(notAsked)));
 
         assertThat(health.status()).isEqualTo(HealthStatus.UNKNOWN);
-        assertThat(health.findings().get(0).remedy()).contains("section QUORUM");
+        assertThat(health.findings().get(0).remedy()).contains("Section.QUORUM");
     }
 
     @Test
@@ -71,7 +71,7 @@ class QuorumHealthTest {
         assertThat(health.describe())
                 .contains("3 voters (1, 2, 3)")
                 .contains("epoch 9")
-                .contains("majority of 2");
+                .contains("majority (2)");
     }
 
     @Test
@@ -83,8 +83,8 @@ class QuorumHealthTest {
         assertThat(health.isStale()).isFalse();
         assertThat(health.findingIds()).containsExactly("quorum-degraded");
         assertThat(health.describe())
-                .contains("1 voter of 3 (3) does not follow")
-                .contains("stops with the next");
+                .contains("1 of 3 voters (3) is not caught up")
+                .contains("is lost if one more fails");
     }
 
     @Test
@@ -106,9 +106,9 @@ class QuorumHealthTest {
         ClusterHealth two = check(well, voter(4), voter(5), Clusters.voter(6, LONG), Clusters.voter(7, LONG));
 
         assertThat(one.status()).isEqualTo(HealthStatus.DEGRADED);
-        assertThat(one.describe()).contains("1 more may go");
+        assertThat(one.describe()).contains("tolerates 1 more failure");
         assertThat(two.status()).isEqualTo(HealthStatus.CRITICAL);
-        assertThat(two.describe()).contains("2 voters of 5 (6, 7) do not follow");
+        assertThat(two.describe()).contains("2 of 5 voters (6, 7) are not caught up");
     }
 
     @Test
@@ -125,7 +125,7 @@ class QuorumHealthTest {
 
         assertThat(one.status()).isEqualTo(HealthStatus.HEALTHY);
         assertThat(one.findingIds()).containsExactly("quorum-without-spare");
-        assertThat(two.describe()).contains("2 voters").contains("three controllers");
+        assertThat(two.describe()).contains("2 voters").contains("three or five controllers");
     }
 
     @Test

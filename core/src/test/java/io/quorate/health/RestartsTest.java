@@ -25,7 +25,7 @@ class RestartsTest {
         ClusterHealth well = check.check(Seen.with(FULL));
         ClusterHealth down = check.check(without(Duration.ofSeconds(1)), well);
         assertThat(absence(down)).isEqualTo(Absence.SHUT_DOWN);
-        assertThat(down.describe()).contains("not online: 3 shut down", "Wait, if a restart is under way");
+        assertThat(down.describe()).contains("offline: 3 shut down", "If a restart is in progress, wait");
 
         ClusterHealth still = check.check(without(Duration.ofSeconds(2)), down);
         assertThat(absence(still)).isEqualTo(Absence.SHUT_DOWN);
@@ -35,10 +35,10 @@ class RestartsTest {
         assertThat(absence(starting)).isEqualTo(Absence.STARTING);
 
         ClusterHealth back = check.check(Seen.with(THIN), starting);
-        assertThat(back.describe()).contains("Broker 3 is behind in 1 partition: it has just come back and catches up");
-        assertThat(check.check(Seen.with(THIN), back).describe()).contains("has just come back");
+        assertThat(back.describe()).contains("Broker 3 is out of sync in 1 partition: it has just restarted and is catching up");
+        assertThat(check.check(Seen.with(THIN), back).describe()).contains("has just restarted");
         ClusterHealth whole = check.check(Seen.with(FULL), back);
-        assertThat(check.check(Seen.with(THIN), whole).describe()).doesNotContain("has just come back");
+        assertThat(check.check(Seen.with(THIN), whole).describe()).doesNotContain("has just restarted");
     }
 
     @Test
@@ -48,7 +48,7 @@ class RestartsTest {
         ClusterHealth dead = check.check(without(SESSION), well);
 
         assertThat(absence(dead)).isEqualTo(Absence.FENCED);
-        assertThat(dead.describe()).contains("not online: 3 fenced", "remedy:  Start the brokers");
+        assertThat(dead.describe()).contains("offline: 3 fenced", "remedy:    Start the brokers");
         assertThat(absence(check.check(without(SESSION)))).isEqualTo(Absence.FENCED);
     }
 
@@ -64,10 +64,10 @@ class RestartsTest {
             assertThat(cause.effects()).hasSize(3);
             assertThat(cause.status()).isEqualTo(HealthStatus.CRITICAL);
             assertThat(cause.what())
-                    .startsWith("1 broker is not online: 3 fenced. ")
-                    .contains("the quorum stops");
+                    .startsWith("1 broker is offline: 3 fenced. ")
+                    .contains("the quorum is lost");
         });
-        assertThat(health.describe()).containsOnlyOnce("remedy:").contains("so also CRITICAL quorum-degraded");
+        assertThat(health.describe()).containsOnlyOnce("remedy:").contains("resulting in CRITICAL quorum-degraded");
     }
 
     @Test

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 /** What cannot be seen never counts as well. */
 class SightHealthTest {
     private static final HealthPolicy BLIND = HealthPolicy.builder()
-            .notToBeSeen(HealthSection.QUORUM, HealthSection.LOG_DIRS, HealthSection.TOPIC_CONFIGS)
+            .ignoring(HealthSection.QUORUM, HealthSection.LOG_DIRS, HealthSection.TOPIC_CONFIGS)
             .build();
 
     @Test
@@ -78,7 +78,7 @@ class SightHealthTest {
         assertThat(health.status()).isEqualTo(HealthStatus.DEGRADED);
         assertThat(health.isStale()).isFalse();
         assertThat(health.findingIds()).containsExactly("not-visible");
-        assertThat(health.describe()).contains("quorum (UNSUPPORTED)").contains("notToBeSeen");
+        assertThat(health.describe()).contains("quorum (UNSUPPORTED)").contains("ignoring");
         assertThat(HealthCheck.with(BLIND).check(old).status()).isEqualTo(HealthStatus.HEALTHY);
         assertThat(HealthCheck.with(BLIND).check(old).findingIds()).containsExactly("not-visible");
     }
@@ -137,8 +137,8 @@ class SightHealthTest {
     void aPolicyThatMakesNoSenseIsRefusedWithWhatWasSet() {
         HealthPolicy.Builder policy = HealthPolicy.builder();
 
-        assertThatThrownBy(() -> policy.notToBeSeen(HealthSection.TOPICS)).hasMessageContaining("[TOPICS]");
-        assertThatThrownBy(() -> policy.notToBeSeen(HealthSection.BROKERS)).hasMessageContaining("[BROKERS]");
+        assertThatThrownBy(() -> policy.ignoring(HealthSection.TOPICS)).hasMessageContaining("[TOPICS]");
+        assertThatThrownBy(() -> policy.ignoring(HealthSection.BROKERS)).hasMessageContaining("[BROKERS]");
         assertThatThrownBy(() -> policy.toleratedBrokers(-1))
                 .hasMessageContaining("toleratedBrokers")
                 .hasMessageContaining("-1");

@@ -38,7 +38,7 @@ class BrokerKeysTest {
 
     @Test
     void valuesMustBeOfTheirType() {
-        assertThat(BrokerKeys.complaint("num.partitions", "three")).contains("a whole number");
+        assertThat(BrokerKeys.complaint("num.partitions", "three")).contains("an integer");
         assertThat(BrokerKeys.complaint("num.partitions", " 3 ")).isEmpty();
         assertThat(BrokerKeys.complaint("auto.create.topics.enable", "yes")).contains("true or false");
         assertThat(BrokerKeys.complaint("auto.create.topics.enable", "FALSE")).isEmpty();

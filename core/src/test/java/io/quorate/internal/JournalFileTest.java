@@ -43,7 +43,7 @@ class JournalFileTest {
                 assertThatIllegalStateException()
                         .isThrownBy(() -> read(file))
                         .withMessageContaining("line 2 of " + path())
-                        .withMessageContaining("its checksum is wrong");
+                        .withMessageContaining("checksum mismatch");
             }
         }
     }
@@ -60,7 +60,7 @@ class JournalFileTest {
             Files.writeString(path(), "\n", StandardOpenOption.APPEND);
             assertThatIllegalStateException()
                     .isThrownBy(() -> read(file))
-                    .withMessageContaining("more than 16777216 bytes");
+                    .withMessageContaining("longer than 16777216 bytes");
         }
     }
 

@@ -50,7 +50,7 @@ class TextFileTest {
         assertThat(TextFile.readProperties(file)).isEqualTo("acks=1\n" + TEXT);
         assertThatThrownBy(() -> TextFile.read(file))
                 .isInstanceOf(CharConversionException.class)
-                .hasMessageStartingWith("line 2 is not in UTF-8")
+                .hasMessageStartingWith("line 2 is not valid UTF-8")
                 .hasMessageEndingWith("Save the file as UTF-8");
     }
 

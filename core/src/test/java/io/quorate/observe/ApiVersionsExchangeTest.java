@@ -55,9 +55,9 @@ class ApiVersionsExchangeTest {
 
         assertThatThrownBy(() -> ApiVersionsExchange.response(http, (short) 3))
                 .isInstanceOf(IOException.class)
-                .hasMessageContaining("no Kafka protocol: correlation id");
+                .hasMessageContaining("not a Kafka response: expected correlation id");
         assertThatThrownBy(() -> ApiVersionsExchange.response(cut, (short) 0))
                 .isInstanceOf(IOException.class)
-                .hasMessageContaining("no Kafka protocol");
+                .hasMessageContaining("not a Kafka response");
     }
 }

@@ -61,7 +61,7 @@ class ClusterConditionsTest {
         ClusterState blind =
                 HEALTHY.toBuilder().topics(Observed.unavailable(gap("topics"))).build();
 
-        assertThat(both.missing(HEALTHY)).containsExactly("topic payments is not seen");
+        assertThat(both.missing(HEALTHY)).containsExactly("topic payments was not found");
         assertThat(ClusterConditions.topicsExist(Set.of("orders")).missing(HEALTHY))
                 .isEmpty();
         assertThat(both.missing(blind)).contains("topics: " + UNREAD);

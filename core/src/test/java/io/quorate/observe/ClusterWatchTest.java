@@ -53,7 +53,7 @@ class ClusterWatchTest {
                 .hasSize(3);
         assertThat(looks).isEqualTo(4);
         assertThatThrownBy(() -> watch.inARow(100).await(THREE_ONLINE, Duration.ofSeconds(1)))
-                .hasMessageContaining("met at 6 looks in a row, not yet at 100");
+                .hasMessageContaining("held for only 6 of 100 consecutive polls");
         assertThatThrownBy(() -> watch.inARow(0)).isInstanceOf(IllegalArgumentException.class);
     }
 
@@ -63,7 +63,7 @@ class ClusterWatchTest {
 
         assertThatExceptionOfType(ConditionNotMetException.class)
                 .isThrownBy(() -> watch.await(THREE_ONLINE, Duration.ofSeconds(1)))
-                .withMessage("Gave up waiting for the cluster after PT1S. Still missing (2): broker 2 is not"
+                .withMessage("Timed out after 1 s waiting for the cluster. 2 unmet conditions: broker 2 is not"
                         + " registered; broker 3 is not registered.")
                 .satisfies(e -> assertThat(e.missing()).hasSize(2));
         assertThat(time.now()).isEqualTo(NOW.plusSeconds(1));

@@ -127,7 +127,7 @@ final class ClientPresetsPostProcessor implements BeanPostProcessor, PriorityOrd
         }
         if (!conflicts.isEmpty()) {
             LOGGER.info(
-                    "quorate.clients.{} leaves {} at Kafka's defaults, because of other settings of {}",
+                    "quorate.clients.{} leaves {} at Kafka's defaults, because they conflict with other settings of {}",
                     factory.role(),
                     conflicts,
                     name);

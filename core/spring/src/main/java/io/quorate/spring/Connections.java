@@ -36,7 +36,7 @@ final class Connections implements AutoCloseable {
     Connections(Duration timeout, BeanFactory beans) {
         if (timeout.isNegative() || timeout.isZero()) {
             throw new StartRefusedException(
-                    "quorate.startup.timeout is " + timeout + ".", "Set it to more than zero, such as 30s.");
+                    "quorate.startup.timeout is " + timeout + ".", "Set it to a positive duration, such as 30s.");
         }
         this.timeout = timeout;
         this.beans = beans;

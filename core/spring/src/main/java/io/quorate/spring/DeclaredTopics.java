@@ -54,10 +54,8 @@ final class DeclaredTopics {
         Resource file = adminNames.contains(PRIMARY) ? properties.topicsFile() : null;
         if (file != null && !settings.isEmpty()) {
             throw new StartRefusedException(
-                    "Topics are declared twice: in " + file.getDescription()
-                            + " (quorate.topics-file), and below quorate."
-                            + String.join(", quorate.", settings.keySet()) + ".",
-                    "Keep one. The keys are the same, so one can be moved into the other.");
+                    "Topics are declared twice: in " + file.getDescription() + " (quorate.topics-file), and under quorate." + String.join(", quorate.", settings.keySet()) + ".",
+                    "Keep only one of them. Both use the same keys, so you can move the entries across.");
         }
         try {
             TopicPolicies policies = file == null
@@ -67,12 +65,12 @@ final class DeclaredTopics {
         } catch (TopicPolicyFileException e) {
             throw new StartRefusedException(
                     "Invalid topic configuration:\n\n" + String.join("\n", e.problems()),
-                    "Correct it. The Javadoc of io.quorate.topic.yaml.TopicPolicyFile lists all keys.",
+                    "Correct the configuration. The Javadoc of io.quorate.topic.yaml.TopicPolicyFile lists all keys.",
                     e);
         } catch (IOException e) {
             throw new StartRefusedException(
-                    "The file that quorate.topics-file names cannot be read: " + e,
-                    "Correct its name; 'classpath:' and 'file:' may stand before it.",
+                    "Could not read quorate.topics-file: " + e,
+                    "Correct the path. It may start with 'classpath:' or 'file:'.",
                     e);
         }
     }

@@ -14,15 +14,14 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.core.io.Resource;
 
 /**
- * The properties of the starter. A name that is not among them is an error, since a setting that is misspelt would be left out
- * silently.
+ * The properties of the starter. An unknown name is an error, because a misspelled setting would otherwise be ignored silently.
  *
- * @param enabled Whether Quorate does anything in this application.
- * @param topics Topics that the application needs, by name or by an id of your own. What is not declared is not checked.
- * @param rules Rules for every topic of the cluster: 'highly-available', or single ones below this.
- * @param clusterId Id of the cluster that the topics are for. Any other one is refused.
- * @param topicsFile File that declares topics and rules in place of these properties, such as 'classpath:topics.yml'.
- * @param startup What happens to topics when the application starts.
+ * @param enabled Whether to enable Quorate.
+ * @param topics Topics that the application needs, by name or by a key of your choice. Anything undeclared is not checked.
+ * @param rules Rules for every topic of the cluster: 'highly-available', or individual rules as nested properties.
+ * @param clusterId Id of the expected cluster. The application does not start with any other.
+ * @param topicsFile File that declares topics and rules instead of these properties, such as 'classpath:topics.yml'.
+ * @param startup Topic check at start-up.
  * @param clients Settings of the producers and consumers of the application.
  * @param health Health and metrics of the topics that the application uses.
  */
@@ -39,11 +38,11 @@ record QuorateProperties(
 
     /** What to do about topics that are not as declared. */
     enum OnDrift {
-        /** The application does not start with less than it declared. More than declared is a warning. */
+        /** Fail if a topic provides less than declared, and warn if it provides more. */
         FAIL_IF_HARMFUL,
-        /** The application does not start with any difference, nor if something could not be verified. */
+        /** Fail on any difference, and on anything that could not be verified. */
         FAIL,
-        /** The application starts, and the log says what is wrong. */
+        /** Log the differences and start anyway. */
         WARN
     }
 
@@ -59,13 +58,13 @@ record QuorateProperties(
      * The properties below {@code quorate.startup}.
      *
      * @param enabled Whether topics are checked when the application starts.
-     * @param mode What may be changed in the cluster.
-     * @param timeout Time limit for the whole check.
+     * @param mode Changes that the check may make to the cluster.
+     * @param timeout Overall timeout of the check.
      * @param onDrift What to do if topics are not as declared.
      * @param onUnreachable What to do if the cluster does not respond within the timeout.
-     * @param inspect Whether the log warns about the undeclared topics of listeners and Kafka Streams.
+     * @param inspect Whether to log warnings about the undeclared topics of listeners and Kafka Streams.
      * @param newTopics Whether NewTopic beans count as declared topics.
-     * @param consents Risks that you take in mode 'reconcile', by the name of the topic.
+     * @param consents Risks to accept in mode 'reconcile', by topic name.
      */
     record StartUp(
             @DefaultValue("true") boolean enabled,
@@ -80,24 +79,24 @@ record QuorateProperties(
     /**
      * The properties below {@code quorate.clients}.
      *
-     * @param producer What the producers of the application are to be good at. Settings of your own win.
-     * @param consumer What the consumers of the application are to be good at. Settings of your own win.
-     * @param audit Whether the log tells what is wrong with the settings of producers and consumers.
+     * @param producer Preset for the application's producers. Explicit settings take precedence.
+     * @param consumer Preset for the application's consumers. Explicit settings take precedence.
+     * @param audit Whether to log problems in the settings of producers and consumers.
      */
     record Clients(
             @Nullable ClientPreset producer,
             @Nullable ClientPreset consumer,
             @DefaultValue("true") boolean audit) {}
 
-    /** What a client is to be good at. */
+    /** The goal that a client is configured for. */
     enum ClientPreset {
-        /** Keeps what was acknowledged, processes what was read at least once. */
+        /** No loss of acknowledged records, and at-least-once processing. */
         ZERO_LOSS(ClientGoal.ZERO_LOSS),
         /** Transactions; the producer needs 'spring.kafka.producer.transaction-id-prefix'. */
         EXACTLY_ONCE(ClientGoal.EXACTLY_ONCE),
-        /** Answers soon, and gives up soon. */
+        /** Low latency and short timeouts. */
         LOW_LATENCY(ClientGoal.LOW_LATENCY),
-        /** Much data. */
+        /** High throughput. */
         HIGH_THROUGHPUT(ClientGoal.HIGH_THROUGHPUT);
 
         private final ClientGoal goal;
@@ -114,9 +113,9 @@ record QuorateProperties(
     /**
      * The properties below {@code quorate.health}.
      *
-     * @param enabled Whether the brokers and the application's topics are looked at while it runs.
-     * @param interval Time between two looks.
-     * @param metrics Whether what is seen is shown as metrics.
+     * @param enabled Whether to monitor the brokers and the application's topics.
+     * @param interval Time between two polls.
+     * @param metrics Whether to publish the results as metrics.
      */
     record Health(
             @DefaultValue("true") boolean enabled,

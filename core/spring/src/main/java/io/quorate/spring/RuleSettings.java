@@ -7,22 +7,22 @@ import org.jspecify.annotations.Nullable;
 
 /** What {@code quorate.rules} says about every topic of the cluster: a name for several rules, or the words of a policy file. */
 final class RuleSettings {
-    /** Fewest replicas of each partition. */
+    /** Minimum replication factor. */
     private @Nullable String minReplicationFactor;
 
-    /** Lowest 'min.insync.replicas'. It must also be below the replication factor. */
+    /** Minimum 'min.insync.replicas'. It must also be below the replication factor. */
     private @Nullable String minInSyncReplicas;
 
     /** Whether a replica that is not in sync may become the leader. */
     private @Nullable String uncleanLeaderElection;
 
-    /** Whether the replicas of a partition must be in as many racks as there can be. */
+    /** Whether the replicas of a partition must span as many racks as possible. */
     private @Nullable String racksSpanned;
 
-    /** Regular expression that the whole name of a topic must match. */
+    /** Regular expression that every topic name must match in full. */
     private @Nullable String namePattern;
 
-    /** How many partitions a topic may have, such as '1..100'. */
+    /** Allowed partition count, such as '1..100'. */
     private @Nullable String partitions;
 
     private @Nullable String all;

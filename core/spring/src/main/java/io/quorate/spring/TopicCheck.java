@@ -229,8 +229,7 @@ final class TopicCheck {
                 ? "ALTER"
                 : drift instanceof TopicDrift.Config ? "ALTER_CONFIGS" : "CREATE";
         return isLeftToSpring(drift)
-                ? Optional.of("KafkaAdmin did not change topic " + topic
-                        + " as its bean asks; it logged the reason. It needs the ACL " + acl + " on the topic.")
+                ? Optional.of("KafkaAdmin did not create or change topic " + topic + " as its bean declares; see its log for the reason. It needs the ACL " + acl + " on the topic.")
                 : Optional.empty();
     }
 

@@ -14,25 +14,25 @@ final class TopicSettings {
     /** The one key that a policy file does not have. */
     static final String KAFKA_ADMIN = "kafkaAdmin";
 
-    /** Name of the topic, if it is not its key below quorate.topics. */
+    /** Name of the topic, if it is not its key under quorate.topics. */
     private @Nullable String name;
 
-    /** Regular expression in place of a name: the settings then hold for every topic that it matches. */
+    /** Regular expression instead of a name. The settings then apply to every matching topic. */
     private @Nullable String matching;
 
     /** Number of partitions, or a range such as '12..24' or '12..'. */
     private @Nullable String partitions;
 
-    /** Number of replicas of each partition. Without it any will do, and one is chosen for a new topic; 'default' leaves it to the cluster. */
+    /** Replication factor. If unset, it is not checked, and is chosen for a new topic; 'default' uses the cluster's default. */
     private @Nullable String replicationFactor;
 
-    /** Number of replicas that must have a record before it is acknowledged. */
+    /** Minimum number of in-sync replicas for writes with acks=all (min.insync.replicas). */
     private @Nullable String minInSyncReplicas;
 
     /** How long records are kept, such as '7d', or 'forever'. */
     private @Nullable String retention;
 
-    /** How many bytes of each partition are kept. */
+    /** Maximum size of each partition (retention.bytes). */
     private @Nullable String retentionBytes;
 
     /** 'delete', 'compact' or both. */
@@ -41,28 +41,28 @@ final class TopicSettings {
     /** Compression on the brokers, such as 'producer' or 'zstd'. */
     private @Nullable String compression;
 
-    /** Whether the order of the records of a key matters: partitions are then not added without consent. */
+    /** Whether records must stay ordered by key. If so, adding partitions needs consent. */
     private @Nullable String keyed;
 
-    /** Whether a config that is set on the topic and not declared here is a drift. */
+    /** Whether any difference fails the check, including undeclared config overrides. */
     private @Nullable String exact;
 
-    /** Whether declared values must be set on the topic itself, also where the brokers' defaults are the same. */
+    /** Whether declared values must be set on the topic itself, even if the brokers' defaults are the same. */
     private @Nullable String pinDefaults;
 
-    /** Id that the topic must have: notices one that was deleted and created again. */
+    /** Expected topic id, to detect a recreated topic. */
     private @Nullable String id;
 
-    /** Who is to be asked about the topic. */
+    /** Contact for the topic. */
     private @Nullable String owner;
 
-    /** Topics that must have as many partitions as this one. */
+    /** Topics that must have the same partition count as this one. */
     private @Nullable List<String> coPartitionedWith;
 
     /** Name of the KafkaAdmin bean of the topic's cluster, if that is not the primary one. */
     private @Nullable String kafkaAdmin;
 
-    /** Other configs of the topic, by Kafka's names. */
+    /** Other topic configs, by their Kafka names. */
     private Map<String, String> configs = new LinkedHashMap<>();
 
     /** {@code orders:} with nothing behind it declares a topic by its name alone; Spring calls this by its name. */

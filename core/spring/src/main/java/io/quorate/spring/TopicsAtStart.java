@@ -88,7 +88,7 @@ final class TopicsAtStart implements InitializingBean, SmartLifecycle, Disposabl
         if (!unchecked.isEmpty() && properties.startup().onDrift() == QuorateProperties.OnDrift.FAIL) {
             throw Refusals.newTopics(String.join("\n", unchecked));
         }
-        unchecked.stream().filter(logged::add).forEach(reason -> LOGGER.warn("Not checked at the start: {}", reason));
+        unchecked.stream().filter(logged::add).forEach(reason -> LOGGER.warn("Not checked at start-up: {}", reason));
         return clusters.stream()
                 .filter(cluster -> !DeclaredTopics.isEmpty(cluster.policies()))
                 .map(cluster -> new TopicCheck(cluster, properties.startup()))

@@ -34,7 +34,7 @@ final class UnknownPropertyAnalyzer extends AbstractFailureAnalyzer<UnboundConfi
                 ? null
                 : new FailureAnalysis(
                         ours.stream().map(UnknownPropertyAnalyzer::describe).collect(Collectors.joining("\n")),
-                        "Correct the name, or remove it: a setting that is misspelt would have no effect.",
+                        "Correct the property name, or remove the property: a misspelled setting would have no effect.",
                         cause);
     }
 
@@ -60,7 +60,7 @@ final class UnknownPropertyAnalyzer extends AbstractFailureAnalyzer<UnboundConfi
                         .filter(member -> BrokerKeys.distance(plain(member), element) <= 1 + element.length() / 4)
                         .min(Comparator.comparingInt(member -> BrokerKeys.distance(plain(member), element)))
                         .map(member -> "Did you mean " + before + member + after + "?")
-                        .orElse(right + " has " + String.join(", ", members.keySet()) + ".");
+                        .orElse("Valid properties under " + right + ": " + String.join(", ", members.keySet()) + ".");
             }
             right += "." + same.get();
             level = members.getOrDefault(same.get(), Object.class);
@@ -70,7 +70,7 @@ final class UnknownPropertyAnalyzer extends AbstractFailureAnalyzer<UnboundConfi
                 level = TopicSettings.class;
             }
         }
-        return right + " takes no such value.";
+        return right + " does not accept this value.";
     }
 
     /** The properties of a record or a bean, as they are written. */

@@ -89,7 +89,7 @@ class TopicEntriesTest {
                         Map.of("quorate.topics[a.b].partitions", "1", "quorate.topics.a-b.partitions", "1"),
                         Map.of("QUORATE_TOPICS_AB_PARTITIONS", "2"),
                         Map.of()))
-                .hasMessageContainingAll("could mean", "a.b", "a-b");
+                .hasMessageContainingAll("is ambiguous", "a.b", "a-b");
     }
 
     @ParameterizedTest

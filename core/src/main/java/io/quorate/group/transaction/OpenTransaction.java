@@ -76,7 +76,7 @@ public record OpenTransaction(
                 + writer.epoch()
                 + writer.transactionalId().map(id -> " (" + id + ")").orElse("")
                 + (waitingGroups.isEmpty()
-                        ? ", no group waits"
-                        : ", groups that wait: " + new TreeSet<>(waitingGroups));
+                        ? ", no group is blocked"
+                        : ", blocked groups: " + new TreeSet<>(waitingGroups));
     }
 }

@@ -98,7 +98,7 @@ public final class TransactionChanges {
                 left.add(new Gap(
                         TransactionPlan.subject(open),
                         Gap.Kind.FAILED,
-                        "it was " + open.standing() + " and is " + still.get().standing() + " now; plan again"));
+                        "its state has changed from " + open.standing() + " to " + still.get().standing() + "; plan again"));
                 continue;
             }
             try {
@@ -107,7 +107,7 @@ public final class TransactionChanges {
                             new Gap(
                                     TransactionPlan.subject(open),
                                     Gap.Kind.FAILED,
-                                    "the partition does not know it: the plan is for another cluster, or the topic was recreated; check bootstrap.servers, and plan again"));
+                                    "the partition has no such transaction: the plan is for another cluster, or the topic was" + " recreated; check bootstrap.servers, and plan again"));
                     continue;
                 }
                 if (still.isPresent()) {

@@ -38,14 +38,13 @@ public record TransactionPlan(List<OpenTransaction> ends, List<String> problems)
         List<String> problems = new ArrayList<>();
         for (OpenTransaction open : chosen) {
             if (open.standing() == OpenTransaction.Standing.UNKNOWN) {
-                problems.add(subject(open) + ": its coordinator could not be asked, so it may be about to be committed;"
-                        + " try again when all brokers run, with DESCRIBE on all transactional ids");
+                problems.add(subject(open) + ": its coordinator could not be queried, so it may be about to commit; try again when all" + " brokers are online, with DESCRIBE on all transactional ids");
             } else {
                 ends.add(open);
             }
         }
         if (chosen.isEmpty()) {
-            problems.add("no transaction was chosen");
+            problems.add("no transaction was selected");
         }
         return new TransactionPlan(ends, problems);
     }
@@ -78,7 +77,7 @@ public record TransactionPlan(List<OpenTransaction> ends, List<String> problems)
                     .append(open.firstOffset())
                     .append(
                             open.standing() == OpenTransaction.Standing.ONGOING
-                                    ? ", and shut its producer out: one that still runs fails"
+                                    ? ", and fence its producer, which fails if it is still running"
                                     : "")
                     .append('\n');
         }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.health.group;
 
+import io.quorate.internal.Text;
 import io.quorate.cluster.Gap;
 import io.quorate.group.ConsumerGroup;
 import io.quorate.group.GroupPartition;
@@ -25,7 +26,7 @@ final class GroupWindow {
     static final int LOOKS_UNTIL_STOPPED = 3;
 
     private static final PartitionVerdict NOTHING_TO_READ =
-            new PartitionVerdict(GroupStatus.OK, "nothing is left to read");
+            new PartitionVerdict(GroupStatus.OK, "has no lag");
 
     private final Map<TopicPartition, PartitionWindow> partitions = new HashMap<>();
 
@@ -107,8 +108,7 @@ final class GroupWindow {
         }
         return Optional.of(new PartitionVerdict(
                 GroupStatus.STOPPED,
-                "has no members in " + looksWithoutMembers + " looks, and " + look.maxLag.getAsLong()
-                        + " offsets to read in " + look.worstLagAt));
+                "has had no members for " + looksWithoutMembers + " polls, and has a lag of " + look.maxLag.getAsLong() + " in " + look.worstLagAt));
     }
 
     /** What one look adds up to. */
@@ -135,9 +135,7 @@ final class GroupWindow {
             } else if (one.lag() instanceof PartitionLag.BeyondLogEnd beyond) {
                 beyondEnd = new PartitionVerdict(
                         GroupStatus.STALLED,
-                        "the log of " + partition + " ends " + beyond.missing()
-                                + " offsets before the group's commit; what comes until there will not be read."
-                                + " Reset the group");
+                        "the log of " + partition + " ends " + Text.count(beyond.missing(), "offset") + " before the committed offset, so the group will skip new records up to that offset. Reset its" + " offsets");
             } else if (one.commit().isEmpty()) {
                 partitions.remove(partition);
                 withoutCommit++;
@@ -182,13 +180,12 @@ final class GroupWindow {
                         ? known
                         : new PartitionVerdict(
                                 known.status(),
-                                known.reason() + "; not counted: " + withoutCommit
-                                        + " of its partitions without a commit");
+                                known.reason() + "; not counted: " + Text.count(withoutCommit, "partition") + " without a committed offset");
             }
             return missing != null
                     ? new PartitionVerdict(GroupStatus.UNKNOWN, missing.describe())
                     : new PartitionVerdict(
-                            GroupStatus.UNKNOWN, beyondEnd == null ? "has committed nothing" : beyondEnd.reason());
+                            GroupStatus.UNKNOWN, beyondEnd == null ? "has no committed offsets" : beyondEnd.reason());
         }
     }
 }

@@ -89,7 +89,7 @@ final class PartitionWindow {
     PartitionVerdict verdict(int patience) {
         PartitionVerdict verdict = verdict();
         return verdict.status() == GroupStatus.STALLED && patience > 0 && looksWaiting <= patience
-                ? new PartitionVerdict(GroupStatus.OK, "commits at intervals, and is " + lag() + " offsets behind")
+                ? new PartitionVerdict(GroupStatus.OK, "commits at intervals, and has a lag of " + lag())
                 : verdict;
     }
 
@@ -98,30 +98,29 @@ final class PartitionWindow {
         if (rewound) {
             return new PartitionVerdict(
                     GroupStatus.REWOUND,
-                    "went back to offset " + commit + " and has " + lag() + " offsets to read again");
+                    "was rewound to offset " + commit + " and has a lag of " + lag());
         }
         if (hasCaughtUpOrComesNearer()) {
-            return new PartitionVerdict(GroupStatus.OK, "keeps up");
+            return new PartitionVerdict(GroupStatus.OK, "is keeping up");
         }
         if (looksSinceWritten >= LOOKS - 1) {
             return new PartitionVerdict(
                     GroupStatus.STALLED,
-                    "stays at offset " + commit + " for " + looksSinceWritten + " looks since more was written, "
-                            + lag() + " offsets behind");
+                    "has been stuck at offset " + commit + " for " + looksSinceWritten + " polls since new records arrived, with a lag of " + lag());
         }
         if (looks < LOOKS) {
-            return new PartitionVerdict(GroupStatus.UNKNOWN, "was looked at " + looks + " times of " + LOOKS);
+            return new PartitionVerdict(GroupStatus.UNKNOWN, "has been observed for only " + looks + " of " + LOOKS + " polls");
         }
         if (commit > commits[0]) {
             return new PartitionVerdict(
                     GroupStatus.LAGGING,
-                    "reads, and is " + lag() + " offsets behind, never fewer in " + LOOKS + " looks");
+                    "is consuming, but its lag of " + lag() + " has not shrunk in " + LOOKS + " polls");
         }
         return lagAtCommit > MARKERS
                 ? new PartitionVerdict(
                         GroupStatus.STALLED,
-                        "stays at offset " + commit + " with " + lag() + " offsets to read that were there before")
-                : new PartitionVerdict(GroupStatus.OK, "has read all but " + lag() + " offsets, and little is written");
+                        "is stuck at offset " + commit + " with a lag of " + lag() + ", including records from before its last commit")
+                : new PartitionVerdict(GroupStatus.OK, "has a lag of only " + lag() + ", and traffic is low");
     }
 
     private boolean hasCaughtUpOrComesNearer() {

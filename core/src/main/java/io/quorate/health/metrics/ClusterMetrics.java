@@ -93,11 +93,11 @@ public final class ClusterMetrics implements MeterBinder, AutoCloseable {
     public void bindTo(MeterRegistry registry) {
         synchronized (lock) {
             if (closed) {
-                throw new IllegalStateException("No meters were registered: these metrics are closed. Build new ones.");
+                throw new IllegalStateException("Cannot register meters: this ClusterMetrics is closed. Build a new one.");
             }
             if (bound.stream().anyMatch(meters -> meters.isOf(registry))) {
                 throw new IllegalStateException(
-                        "No meters were registered: they are in " + registry + " already. Bind each registry once.");
+                        "The meters are already registered in " + registry + ". Bind each registry only once.");
             }
             bound.add(new RegistryMeters(registry, common, limits, sight.copy(), last));
         }
@@ -241,7 +241,7 @@ public final class ClusterMetrics implements MeterBinder, AutoCloseable {
 
         private static int notNegative(String name, int value) {
             if (value < 0) {
-                throw new IllegalArgumentException(name + " must be 0 or more, not " + value);
+                throw new IllegalArgumentException(name + " must be 0 or more, but is " + value);
             }
             return value;
         }

@@ -67,7 +67,7 @@ final class IsrCounters {
 
     private Counter counter(String meter, String topic, String partition) {
         return Counter.builder(meter)
-                .description(meter.equals(SHRANK) ? "ISRs that lost a replica" : "ISRs that got a replica back")
+                .description(meter.equals(SHRANK) ? "ISR shrinks between polls" : "ISR expansions between polls")
                 .tags(common.and("topic", topic, "partition", partition))
                 .register(registry);
     }
@@ -75,7 +75,7 @@ final class IsrCounters {
     private static <T> T counters(Map<String, T> byMeter, String meter) {
         T found = byMeter.get(meter);
         if (found == null) {
-            throw new IllegalArgumentException("No meter " + meter);
+            throw new IllegalArgumentException("Unknown meter " + meter);
         }
         return found;
     }

@@ -37,14 +37,14 @@ final class OwnMeters {
         for (HealthStatus each : HealthStatus.values()) {
             shown.add(gauges.register(
                     STATUS,
-                    "1 for the verdict on the cluster; unknown if the last snapshot is too old",
+                    "1 for the current health status; unknown if the last snapshot is too old",
                     common.and("status", name(each)),
                     blind -> (blind ? HealthStatus.UNKNOWN : sight.status()) == each ? 1 : 0));
         }
         shown.add(gauges.register(AGE, "Time since the last snapshot was taken", common, blind -> sight.ageSeconds()));
         for (Outcome outcome : Outcome.values()) {
             Counter counter = Counter.builder(COLLECTIONS)
-                    .description("Looks at the cluster by how they ended")
+                    .description("Polls of the cluster by outcome")
                     .tags(common.and("outcome", name(outcome)))
                     .register(registry);
             collections.put(outcome, counter);

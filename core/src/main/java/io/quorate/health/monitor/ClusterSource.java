@@ -38,7 +38,7 @@ interface ClusterSource extends AutoCloseable {
     Observed<List<TieredPartition>> tieredStorage(ClusterState state);
 
     static <T> Observed<T> notAsked(String subject) {
-        return Observed.unavailable(new Gap(subject, Gap.Kind.NOT_ASKED, "the monitor leaves them out"));
+        return Observed.unavailable(new Gap(subject, Gap.Kind.NOT_ASKED, "disabled in this monitor"));
     }
 
     /** Runs the probe; empty if there is none. */

@@ -108,7 +108,7 @@ public sealed interface HealthEvent {
     record PartitionOffline(Instant at, TopicPartition partition, int lastLeader) implements HealthEvent {
         @Override
         public String describe() {
-            return partition + " is offline, broker " + lastLeader + " led it";
+            return partition + " is offline; its last leader was broker " + lastLeader;
         }
     }
 
@@ -122,7 +122,7 @@ public sealed interface HealthEvent {
     record PartitionOnline(Instant at, TopicPartition partition, int leader) implements HealthEvent {
         @Override
         public String describe() {
-            return partition + " is online again, broker " + leader + " leads it";
+            return partition + " is online again; its leader is broker " + leader;
         }
     }
 
@@ -177,7 +177,7 @@ public sealed interface HealthEvent {
     record TopicRecreated(Instant at, String topic, Uuid before, Uuid after) implements HealthEvent {
         @Override
         public String describe() {
-            return "topic " + topic + " was deleted and created again, its id changed from " + before + " to " + after;
+            return "topic " + topic + " was recreated; its id changed from " + before + " to " + after;
         }
     }
 
@@ -192,7 +192,7 @@ public sealed interface HealthEvent {
     record StatusChanged(Instant at, HealthStatus before, HealthStatus after, String reasons) implements HealthEvent {
         @Override
         public String describe() {
-            return "cluster was " + before + " and is " + after + (reasons.isEmpty() ? "" : ": " + reasons);
+            return "cluster status changed from " + before + " to " + after + (reasons.isEmpty() ? "" : ": " + reasons);
         }
     }
 
@@ -210,7 +210,7 @@ public sealed interface HealthEvent {
             implements HealthEvent {
         @Override
         public String describe() {
-            return "group " + groupId + " was " + before + " and is " + after + ": " + reason;
+            return "status of group " + groupId + " changed from " + before + " to " + after + ": " + reason;
         }
     }
 
@@ -223,7 +223,7 @@ public sealed interface HealthEvent {
     record ClusterLost(Instant at, String reason) implements HealthEvent {
         @Override
         public String describe() {
-            return "no broker of the cluster answers: " + reason;
+            return "no broker responds: " + reason;
         }
     }
 
@@ -236,7 +236,7 @@ public sealed interface HealthEvent {
     record ClusterBack(Instant at, Duration silentFor) implements HealthEvent {
         @Override
         public String describe() {
-            return "the cluster answers again after " + silentFor.toSeconds() + " s";
+            return "the cluster is responding again after " + silentFor.toSeconds() + " s";
         }
     }
 }

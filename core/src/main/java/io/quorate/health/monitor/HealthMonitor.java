@@ -17,7 +17,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Watches the health of a cluster continuously, with a client of its own and short deadlines, on one daemon thread. It
+ * Watches the health of a cluster continuously, with its own client and short timeouts, on one daemon thread. It
  * changes nothing in the cluster.
  *
  * <pre>{@code
@@ -29,12 +29,12 @@ import org.slf4j.LoggerFactory;
  * }</pre>
  *
  * <ol>
- *   <li>The last snapshot, liveness and readiness are there without waiting, whatever the cluster does.
- *   <li>What cannot be seen is never well: a snapshot says what is missing, and one that is too old makes the cluster not
- *       ready.
- *   <li>It outlives the loss of the whole cluster. After three looks that nobody answered it asks seldom, first with one
- *       cheap question, and with a new client when the old one does not recover.
- *   <li>Configs and log dirs are read now and then, and at once for topics and brokers that are new. Snapshots say when.
+ *   <li>The last snapshot, liveness and readiness are available without blocking, whatever the state of the cluster.
+ *   <li>Unknown never counts as healthy: a snapshot lists what could not be read, and readiness fails if it is too old.
+ *   <li>It survives a full outage. After three polls without a response it backs off, retries with one cheap request, and creates
+ *       a new client if the old one does not recover.
+ *   <li>Configs and log dirs are read at longer intervals, and immediately for new topics and brokers. A snapshot has the age of
+ *       each section.
  * </ol>
  *
  * <p>Thread-safe.
@@ -59,7 +59,7 @@ public final class HealthMonitor implements AutoCloseable {
     private volatile boolean closed;
     private volatile @Nullable Throwable failure;
 
-    /** A snapshot, and when it was begun by the monotonic clock. */
+    /** A snapshot, and when its poll started by the monotonic clock. */
     private record Latest(HealthSnapshot snapshot, Optional<TopicReadiness> topics, long begun) {}
 
     HealthMonitor(
@@ -79,7 +79,7 @@ public final class HealthMonitor implements AutoCloseable {
     /**
      * Returns a builder.
      *
-     * @param adminConfigs how to reach the cluster, as for {@code Admin.create}; deadlines are replaced by those of
+     * @param adminConfigs how to reach the cluster, as for {@code Admin.create}; timeouts are replaced by those of
      *     {@link HealthMonitorBuilder#callTimeout}
      * @return the builder
      */
@@ -95,7 +95,7 @@ public final class HealthMonitor implements AutoCloseable {
     /**
      * Returns the last snapshot. Never waits.
      *
-     * @return the snapshot; empty until the first look is over. It gets old if looks take long: see {@link #age}
+     * @return the snapshot; empty until the first poll has finished. Slow polls make it old: see {@link #age}
      */
     public Optional<HealthSnapshot> latest() {
         return Optional.ofNullable(latest).map(Latest::snapshot);
@@ -104,42 +104,41 @@ public final class HealthMonitor implements AutoCloseable {
     /**
      * Returns how old the last snapshot is. Never waits.
      *
-     * @return since its look began; empty if there is none yet
+     * @return the time since its poll started; empty if there is none yet
      */
     public Optional<Duration> age() {
         return Optional.ofNullable(latest).map(last -> Duration.ofNanos(Math.max(0, time.nanos() - last.begun())));
     }
 
-    /** {@return the time between the beginnings of two looks} */
+    /** {@return the time between the starts of two polls} */
     public Duration pollInterval() {
         return settings.interval();
     }
 
     /**
-     * Tells whether the monitor itself works, whatever the cluster does: for a liveness endpoint, whose failure restarts the
-     * application. Never waits.
+     * Returns whether the monitor itself works, regardless of the cluster. Use it for a liveness endpoint, whose failure restarts
+     * the application. Never waits.
      *
-     * @return no if the monitor is closed, or its thread has ended or is stuck
+     * @return not ok if the monitor is closed, or its thread has ended or is stuck
      */
     public ProbeAnswer liveness() {
         if (closed) {
             return ProbeAnswer.no(CLOSED);
         }
         if (!thread.isAlive()) {
-            return ProbeAnswer.no("the monitor's thread does not run");
+            return ProbeAnswer.no("the monitor thread is not running");
         }
         Duration silent = Duration.ofNanos(time.nanos() - lastSign);
         return silent.compareTo(settings.stuckAfter()) > 0
-                ? ProbeAnswer.no("the monitor's thread has given no sign for " + silent.toSeconds()
-                        + " s: a listener may be stuck")
-                : ProbeAnswer.yes("the monitor looks at the cluster every "
-                        + settings.interval().toMillis() + " ms");
+                ? ProbeAnswer.no("the monitor thread has made no progress for " + silent.toSeconds() + " s: a listener may be stuck")
+                : ProbeAnswer.yes("the monitor polls the cluster every " + settings.interval().toMillis() + " ms");
     }
 
     /**
-     * Tells whether the cluster can be used, for a readiness endpoint. Never waits.
+     * Returns whether the cluster can be used, for a readiness endpoint. Never waits.
      *
-     * @return no if there is no snapshot, if the last is older than three intervals, if its verdict is not good enough, or if
+     * @return not ok if there is no snapshot, if the last is older than three intervals, if {@link
+     *     HealthMonitorBuilder#readyWhile} rejects it, or if
      *     {@link #topicReadiness()} is {@code DOWN}
      */
     public ProbeAnswer readiness() {
@@ -164,13 +163,15 @@ public final class HealthMonitor implements AutoCloseable {
     }
 
     /**
-     * Tells whether the topics of {@link HealthMonitorBuilder#topics} can be used, by the rules of {@link TopicReadiness#of}. Never waits.
+     * Returns whether the topics of {@link HealthMonitorBuilder#topics} can be used, by the rules of {@link TopicReadiness#of}.
+     * Never waits.
      *
      * <p>It is {@code UNKNOWN} before the first poll, and {@code DOWN} if the cluster is unreachable, the last snapshot is older than three
      * intervals, or the monitor is closed.
      *
      * <p>Where the cluster reports authorized operations (Kafka 2.3), they count too. A topic is {@code DOWN} if the principal had READ or
-     * WRITE at an earlier poll and has neither now. It is {@code UNKNOWN} if the principal lost one and kept the other, or never had either:
+     * WRITE at an earlier poll and has neither now. It is {@code UNKNOWN} if the principal lost one and kept the other, or never
+     * had either:
      * the application's clients may use another principal.
      *
      * @return empty if the monitor was built without topics
@@ -195,27 +196,26 @@ public final class HealthMonitor implements AutoCloseable {
         }
         Duration age = Duration.ofNanos(time.nanos() - last.begun());
         return age.compareTo(settings.staleAfter()) > 0
-                ? Optional.of("the last look at the cluster is " + age.toSeconds() + " s old, more than "
-                        + settings.staleAfter().toMillis() + " ms" + cause())
+                ? Optional.of("the last snapshot is " + age.toSeconds() + " s old, and the limit is " + settings.staleAfter().toMillis() + " ms" + cause())
                 : Optional.empty();
     }
 
     private String cause() {
         Throwable last = failure;
-        return last == null ? "" : ": a look failed with " + last;
+        return last == null ? "" : ": a poll failed with " + last;
     }
 
     /**
-     * Returns what the monitor has done. Never waits.
+     * Returns the monitor's counters. Never waits.
      *
-     * @return the counters as they were after the last look
+     * @return the counters as they were after the last poll
      */
     public MonitorCounters counters() {
         return counters;
     }
 
     /**
-     * Adds a listener. It hears of the looks that end from now on.
+     * Adds a listener, which is notified of every poll that finishes from now on.
      *
      * @param listener the listener
      */
@@ -224,15 +224,15 @@ public final class HealthMonitor implements AutoCloseable {
     }
 
     /**
-     * Removes a listener. It may still hear of a look that is being told.
+     * Removes a listener. It may still be notified of a poll whose events are being delivered.
      *
-     * @param listener the listener; one that was not added is no failure
+     * @param listener the listener; one that was not added is ignored
      */
     public void removeListener(HealthListener listener) {
         listeners.remove(listener);
     }
 
-    /** Stops looking, closes the client and waits for the thread, at most 10 s. Listeners hear nothing any more. */
+    /** Stops polling, closes the client and waits up to 10 s for the thread. Listeners get no further events. */
     @Override
     public void close() {
         if (closed) {
@@ -300,7 +300,7 @@ public final class HealthMonitor implements AutoCloseable {
         }
     }
 
-    /** Looks once and tells the listeners. */
+    /** Polls once and notifies the listeners. */
     void look() {
         long begun = time.nanos();
         lastSign = begun;

@@ -50,10 +50,10 @@ public final class HealthMonitorBuilder {
     }
 
     /**
-     * Sets who is asked for the addresses whenever a new client is made, for clusters whose addresses all change. If not
-     * set, {@code bootstrap.servers} of the configs, whose host names are looked up again.
+     * Sets a supplier of bootstrap servers, which is called for each new client. Use it if all broker addresses can change. By
+     * default, {@code bootstrap.servers} of the configs is used, and its host names are resolved again.
      *
-     * @param addresses gives {@code host:port} of some brokers, with commas between
+     * @param addresses supplies a comma-separated list of {@code host:port}
      * @return this builder
      */
     public HealthMonitorBuilder bootstrapServers(Supplier<String> addresses) {
@@ -62,8 +62,8 @@ public final class HealthMonitorBuilder {
     }
 
     /**
-     * Sets the time between the beginnings of two looks; each is up to 10 % earlier or later, so that many monitors do not
-     * look at the same moment. If not set, 10 s.
+     * Sets the time between the starts of two polls. A jitter of up to 10 % keeps many monitors from polling at the same moment.
+     * The default is 10 s.
      *
      * @param between at least 100 ms
      * @return this builder
@@ -75,7 +75,7 @@ public final class HealthMonitorBuilder {
     }
 
     /**
-     * Sets the deadline of each single call. If not set, 10 s.
+     * Sets the timeout of each call. The default is 10 s.
      *
      * @param timeout at least 100 ms
      * @return this builder
@@ -88,7 +88,7 @@ public final class HealthMonitorBuilder {
 
     /**
      * Sets how often all configs, the finalized features, open transactions and tiered storage are read. Configs of new topics and
-     * brokers are read at once. If not set, every 5 minutes.
+     * brokers are read at once. The default is every 5 minutes.
      *
      * @param between at least 100 ms
      * @return this builder
@@ -100,7 +100,7 @@ public final class HealthMonitorBuilder {
     }
 
     /**
-     * Sets how often log dirs are read. If not set, every minute.
+     * Sets how often log dirs are read. The default is every minute.
      *
      * @param between at least 100 ms
      * @return this builder
@@ -112,7 +112,8 @@ public final class HealthMonitorBuilder {
     }
 
     /**
-     * Sets when a cluster is healthy. If not set, {@link HealthPolicy#defaults}; with {@link #topics}, less the sections that are not read.
+     * Sets the health policy. The default is {@link HealthPolicy#defaults}; with {@link #topics}, it ignores the sections that
+     * are not read.
      *
      * @param rules the policy
      * @return this builder
@@ -123,9 +124,9 @@ public final class HealthMonitorBuilder {
     }
 
     /**
-     * Sets which verdict is good enough for {@link HealthMonitor#readiness}. If not set, healthy and degraded ones.
+     * Sets the condition for {@link HealthMonitor#readiness}. By default, a healthy or degraded cluster is ready.
      *
-     * @param goodEnough tells by verdict
+     * @param goodEnough tests the health of the last snapshot
      * @return this builder
      */
     public HealthMonitorBuilder readyWhile(Predicate<ClusterHealth> goodEnough) {
@@ -134,12 +135,11 @@ public final class HealthMonitorBuilder {
     }
 
     /**
-     * Sets the topics that count, for an application that only wants to know whether it can work: beside the brokers nothing
-     * else is asked for, not even a list of topics. A {@link #policy} of your own must excuse the rest. If not set, all of
-     * the cluster is looked at.
+     * Limits the monitor to the topics that an application needs. It then reads only the brokers and these topics, and does not
+     * list topics. A custom {@link #policy} must ignore the other sections. By default, the whole cluster is monitored.
      *
-     * <p>{@link HealthMonitor#topicReadiness()} reports on these topics. They may be created just after the monitor starts, so until it has
-     * not been {@code DOWN} once, the first 30 pauses between polls last at most a second.
+     * <p>{@link HealthMonitor#topicReadiness()} reports on these topics. They may be created just after the monitor starts, so
+     * while they are still {@code DOWN}, the first 30 pauses between polls last at most a second.
      *
      * @param names the topics; the monitor is not ready while one of them is missing
      * @return this builder
@@ -161,9 +161,9 @@ public final class HealthMonitorBuilder {
     }
 
     /**
-     * Sets which consumer groups are looked at. If not set, all.
+     * Sets the consumer groups to monitor. By default, all are monitored.
      *
-     * @param wanted tells by group id
+     * @param wanted tests a group id
      * @return this builder
      */
     public HealthMonitorBuilder groups(Predicate<String> wanted) {
@@ -173,9 +173,9 @@ public final class HealthMonitorBuilder {
 
     /**
      * Sets which groups read with {@code isolation.level=read_committed}, which the brokers do not know: their lag ends where
-     * the oldest open transaction begins. If not set, none.
+     * the oldest open transaction begins. The default is none.
      *
-     * @param which tells by group id
+     * @param which tests a group id
      * @return this builder
      */
     public HealthMonitorBuilder readCommitted(Predicate<String> which) {
@@ -184,7 +184,7 @@ public final class HealthMonitorBuilder {
     }
 
     /**
-     * Leaves out groups, and the transactions that could hold them back. If not set, they are looked at.
+     * Disables the monitoring of groups, and of the transactions that could block them. By default, both are monitored.
      *
      * @return this builder
      */
@@ -194,25 +194,24 @@ public final class HealthMonitorBuilder {
     }
 
     /**
-     * Sets a probe that is run at every so many looks. It writes to the cluster, which the monitor itself does not. If not
-     * set, there is none.
+     * Sets a probe to run periodically. Unlike the monitor itself, it writes to the cluster. By default, there is none.
      *
-     * @param brokerProbe the probe; the caller closes it, who closes it after the monitor
-     * @param everyLooks at least 1
+     * @param brokerProbe the probe; the caller closes it after the monitor
+     * @param everyPolls the number of polls between two runs, at least 1
      * @return this builder
-     * @throws IllegalArgumentException if {@code everyLooks} is less than 1
+     * @throws IllegalArgumentException if {@code everyPolls} is less than 1
      */
-    public HealthMonitorBuilder brokerProbe(BrokerProbe brokerProbe, int everyLooks) {
-        if (everyLooks < 1) {
-            throw new IllegalArgumentException("everyLooks must be at least 1, not " + everyLooks);
+    public HealthMonitorBuilder brokerProbe(BrokerProbe brokerProbe, int everyPolls) {
+        if (everyPolls < 1) {
+            throw new IllegalArgumentException("everyPolls must be at least 1, but is " + everyPolls);
         }
         this.probe = Objects.requireNonNull(brokerProbe, "brokerProbe");
-        this.probeEvery = everyLooks;
+        this.probeEvery = everyPolls;
         return this;
     }
 
     /**
-     * Sets the clock. If not set, {@link Time#system()}.
+     * Sets the clock. The default is {@link Time#system()}.
      *
      * @param clock the clock
      * @return this builder
@@ -223,7 +222,7 @@ public final class HealthMonitorBuilder {
     }
 
     /**
-     * Adds a listener that hears of every look. If not set, nobody hears.
+     * Adds a listener, which is notified of every poll.
      *
      * @param listener the listener
      * @return this builder
@@ -234,7 +233,7 @@ public final class HealthMonitorBuilder {
     }
 
     /**
-     * Starts the monitor. Nobody waits for its first look.
+     * Starts the monitor, without waiting for its first poll.
      *
      * @return the monitor, to be closed by the caller
      * @throws org.apache.kafka.common.config.ConfigException if Kafka refuses the client's configs
@@ -277,7 +276,7 @@ public final class HealthMonitorBuilder {
         EnumSet<HealthSection> unread = EnumSet.complementOf(
                 EnumSet.of(HealthSection.BROKERS, HealthSection.TOPICS, HealthSection.TOPIC_CONFIGS));
         return HealthPolicy.builder()
-                .notToBeSeen(unread.toArray(HealthSection[]::new))
+                .ignoring(unread.toArray(HealthSection[]::new))
                 .build();
     }
 
@@ -295,7 +294,7 @@ public final class HealthMonitorBuilder {
 
     private static Duration atLeastShortest(String name, Duration value) {
         if (value.compareTo(SHORTEST) < 0) {
-            throw new IllegalArgumentException(name + " must be at least " + SHORTEST + ", not " + value);
+            throw new IllegalArgumentException(name + " must be at least " + SHORTEST + ", but is " + value);
         }
         return value;
     }

@@ -54,7 +54,7 @@ final class Listeners {
             failures++;
             if (failed.add(listener)) {
                 LOGGER.warn(
-                        "A health listener failed; further failures of it are counted and not logged (event: {})",
+                        "A health listener failed; its further failures are counted but not logged (event: {})",
                         what,
                         e);
             }

@@ -48,7 +48,7 @@ final class MonitorCycle {
     private @Nullable ClusterHealth before;
     private @Nullable Instant lostAt;
     private @Nullable ProbeReport probed;
-    private Gap lastSilence = new Gap("cluster", Gap.Kind.NOT_ASKED, "nobody asked");
+    private Gap lastSilence = new Gap("cluster", Gap.Kind.NOT_ASKED, "not polled yet");
     private long looks;
     private long unanswered;
     private long skipped;
@@ -173,7 +173,7 @@ final class MonitorCycle {
             } catch (RuntimeException | Error e) {
                 // What was seen of the cluster is told all the same.
                 String why =
-                        "Did not run the probe: " + AdminErrors.gap("probe", e).describe();
+                        "Could not run the probe: " + AdminErrors.gap("probe", e).describe();
                 probed = new ProbeReport(time.now(), List.of(), Optional.of(why));
             }
         }

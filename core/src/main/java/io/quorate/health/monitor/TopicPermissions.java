@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.health.monitor;
 
+import io.quorate.internal.Text;
 import io.quorate.health.TopicReadiness;
 import io.quorate.health.TopicReadiness.Status;
 import java.util.ArrayList;
@@ -62,10 +63,10 @@ final class TopicPermissions {
             }
         });
         if (!down.isEmpty()) {
-            return new TopicReadiness(Status.DOWN, some(down));
+            return new TopicReadiness(Status.DOWN, Text.clauses(down, SHOWN));
         }
         if (!unknown.isEmpty()) {
-            return new TopicReadiness(Status.UNKNOWN, some(unknown) + "; " + metadata.reason());
+            return new TopicReadiness(Status.UNKNOWN, Text.clauses(unknown, SHOWN) + "; " + metadata.reason());
         }
         return new TopicReadiness(metadata.status(), metadata.reason() + "; " + granted());
     }
@@ -81,10 +82,5 @@ final class TopicPermissions {
 
     private static String names(Set<AclOperation> operations) {
         return operations.stream().map(AclOperation::name).collect(Collectors.joining(" and "));
-    }
-
-    private static String some(List<String> problems) {
-        return String.join("; ", problems.subList(0, Math.min(SHOWN, problems.size())))
-                + (problems.size() > SHOWN ? "; and " + (problems.size() - SHOWN) + " more" : "");
     }
 }

@@ -21,8 +21,7 @@ public sealed interface BrokerAnswer {
     record Answered(int nodeId, Duration written, Duration endToEnd) implements BrokerAnswer {
         @Override
         public String describe() {
-            return "broker " + nodeId + " took the record in " + written.toMillis() + " ms and gave it back after "
-                    + endToEnd.toMillis() + " ms";
+            return "broker " + nodeId + " acknowledged the record in " + written.toMillis() + " ms and returned it after " + endToEnd.toMillis() + " ms";
         }
     }
 
@@ -36,8 +35,7 @@ public sealed interface BrokerAnswer {
     record Failed(int nodeId, Duration after, String cause) implements BrokerAnswer {
         @Override
         public String describe() {
-            return "broker " + nodeId + " did not take the record and give it back within " + after.toMillis() + " ms: "
-                    + cause;
+            return "broker " + nodeId + " did not acknowledge and return the record within " + after.toMillis() + " ms: " + cause;
         }
     }
 
@@ -51,7 +49,7 @@ public sealed interface BrokerAnswer {
     record LeadsNothing(int nodeId, String reason) implements BrokerAnswer {
         @Override
         public String describe() {
-            return "broker " + nodeId + " was not asked: " + reason;
+            return "broker " + nodeId + " was not probed: " + reason;
         }
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.health.probe;
 
+import io.quorate.internal.Text;
 import io.quorate.cluster.Broker;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Gap;
@@ -95,8 +96,7 @@ public final class BrokerProbe implements AutoCloseable {
             return new ProbeReport(
                     at,
                     List.of(),
-                    Optional.of("Did not run the probe: "
-                            + AdminErrors.gap("cluster", e).describe()));
+                    Optional.of("Could not run the probe: " + AdminErrors.gap("cluster", e).describe()));
         }
     }
 
@@ -110,8 +110,7 @@ public final class BrokerProbe implements AutoCloseable {
             return new ProbeReport(
                     at,
                     List.of(),
-                    Optional.of("Did not run the probe: topic " + topic + " was not seen (" + why
-                            + "). Call prepareTopic() once."));
+                    Optional.of("Could not run the probe: topic " + topic + " is unavailable (" + why + "). Call prepareTopic() once."));
         }
         Map<Integer, Integer> led = new TreeMap<>();
         for (Partition partition : seen.get().partitions()) {
@@ -141,7 +140,7 @@ public final class BrokerProbe implements AutoCloseable {
                 .map(own -> new BrokerAnswer.LeadsNothing(
                         nodeId,
                         seen.topicPartition(own.index()) + " is "
-                                + (own.isOffline() ? "offline" : "led by broker " + own.leader() + " now")))
+                                + (own.isOffline() ? "offline" : "currently led by broker " + own.leader())))
                 .orElseGet(() -> new BrokerAnswer.LeadsNothing(
                         nodeId, "topic " + topic + " has no partition for it; call prepareTopic()"));
     }
@@ -172,7 +171,7 @@ public final class BrokerProbe implements AutoCloseable {
                 .filter(seen -> seen.partitionCount() >= partitions
                         && seen.partitions().stream().noneMatch(Partition::isOffline))
                 .isPresent();
-        return ready ? List.of() : List.of("topic " + topic + " has no " + partitions + " partitions with leaders");
+        return ready ? List.of() : List.of("topic " + topic + " does not have " + Text.count(partitions, "partition") + " with a leader yet");
     }
 
     private Admin admin() {
@@ -237,7 +236,7 @@ public final class BrokerProbe implements AutoCloseable {
          */
         public Builder timeout(Duration longest) {
             if (longest.compareTo(Duration.ofMillis(100)) < 0) {
-                throw new IllegalArgumentException("timeout must be at least 100 ms, not " + longest);
+                throw new IllegalArgumentException("timeout must be at least 100 ms, but is " + longest);
             }
             this.timeout = longest;
             return this;

@@ -110,7 +110,7 @@ final class ProbeClients implements AutoCloseable {
                         new BrokerAnswer.Failed(
                                 own.nodeId(),
                                 timeout,
-                                "written in " + own.took().toMillis() + " ms and not read back")));
+                                "written in " + own.took().toMillis() + " ms but not read back")));
         brokers.forEach(nodeId -> answers.putIfAbsent(
                 nodeId, new BrokerAnswer.Failed(nodeId, timeout, "not acknowledged by every in-sync replica")));
         return answers;

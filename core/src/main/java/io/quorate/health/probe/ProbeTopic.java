@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.health.probe;
 
+import io.quorate.internal.Text;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Partition;
 import io.quorate.cluster.Topic;
@@ -67,14 +68,14 @@ final class ProbeTopic {
             if (seen.isEmpty()) {
                 made = missing.size();
                 create(admin, missing, replicas);
-                return "Made topic " + name + " with a partition for each of the brokers " + brokers + ".";
+                return "Created topic " + name + " with a partition for each of the brokers " + brokers + ".";
             }
             made = seen.get().partitionCount() + missing.size();
             grow(admin, made, missing);
-            return "Added " + missing.size() + " partitions to topic " + name + ".";
+            return "Added " + Text.count(missing.size(), "partition") + " to topic " + name + ".";
         } catch (KafkaException e) {
             if (AdminErrors.classify(e) == AdminErrors.Kind.ALREADY_DONE) {
-                return "Topic " + name + " has just been made by somebody else.";
+                return "Topic " + name + " was just created by another client.";
             }
             throw new ProbeTopicException(name, e);
         }

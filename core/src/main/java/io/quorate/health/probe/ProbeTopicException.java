@@ -11,9 +11,7 @@ public final class ProbeTopicException extends KafkaOperationException {
 
     ProbeTopicException(String topic, Throwable cause) {
         super(
-                "Did not make topic " + topic + " for the probe: "
-                        + cause.getClass().getSimpleName() + ": " + cause.getMessage()
-                        + ". It needs the rights to create and describe the topic.",
+                "Could not create the probe topic " + topic + ": " + cause.getClass().getSimpleName() + ": " + cause.getMessage() + ". The principal needs CREATE and DESCRIBE on the topic.",
                 cause);
         this.topic = topic;
     }

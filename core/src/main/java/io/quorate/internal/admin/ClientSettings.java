@@ -61,7 +61,7 @@ public final class ClientSettings {
         Object address = resolved.getOrDefault(BOOTSTRAP, "");
         if (address.toString().isBlank() || (address instanceof Collection<?> list && list.isEmpty())) {
             throw new IllegalArgumentException(
-                    "Did not connect: " + BOOTSTRAP + " is not set. Give the address of a broker as HOST:PORT.");
+                    "Cannot connect: " + BOOTSTRAP + " is not set. Give the address of a broker as HOST:PORT.");
         }
     }
 
@@ -164,7 +164,7 @@ public final class ClientSettings {
         long millis = text.matches("\\+?\\d{1,10}") ? Long.parseLong(text) : -1;
         if (millis < 0 || millis > Integer.MAX_VALUE) {
             throw new IllegalArgumentException(
-                    "Did not connect: expected a number of milliseconds for " + key + ", found '" + text + "'.");
+                    "Cannot connect: expected a number of milliseconds for " + key + ", found '" + text + "'.");
         }
         return millis == 0 ? Optional.empty() : Optional.of(millis);
     }
@@ -182,13 +182,12 @@ public final class ClientSettings {
                 }
                 reasons.add(String.valueOf(cause.getMessage()));
             }
-            throw new IllegalArgumentException("Did not connect: " + String.join(": ", reasons), e);
+            throw new IllegalArgumentException("Cannot connect: " + String.join(": ", reasons), e);
         }
     }
 
     /** Without the cause: Kafka's parser quotes the word at which it stopped, which may be part of the password. */
     private static IllegalArgumentException invalidJaas() {
-        return new IllegalArgumentException("Did not connect: sasl.jaas.config is not valid."
-                + " Expected: LoginModuleClass required name=\"value\" ...;");
+        return new IllegalArgumentException("Cannot connect: sasl.jaas.config is not valid. Expected: LoginModuleClass required" + " name=\"value\" ...;");
     }
 }

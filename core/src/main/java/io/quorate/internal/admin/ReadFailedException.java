@@ -11,7 +11,7 @@ public final class ReadFailedException extends KafkaOperationException {
     private static final long serialVersionUID = 1L;
 
     public ReadFailedException(String what, String reason, @Nullable Throwable cause) {
-        super("Did not read " + what + ": " + reason, cause);
+        super("Could not read " + what + ": " + reason, cause);
     }
 
     /** Returns what a read returns, and translates its error. */

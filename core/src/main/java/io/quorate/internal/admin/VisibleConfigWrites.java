@@ -38,7 +38,7 @@ public final class VisibleConfigWrites {
         if (!behind.isEmpty()) {
             Poller.every(INTERVAL, Time.system())
                     .timeout(LIMIT)
-                    .until("waiting for brokers to apply a config", () -> poll(configs, changes, behind), Set::isEmpty);
+                    .until("brokers to apply a config", () -> poll(configs, changes, behind), Set::isEmpty);
         }
         return failed;
     }

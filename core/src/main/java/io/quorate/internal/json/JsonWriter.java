@@ -56,7 +56,7 @@ public final class JsonWriter {
         try (JsonGenerator json = JSON.createGenerator(text)) {
             write(json, value);
         } catch (IOException e) {
-            throw new UncheckedIOException("Did not write JSON to memory", e);
+            throw new UncheckedIOException("Could not serialize JSON", e);
         }
         return text.toString();
     }
@@ -75,7 +75,7 @@ public final class JsonWriter {
             write(json, value);
             json.writeRaw('\n');
         } catch (IOException e) {
-            throw new UncheckedIOException("Did not write JSON to memory", e);
+            throw new UncheckedIOException("Could not serialize JSON", e);
         }
         return text.toString();
     }

@@ -43,7 +43,7 @@ final class ApplicationFiles {
         try {
             return step.get();
         } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException("Did not read " + file + ": " + e.getMessage(), e);
+            throw new IllegalArgumentException("Could not read " + file + ": " + e.getMessage(), e);
         }
     }
 

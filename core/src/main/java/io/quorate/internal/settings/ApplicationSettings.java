@@ -86,7 +86,7 @@ public final class ApplicationSettings {
             SettingsFormat.requireWithinLimits(text);
             return VariableLines.read(text);
         } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException("Did not read " + file + ": " + e.getMessage(), e);
+            throw new IllegalArgumentException("Could not read " + file + ": " + e.getMessage(), e);
         }
     }
 

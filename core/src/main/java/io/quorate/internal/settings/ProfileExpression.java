@@ -88,6 +88,6 @@ final class ProfileExpression {
 
     private IllegalArgumentException malformed() {
         return new IllegalArgumentException(
-                "spring.config.activate.on-profile: '" + text + "' is no expression of profiles");
+                "spring.config.activate.on-profile: '" + text + "' is not a valid profile expression");
     }
 }

@@ -69,7 +69,7 @@ public enum SettingsFormat {
             boolean isJson = format == PROPERTIES && text.stripLeading().startsWith("{");
             return (isJson ? JSON : format).documents(text);
         } catch (IllegalArgumentException | IllegalStateException e) {
-            throw new IllegalArgumentException("Did not read " + file + ": " + e.getMessage(), e);
+            throw new IllegalArgumentException("Could not read " + file + ": " + e.getMessage(), e);
         }
     }
 

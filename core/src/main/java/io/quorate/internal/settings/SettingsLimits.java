@@ -29,8 +29,7 @@ final class SettingsLimits {
             throw new IllegalArgumentException("it has more than " + SETTINGS + " settings");
         }
         if (characters > CHARACTERS_OF_NAMES || levels > LEVELS_OF_NAMES) {
-            throw new IllegalArgumentException("the names of its settings have more than " + CHARACTERS_OF_NAMES
-                    + " characters or " + LEVELS_OF_NAMES + " levels together");
+            throw new IllegalArgumentException("the names of its settings have more than " + CHARACTERS_OF_NAMES + " characters or " + LEVELS_OF_NAMES + " levels in total");
         }
     }
 }

@@ -22,7 +22,7 @@ final class VariableLines {
             }
             Matcher variable = LINE.matcher(line);
             if (!variable.matches()) {
-                throw new IllegalArgumentException("line " + number + " is no NAME=value");
+                throw new IllegalArgumentException("line " + number + " is not of the form NAME=value");
             }
             variables.put(variable.group(1), value(variable.group(2).strip()));
         }

@@ -50,7 +50,7 @@ final class YamlSettings {
 
     private static String child(String name, YamlNode key) {
         if (!(key instanceof YamlNode.Scalar own)) {
-            throw new IllegalArgumentException("a key under '" + name + "' is no text");
+            throw new IllegalArgumentException("a key under '" + name + "' is not a string");
         }
         return SettingsLimits.name(name + (name.isEmpty() || own.text().startsWith("[") ? "" : ".") + own.text());
     }

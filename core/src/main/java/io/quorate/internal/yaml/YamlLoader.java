@@ -50,15 +50,15 @@ public final class YamlLoader {
                 consumer.accept(event, input.line());
             }
         } catch (MarkedYamlEngineException e) {
-            throw new YamlException(line(e.getProblemMark(), input), "no YAML: " + e.getProblem(), e);
+            throw new YamlException(line(e.getProblemMark(), input), "invalid YAML: " + e.getProblem(), e);
         } catch (ReaderException e) {
             int position = text.indexOf(e.getCodePoint());
             throw new YamlException(
                     (int) text.substring(0, position + 1).lines().count(),
-                    "no YAML: character U+%04X is not allowed".formatted(e.getCodePoint()),
+                    "invalid YAML: character U+%04X is not allowed".formatted(e.getCodePoint()),
                     e);
         } catch (YamlEngineException | NumberFormatException e) {
-            throw new YamlException(input.line(), "no YAML: " + e.getMessage(), e);
+            throw new YamlException(input.line(), "invalid YAML: " + e.getMessage(), e);
         }
     }
 

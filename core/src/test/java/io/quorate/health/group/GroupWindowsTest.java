@@ -38,7 +38,7 @@ class GroupWindowsTest {
         GroupHealth health = looks.look(900, 100);
 
         assertThat(health.status()).isEqualTo(GroupStatus.STALLED);
-        assertThat(health.reason()).contains("ends 800 offsets before the group's commit");
+        assertThat(health.reason()).contains("ends 800 offsets before the committed offset");
         assertThat(health.lag())
                 .hasValueSatisfying(lag -> assertThat(lag.isExact()).isFalse());
     }
@@ -50,7 +50,7 @@ class GroupWindowsTest {
         assertThat(health.status()).isEqualTo(GroupStatus.OK);
         assertThat(health.behind()).contains(LagTime.NONE);
         assertThat(health.maxLag()).hasValue(0);
-        assertThat(health.describe()).isEqualTo("group billing is OK: nothing is left to read; lag 0, 0 s behind");
+        assertThat(health.describe()).isEqualTo("group billing is OK: has no lag; lag 0, 0 s behind");
         assertThat(health.toJson()).contains("\"status\": \"OK\"", "\"offsets\": 0", "\"atLeast\": \"PT0S\"");
     }
 
@@ -66,7 +66,7 @@ class GroupWindowsTest {
         GroupHealth health = after(10, look -> looks.look(look * 10, 100 + look * 15));
 
         assertThat(health.status()).isEqualTo(GroupStatus.LAGGING);
-        assertThat(health.reason()).startsWith("orders-0 reads, and is 150 offsets behind");
+        assertThat(health.reason()).startsWith("orders-0 is consuming, but its lag of 150 has not shrunk");
     }
 
     @Test
@@ -123,7 +123,7 @@ class GroupWindowsTest {
         GroupHealth health = looks.lookAtEmpty(50, 60);
 
         assertThat(health.status()).isEqualTo(GroupStatus.STOPPED);
-        assertThat(health.reason()).isEqualTo("has no members in 3 looks, and 10 offsets to read in orders-0");
+        assertThat(health.reason()).isEqualTo("has had no members for 3 polls, and has a lag of 10 in orders-0");
     }
 
     @Test
@@ -198,7 +198,7 @@ class GroupWindowsTest {
         GroupHealth health = looks.look(stable(Map.of(ORDERS, Looks.uncommitted())));
 
         assertThat(health.status()).isEqualTo(GroupStatus.UNKNOWN);
-        assertThat(health.reason()).isEqualTo("has committed nothing");
+        assertThat(health.reason()).isEqualTo("has no committed offsets");
         assertThat(health.lag()).contains(new LagSum(0, 0, 1, 0));
         assertThat(health.maxLag()).isEqualTo(OptionalLong.empty());
         assertThat(health.behind()).isEmpty();

@@ -41,18 +41,18 @@ class HealthEventTest {
                         "ISR of orders-3 shrank from [1, 2] to [1]",
                         "ISR of orders-3 expanded from [1] to [1, 2]",
                         "leader of orders-3 changed from 1 to 2",
-                        "orders-3 is offline, broker 1 led it",
-                        "orders-3 is online again, broker 1 leads it",
+                        "orders-3 is offline; its last leader was broker 1",
+                        "orders-3 is online again; its leader is broker 1",
                         "broker 1 is fenced",
                         "broker 1 is online",
                         "active controller changed from 1 to 2",
-                        "topic orders was deleted and created again, its id changed from AAAAAAAAAAAAAAAAAAAAAA to "
+                        "topic orders was recreated; its id changed from AAAAAAAAAAAAAAAAAAAAAA to "
                                 + "AAAAAAAAAAAAAAAAAAAAAQ",
-                        "cluster was HEALTHY and is CRITICAL: All is lost.",
-                        "cluster was CRITICAL and is HEALTHY",
-                        "group billing was OK and is STOPPED: why",
-                        "no broker of the cluster answers: timed out",
-                        "the cluster answers again after 90 s");
+                        "cluster status changed from HEALTHY to CRITICAL: All is lost.",
+                        "cluster status changed from CRITICAL to HEALTHY",
+                        "status of group billing changed from OK to STOPPED: why",
+                        "no broker responds: timed out",
+                        "the cluster is responding again after 90 s");
     }
 
     @Test
@@ -67,9 +67,9 @@ class HealthEventTest {
 
         assertThat(report.describe().lines())
                 .containsExactly(
-                        "broker 1 took the record in 3 ms and gave it back after 5 ms",
-                        "broker 2 did not take the record and give it back within 1000 ms: not acknowledged",
-                        "broker 3 was not asked: quorate-probe-2 is led by broker 1 now");
+                        "broker 1 acknowledged the record in 3 ms and returned it after 5 ms",
+                        "broker 2 did not acknowledge and return the record within 1000 ms: not acknowledged",
+                        "broker 3 was not probed: quorate-probe-2 is led by broker 1 now");
         assertThat(report.answer(2)).containsInstanceOf(BrokerAnswer.Failed.class);
         assertThat(report.answer(9)).isEmpty();
     }

@@ -106,7 +106,7 @@ class HealthMonitorIT {
             live.topic("of-others", List.of(List.of(1)), Map.of());
         }
         HealthPolicy policy = HealthPolicy.builder()
-                .notToBeSeen(EnumSet.complementOf(
+                .ignoring(EnumSet.complementOf(
                                 EnumSet.of(HealthSection.BROKERS, HealthSection.TOPICS, HealthSection.TOPIC_CONFIGS))
                         .toArray(HealthSection[]::new))
                 .build();

@@ -75,7 +75,7 @@ class HealthMonitorTest {
 
         assertThat(monitor.readiness().ok()).isFalse();
         assertThat(monitor.readiness().reason())
-                .isEqualTo("the last look at the cluster is 31 s old, more than 30000 ms");
+                .isEqualTo("the last snapshot is 31 s old, and the limit is 30000 ms");
     }
 
     @Test
@@ -107,10 +107,10 @@ class HealthMonitorTest {
 
         assertThat(snapshot().state()).isPresent();
         assertThat(monitor.readiness().ok()).isTrue();
-        assertThat(told.get(0)).startsWith("no broker of the cluster answers: cluster: UNREACHABLE");
-        assertThat(told.get(1)).startsWith("cluster was ");
-        assertThat(told.get(2)).startsWith("the cluster answers again after ");
-        assertThat(told.get(3)).startsWith("cluster was CRITICAL and is ");
+        assertThat(told.get(0)).startsWith("no broker responds: cluster: UNREACHABLE");
+        assertThat(told.get(1)).startsWith("cluster status changed from ");
+        assertThat(told.get(2)).startsWith("the cluster is responding again after ");
+        assertThat(told.get(3)).startsWith("cluster status changed from CRITICAL to ");
         assertThat(told).hasSize(4);
     }
 
@@ -129,7 +129,7 @@ class HealthMonitorTest {
         source.silent = true;
         look(2);
 
-        assertThat(told).hasSize(1).first().asString().startsWith("no broker of the cluster answers");
+        assertThat(told).hasSize(1).first().asString().startsWith("no broker responds");
         assertThat(snapshot().health().status()).isEqualTo(HealthStatus.CRITICAL);
         assertThat(snapshot().health().clusterId()).isEmpty();
     }

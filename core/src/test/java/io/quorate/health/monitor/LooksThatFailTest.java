@@ -41,7 +41,7 @@ class LooksThatFailTest {
             assertThat(snapshot.state()).isPresent();
             assertThat(snapshot.groups().gaps()).singleElement().asString().contains("StackOverflowError: too deep");
             assertThat(snapshot.probe().orElseThrow().describe())
-                    .contains("Did not run the probe", "NoClassDefFoundError: com/example/Serializer");
+                    .contains("Could not run the probe", "NoClassDefFoundError: com/example/Serializer");
         }
     }
 
@@ -67,7 +67,7 @@ class LooksThatFailTest {
         assertThat(failing.poll(30, TimeUnit.SECONDS)).isNotNull();
         // The second begins when the first is over.
         assertThat(failing.poll(30, TimeUnit.SECONDS)).isNotNull();
-        assertThat(monitor.readiness().reason()).contains("a look failed with java.io.IOException: disk on fire");
+        assertThat(monitor.readiness().reason()).contains("a poll failed with java.io.IOException: disk on fire");
 
         source.beforeGroups = () -> {};
         assertThat(seen.poll(30, TimeUnit.SECONDS)).isNotNull();

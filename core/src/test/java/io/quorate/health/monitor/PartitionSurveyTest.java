@@ -81,7 +81,7 @@ class PartitionSurveyTest {
         assertThat(askedAt).hasSize(1);
 
         cycle = cycle(
-                HealthPolicy.builder().notToBeSeen(HealthSection.TRANSACTIONS).build());
+                HealthPolicy.builder().ignoring(HealthSection.TRANSACTIONS).build());
 
         assertThat(looks(1).health().status()).isEqualTo(HealthStatus.HEALTHY);
     }

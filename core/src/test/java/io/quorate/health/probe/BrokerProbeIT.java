@@ -43,7 +43,7 @@ class BrokerProbeIT {
             live.awaitEverywhere(ClusterConditions.brokersOnline(Set.of(1, 2)));
             assertThat(patient.run().describe()).contains("Call prepareTopic() once");
 
-            assertThat(patient.prepareTopic()).startsWith("Made topic quorate-probe");
+            assertThat(patient.prepareTopic()).startsWith("Created topic quorate-probe");
             ProbeReport first = patient.run();
             assertThat(answered(first, 1) && answered(first, 2))
                     .as(first.describe())
@@ -64,7 +64,7 @@ class BrokerProbeIT {
             ProbeReport follower = until(probe, report -> report.answer(2)
                     .filter(BrokerAnswer.LeadsNothing.class::isInstance)
                     .isPresent());
-            assertThat(follower.describe()).contains("broker 2 was not asked: quorate-probe-1 is led by broker 1 now");
+            assertThat(follower.describe()).contains("broker 2 was not probed: quorate-probe-1 is currently led by broker 1");
 
             leadBack(live, new TopicPartition("quorate-probe", 1));
             until(probe, report -> answered(report, 1) && answered(report, 2));

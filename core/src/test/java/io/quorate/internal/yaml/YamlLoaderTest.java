@@ -41,7 +41,7 @@ class YamlLoaderTest {
                 "a: &a b@---@c: *a|3|undefined alias a",
                 "a: &a {}@b: {<<: [*a, *a, c]}|2|only mappings",
                 "a: b@c: d\u0007e|2|U+0007",
-                "a: b@c: \"\\UFFFFFFFF\"|2|no YAML"
+                "a: b@c: \"\\UFFFFFFFF\"|2|invalid YAML"
             })
     void whatIsWrongIsRefusedWithItsLine(String text, int line, String reason) {
         assertThatExceptionOfType(YamlException.class)
