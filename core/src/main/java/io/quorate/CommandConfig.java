@@ -30,7 +30,9 @@ final class CommandConfig {
         }
         if (Collections.disjoint(settings.keySet(), AdminClientConfig.configNames()) && isOfAnApplication(file)) {
             // Its security settings would be ignored, and its placeholders have defaults that may name another cluster.
-            throw new IllegalArgumentException("Cannot connect: " + file + " is an application's configuration, not a --command-config file. Read it with ClientConfigFile," + " and pass the settings of one of its clients to Quorate.connect.");
+            throw new IllegalArgumentException("Cannot connect: " + file
+                    + " is an application's configuration, not a --command-config file. Read it with ClientConfigFile,"
+                    + " and pass the settings of one of its clients to Quorate.connect.");
         }
         return settings;
     }

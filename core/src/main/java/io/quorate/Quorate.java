@@ -264,7 +264,9 @@ public final class Quorate implements AutoCloseable {
      */
     public Records records() {
         if (records == null) {
-            throw new IllegalStateException("records() needs client settings to create a consumer or producer, and an Admin does not expose" + " them. Use Quorate.connect(...) instead of Quorate.using(admin).");
+            throw new IllegalStateException(
+                    "records() needs client settings to create a consumer or producer, and an Admin does not expose"
+                            + " them. Use Quorate.connect(...) instead of Quorate.using(admin).");
         }
         return records;
     }

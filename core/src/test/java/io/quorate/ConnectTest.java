@@ -33,7 +33,8 @@ class ConnectTest {
         assertThatThrownBy(() -> Quorate.connect(new Properties()))
                 .hasMessageContaining("bootstrap.servers is not set");
         assertThatThrownBy(() -> Quorate.connect(file)).hasMessageContaining("bootstrap.servers is not set");
-        assertThatThrownBy(() -> Quorate.connect(ADDRESS, spring)).hasMessageContaining("is an application's configuration");
+        assertThatThrownBy(() -> Quorate.connect(ADDRESS, spring))
+                .hasMessageContaining("is an application's configuration");
     }
 
     @Test

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.config;
 
-import io.quorate.internal.Text;
 import io.quorate.internal.JsonObject;
 import io.quorate.internal.JsonText;
+import io.quorate.internal.Text;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -58,7 +58,8 @@ public final class ConfigDescription {
 
     /** {@return a line for each config: its value, its source, and the values that it overrides} */
     public String describe() {
-        StringBuilder text = new StringBuilder(Text.count(entries.size(), "config") + " of " + Resources.subject(resource));
+        StringBuilder text =
+                new StringBuilder(Text.count(entries.size(), "config") + " of " + Resources.subject(resource));
         for (ConfigEntry entry : entries) {
             text.append("\n  ").append(line(entry, entry.name(), entry.value(), entry.source()));
             // The first synonym is the value itself.

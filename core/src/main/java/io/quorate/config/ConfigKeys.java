@@ -146,6 +146,7 @@ final class ConfigKeys {
                 .collect(Collectors.toCollection(TreeSet::new));
         return names.isEmpty() || names.contains(prefix.group(1))
                 ? Optional.empty()
-                : Optional.of(key + " names an unknown listener: expected one of " + names + ", found " + prefix.group(1));
+                : Optional.of(
+                        key + " names an unknown listener: expected one of " + names + ", found " + prefix.group(1));
     }
 }

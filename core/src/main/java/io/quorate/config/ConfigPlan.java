@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.config;
 
-import io.quorate.internal.Text;
 import io.quorate.cluster.ConfigValue;
 import io.quorate.internal.JsonObject;
 import io.quorate.internal.JsonText;
+import io.quorate.internal.Text;
 import io.quorate.topic.ConfigRisk;
 import io.quorate.topic.Risk;
 import java.util.ArrayList;

@@ -95,7 +95,8 @@ final class ConfigPlanner {
         }
         basis.change().edits().forEach(this::remark);
         basis.irreversible()
-                .forEach(key -> notes.add("the current value of " + key + " cannot be read, so the change cannot be rolled back"));
+                .forEach(key -> notes.add(
+                        "the current value of " + key + " cannot be read, so the change cannot be rolled back"));
     }
 
     private void protectInternal(ConfigPlan.Effect effect) {
@@ -137,7 +138,8 @@ final class ConfigPlanner {
                     && to.filter(value -> value.source() == ConfigValue.Source.DYNAMIC_BROKER)
                             .isPresent();
             if (shadowed && !Values.is(to, wanted)) {
-                String text = "broker " + nodeId + " has its own " + key + "=" + to.orElseThrow().value() + ", which overrides the cluster default";
+                String text = "broker " + nodeId + " has its own " + key + "="
+                        + to.orElseThrow().value() + ", which overrides the cluster default";
                 if (wanted.isEmpty() || basis.change().keepsOverrides()) {
                     notes.add(text);
                 } else {

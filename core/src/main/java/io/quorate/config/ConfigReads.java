@@ -82,7 +82,8 @@ final class ConfigReads {
             }
             for (Broker broker : state.brokers().orElse(List.of())) {
                 if (brokers.putIfAbsent(broker.nodeId(), BrokerValues.unread(config)) == null) {
-                    notes.add("broker " + broker.nodeId() + (broker.isOnline() ? " did not respond" : " is down") + ": it will get the change later, unless it has its own value");
+                    notes.add("broker " + broker.nodeId() + (broker.isOnline() ? " did not respond" : " is down")
+                            + ": it will get the change later, unless it has its own value");
                 }
             }
         } else if (Resources.isBrokers(resource)) {

@@ -101,7 +101,8 @@ final class PlanBasis {
     /** Why the resource is not the one that was planned for. */
     Optional<String> otherResource(SeenConfigs now) {
         if (!clusterId.equals(now.state().clusterId())) {
-            return Optional.of("the plan is for cluster " + clusterId + ", but this is cluster " + now.state().clusterId() + "; check bootstrap.servers");
+            return Optional.of("the plan is for cluster " + clusterId + ", but this is cluster "
+                    + now.state().clusterId() + "; check bootstrap.servers");
         }
         return topicId.equals(now.topic().map(Topic::id))
                 ? Optional.empty()
@@ -114,7 +115,8 @@ final class PlanBasis {
         change.edits().forEach((key, wanted) -> {
             Optional<ConfigValue> was = before.getOrDefault(key, Optional.empty());
             if (!now.own(key).equals(was) && !Values.is(now.own(key), wanted)) {
-                changed.add(key + " has changed from " + Values.ownText(was) + " to " + Values.ownText(now.own(key)));
+                changed.add(key + " was " + Values.ownText(was) + " when planned, but now is "
+                        + Values.ownText(now.own(key)));
             }
         });
         return changed;
@@ -145,7 +147,8 @@ final class PlanBasis {
             Optional<ConfigValue> own = now.own(key);
             Optional<String> written = now.expected(key, writes.getOrDefault(key, Optional.empty()));
             if (!Values.mayBe(own, written) && !Values.is(own, earlier)) {
-                objections.add("another client has since changed " + key + " to " + (own.isEmpty() ? "its default" : Values.text(own)));
+                objections.add("another client has since changed " + key + " to "
+                        + (own.isEmpty() ? "its default" : Values.text(own)));
             }
         });
         return objections;

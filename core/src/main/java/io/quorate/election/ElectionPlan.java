@@ -165,7 +165,8 @@ public final class ElectionPlan {
                             ? ": it was the last leader, and lacks at most what it had not flushed."
                             : ": it has every committed record."));
         }
-        lines.add("  Elect broker " + choice.leader() + " [DATA_LOSS]: records that it lacks are permanently lost." + (choice.sizes().isEmpty()
+        lines.add("  Elect broker " + choice.leader() + " [DATA_LOSS]: records that it lacks are permanently lost."
+                + (choice.sizes().isEmpty()
                         ? " The sizes of the logs are unknown."
                         : choice.sizes().entrySet().stream()
                                 .map(size -> size.getValue() + " bytes on broker " + size.getKey())

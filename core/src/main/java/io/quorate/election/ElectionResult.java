@@ -101,8 +101,9 @@ public final class ElectionResult implements OperationResult {
                         + ends.get(partition) + ". Reset it with groupChanges(), or it can skip new records.")));
         beyondEnd
                 .gaps()
-                .forEach(gap ->
-                        lines.add("The list of offsets committed beyond the new log end may be incomplete. Could not read " + gap.describe()));
+                .forEach(gap -> lines.add(
+                        "The list of offsets committed beyond the new log end may be incomplete. Could not read "
+                                + gap.describe()));
         return String.join("\n", lines);
     }
 

@@ -52,7 +52,8 @@ final class UncleanElection {
                     List.of(new Gap(
                             "plan",
                             Gap.Kind.FAILED,
-                            "it is for cluster " + plan.clusterId() + ", but this is " + state.clusterId() + "; check bootstrap.servers")));
+                            "it is for cluster " + plan.clusterId() + ", but this is " + state.clusterId()
+                                    + "; check bootstrap.servers")));
         }
         UncleanPlanning now = new UncleanPlanning(state, plan.basis().planning().wanted());
         failures.addAll(plan.leftOut());

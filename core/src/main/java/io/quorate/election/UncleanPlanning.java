@@ -111,7 +111,8 @@ record UncleanPlanning(ClusterState state, Map<TopicPartition, Integer> wanted) 
         TopicPartition name = planned.partition();
         List<Integer> replicas = before.partition(name).replicas();
         if (!partition(name).replicas().equals(replicas)) {
-            return Optional.of("its replicas have changed from " + replicas + " to " + partition(name).replicas());
+            return Optional.of("its replicas have changed from " + replicas + " to "
+                    + partition(name).replicas());
         }
         List<Gap> reasons = new ArrayList<>();
         Optional<Choice> now = choose(name, reasons);

@@ -14,8 +14,6 @@ public final class OperationInterruptedException extends KafkaOperationException
      * @param what what was being waited for
      */
     public OperationInterruptedException(String what) {
-        super(
-                "Interrupted while waiting for " + what + ". Operations already started on the cluster continue.",
-                null);
+        super("Interrupted while waiting for " + what + ". Operations already started on the cluster continue.", null);
     }
 }

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.group;
 
-import io.quorate.internal.Text;
 import io.quorate.cluster.Observed;
 import io.quorate.internal.ByPartition;
 import io.quorate.internal.JsonText;
+import io.quorate.internal.Text;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

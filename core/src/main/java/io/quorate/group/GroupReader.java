@@ -111,7 +111,8 @@ final class GroupReader {
 
     private static <T> Observed<T> answer(@Nullable Supplier<Observed<T>> asked, String groupId) {
         return asked == null
-                ? Observed.unavailable(new Gap("group " + groupId, Gap.Kind.NOT_ASKED, "missing from the client's response"))
+                ? Observed.unavailable(
+                        new Gap("group " + groupId, Gap.Kind.NOT_ASKED, "missing from the client's response"))
                 : asked.get();
     }
 }

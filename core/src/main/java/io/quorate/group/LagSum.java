@@ -72,7 +72,9 @@ public record LagSum(long offsets, long lost, int withoutCommit, int unknown, in
     public String describe() {
         return offsets
                 + (lost > 0 ? ", " + lost + " lost to retention" : "")
-                + (withoutCommit > 0 ? ", " + Text.count(withoutCommit, "partition") + " without a committed offset" : "")
+                + (withoutCommit > 0
+                        ? ", " + Text.count(withoutCommit, "partition") + " without a committed offset"
+                        : "")
                 + (beyondEnd > 0 ? ", " + Text.count(beyondEnd, "partition") + " committed beyond the log end" : "")
                 + (unknown > 0 ? ", " + Text.count(unknown, "partition") + " unknown" : "");
     }

@@ -87,7 +87,9 @@ public final class OffsetsCsv {
             throw new IllegalArgumentException("Cannot export the offsets of a refused plan: " + plan.describe());
         }
         if (ResetNotes.mayMissCommits(plan) && !(plan.request().target() instanceof ResetTarget.Offsets)) {
-            throw new IllegalArgumentException("Cannot export offsets that may be incomplete. Name the topics in the request, or grant DESCRIBE" + " on all topics: " + plan.describe());
+            throw new IllegalArgumentException(
+                    "Cannot export offsets that may be incomplete. Name the topics in the request, or grant DESCRIBE"
+                            + " on all topics: " + plan.describe());
         }
         return plan.changes().stream()
                 .map(change -> prefix + change.partition().topic() + ","

@@ -51,7 +51,9 @@ final class OneGroup {
         Observed<ConsumerGroup> seen = read(groupId);
         Set<Gap> gaps = new LinkedHashSet<>(seen.gaps());
         return seen.value().map(group -> table(group, gaps)).orElse("")
-                + gaps.stream().map(gap -> "Could not read " + gap.describe() + "\n").collect(Collectors.joining());
+                + gaps.stream()
+                        .map(gap -> "Could not read " + gap.describe() + "\n")
+                        .collect(Collectors.joining());
     }
 
     private String table(ConsumerGroup group, Set<Gap> gaps) {

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.group;
 
-import io.quorate.internal.Text;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.internal.ByPartition;
+import io.quorate.internal.Text;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -64,7 +64,8 @@ final class ResetDecision {
         }
         return request.target() instanceof ResetTarget.Offsets
                 ? "the target has no offsets"
-                : "it has no committed offsets" + (seen.commits().isComplete() ? "" : " in topics that this principal may describe");
+                : "it has no committed offsets"
+                        + (seen.commits().isComplete() ? "" : " in topics that this principal may describe");
     }
 
     /** What has changed since a plan was made: the group, a commit, or a log that is shorter now. */
@@ -86,7 +87,8 @@ final class ResetDecision {
                 decision.problem(
                         ResetProblem.Kind.MOVED_SINCE,
                         change.partition().toString(),
-                        "its committed offset has changed from " + shown(planned) + " to " + shown(now) + "; plan again");
+                        "its committed offset has changed from " + shown(planned) + " to " + shown(now)
+                                + "; plan again");
             }
             Optional<SeenForReset.Range> log = decision.range(change.partition());
             if (now.equals(planned)
@@ -138,7 +140,8 @@ final class ResetDecision {
             problem(
                     ResetProblem.Kind.GROUP_NOT_EMPTY,
                     subject,
-                    "it is " + phase + " with " + Text.count(standing.get().members(), "member") + "; stop its consumers first");
+                    "it is " + phase + " with " + Text.count(standing.get().members(), "member")
+                            + "; stop its consumers first");
         }
     }
 
@@ -148,7 +151,9 @@ final class ResetDecision {
             problem(
                     ResetProblem.Kind.UNREADABLE,
                     partition.toString(),
-                    log == null ? "its log offsets were not requested" : why(log.gaps().get(0)));
+                    log == null
+                            ? "its log offsets were not requested"
+                            : why(log.gaps().get(0)));
             return Optional.empty();
         }
         return log.value();
@@ -193,7 +198,8 @@ final class ResetDecision {
         problem(
                 ResetProblem.Kind.OUT_OF_RANGE,
                 partition.toString(),
-                "offset " + wanted + " is outside the log (" + range.start() + " to " + range.end() + "); choose another offset, or use OutOfRange.CLAMP");
+                "offset " + wanted + " is outside the log (" + range.start() + " to " + range.end()
+                        + "); choose another offset, or use OutOfRange.CLAMP");
     }
 
     private Optional<Long> wanted(TopicPartition partition, OptionalLong from, SeenForReset.Range range) {
@@ -217,7 +223,10 @@ final class ResetDecision {
     private Optional<Long> ofBackup(TopicPartition partition, ResetTarget.Offsets each) {
         Long offset = each.offsets().get(partition);
         if (offset == null) {
-            problem(ResetProblem.Kind.NO_COMMIT, partition.toString(), "the target has no offset for this partition; remove it from the request");
+            problem(
+                    ResetProblem.Kind.NO_COMMIT,
+                    partition.toString(),
+                    "the target has no offset for this partition; remove it from the request");
         }
         return Optional.ofNullable(offset);
     }
@@ -227,7 +236,8 @@ final class ResetDecision {
             problem(
                     ResetProblem.Kind.NO_COMMIT,
                     partition.toString(),
-                    "there is no committed offset to start from; remove the partition from the request, or reset it" + " to earliest or latest");
+                    "there is no committed offset to start from; remove the partition from the request, or reset it"
+                            + " to earliest or latest");
             return Optional.empty();
         }
         long start = from.getAsLong();
@@ -266,7 +276,8 @@ final class ResetDecision {
                 partition.toString(),
                 inFuture
                         ? "the timestamp is in the future; correct it, reset to latest, or use OutOfRange.CLAMP"
-                        : "every record is older than the timestamp, so unread records would be skipped; reset to latest," + " or use OutOfRange.CLAMP");
+                        : "every record is older than the timestamp, so unread records would be skipped; reset to latest,"
+                                + " or use OutOfRange.CLAMP");
         return Optional.empty();
     }
 }

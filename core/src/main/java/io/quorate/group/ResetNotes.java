@@ -30,7 +30,9 @@ final class ResetNotes {
         }
         Map<TopicPartition, Long> commits = seen.commits().orElse(Map.of());
         names(seen.leftOut(), partition -> !commits.containsKey(partition))
-                .ifPresent(names -> notes.add("not reset, because the group has no committed offset there: " + names + ". Its consumers start there according to auto.offset.reset, and latest skips the existing" + " records. To include them, name the topics in the request"));
+                .ifPresent(names -> notes.add("not reset, because the group has no committed offset there: " + names
+                        + ". Its consumers start there according to auto.offset.reset, and latest skips the existing"
+                        + " records. To include them, name the topics in the request"));
         names(seen.leftOut(), commits::containsKey)
                 .ifPresent(names -> notes.add("not reset, because the target has no offsets for them: " + names));
         Set<TopicPartition> outside = changes.stream()
@@ -40,7 +42,8 @@ final class ResetNotes {
         names(outside, partition -> true)
                 .ifPresent(
                         names -> notes.add(
-                                "the committed offset stays outside the log in " + names + ", so auto.offset.reset decides where the group resumes; OutOfRange.CLAMP moves it into the log"));
+                                "the committed offset stays outside the log in " + names
+                                        + ", so auto.offset.reset decides where the group resumes; OutOfRange.CLAMP moves it into the log"));
         names(done.keySet(), partition -> true)
                 .ifPresent(names -> notes.add("the group has acknowledged records after its stored start offset in "
                         + names + ". Kafka reports how many, not which, so they are counted as if they came first"));
@@ -48,13 +51,16 @@ final class ResetNotes {
         // By name: old clients do not have the type.
         if (standing.filter(found -> found.type().name().equals("STREAMS")).isPresent()) {
             notes.add(
-                    "the application's state stores and internal topics are not reset, so reprocessed records would" + " be counted twice: delete its internal topics (TopicOperations.delete) and call KafkaStreams.cleanUp");
+                    "the application's state stores and internal topics are not reset, so reprocessed records would"
+                            + " be counted twice: delete its internal topics (TopicOperations.delete) and call KafkaStreams.cleanUp");
         }
         boolean expires = standing.filter(found ->
                         found.type() == GroupType.CLASSIC && !found.protocol().isEmpty())
                 .isPresent();
         if (request.target() instanceof ResetTarget.Current && expires) {
-            notes.add("this does not prevent expiry: the offsets of a classic group that had members expire" + " offsets.retention.minutes after the last member left, regardless of when they were committed." + " Start a member before then, or keep a backup");
+            notes.add("this does not prevent expiry: the offsets of a classic group that had members expire"
+                    + " offsets.retention.minutes after the last member left, regardless of when they were committed."
+                    + " Start a member before then, or keep a backup");
         }
         return notes;
     }

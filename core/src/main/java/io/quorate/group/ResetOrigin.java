@@ -48,7 +48,8 @@ record ResetOrigin(String clusterId, Map<String, Uuid> topicIds) {
             return List.of(new ResetProblem(
                     ResetProblem.Kind.MOVED_SINCE,
                     "cluster",
-                    "the plan is for cluster " + clusterId + ", but this is cluster " + now.clusterId + "; check bootstrap.servers, or plan again"));
+                    "the plan is for cluster " + clusterId + ", but this is cluster " + now.clusterId
+                            + "; check bootstrap.servers, or plan again"));
         }
         return topicIds.entrySet().stream()
                 .filter(topic -> !topic.getValue().equals(now.topicIds.get(topic.getKey())))

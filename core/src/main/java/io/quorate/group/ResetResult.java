@@ -39,7 +39,10 @@ public record ResetResult(ResetPlan plan, List<OffsetChange> applied, List<Reset
      */
     @Override
     public String describe() {
-        return "Reset " + applied.size() + " of " + Text.count(plan.changes().size(), "partition") + " of group " + plan.request().groupId() + problems.stream().map(problem -> "\n  " + problem.describe()).collect(Collectors.joining()) + plan.notes().stream().map(note -> "\n  note: " + note).collect(Collectors.joining());
+        return "Reset " + applied.size() + " of " + Text.count(plan.changes().size(), "partition") + " of group "
+                + plan.request().groupId()
+                + problems.stream().map(problem -> "\n  " + problem.describe()).collect(Collectors.joining())
+                + plan.notes().stream().map(note -> "\n  note: " + note).collect(Collectors.joining());
     }
 
     /**

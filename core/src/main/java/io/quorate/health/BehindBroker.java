@@ -2,7 +2,6 @@
 package io.quorate.health;
 
 import io.quorate.internal.Text;
-import io.quorate.cluster.Bytes;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Collections;
@@ -28,7 +27,8 @@ public record BehindBroker(int nodeId, int partitions, Duration lasting, long mi
         BROKER_SILENT("is not fetching the metadata log", "Check whether the broker is hung or disconnected."),
         /** The broker was not online a while ago, and has not caught up since. */
         RESTARTED(
-                "has just restarted and is catching up", "Wait until the broker has caught up before restarting another."),
+                "has just restarted and is catching up",
+                "Wait until the broker has caught up before restarting another."),
         /** A log dir of the broker failed. */
         LOG_DIR_FAILED("has a failed log dir", "Repair the disk and restart the broker, or reassign its replicas."),
         /** A log dir of the broker is all but full. */
@@ -38,7 +38,9 @@ public record BehindBroker(int nodeId, int partitions, Duration lasting, long mi
         /** The partition is being reassigned, and this replica is not one of the new. */
         REASSIGNMENT("is part of a reassignment", "Wait for the reassignment to complete, or check why it is stuck."),
         /** The replica has much less than the others and catches up. */
-        FAR_BEHIND("has a large backlog to replicate", "Wait; if the lag does not shrink, check the disk and the network."),
+        FAR_BEHIND(
+                "has a large backlog to replicate",
+                "Wait; if the lag does not shrink, check the disk and the network."),
         /** Nothing that can be seen through Admin explains it. */
         UNEXPLAINED(
                 "is online, and the Admin API shows no cause",
@@ -79,6 +81,9 @@ public record BehindBroker(int nodeId, int partitions, Duration lasting, long mi
 
     /** {@return it as a sentence for people} */
     public String describe() {
-        return "Broker " + nodeId + " is out of sync in " + Text.count(partitions, "partition") + (lasting.isZero() ? "" : " for " + Text.duration(lasting)) + (missingBytes > 0 ? " (" + Text.bytes(missingBytes) + " behind)" : "") + ": it " + causes.stream().map(cause -> cause.words).collect(Collectors.joining(" and ")) + ".";
+        return "Broker " + nodeId + " is out of sync in " + Text.count(partitions, "partition")
+                + (lasting.isZero() ? "" : " for " + Text.duration(lasting))
+                + (missingBytes > 0 ? " (" + Text.bytes(missingBytes) + " behind)" : "") + ": it "
+                + causes.stream().map(cause -> cause.words).collect(Collectors.joining(" and ")) + ".";
     }
 }

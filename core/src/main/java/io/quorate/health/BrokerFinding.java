@@ -86,7 +86,9 @@ public sealed interface BrokerFinding extends HealthFinding {
                     .allMatch(broker -> broker.state() == Absence.SHUT_DOWN || broker.state() == Absence.STARTING);
             return (restarting
                             ? "If a restart is in progress, wait for it and restart no other broker; otherwise start"
-                            : "Start") + " the brokers. If one is permanently lost, reassign its replicas and then unregister it" + " (ReassignmentExecutor.unregister in quorate-reassignment).";
+                            : "Start")
+                    + " the brokers. If one is permanently lost, reassign its replicas and then unregister it"
+                    + " (ReassignmentExecutor.unregister in quorate-reassignment).";
         }
     }
 
@@ -120,7 +122,9 @@ public sealed interface BrokerFinding extends HealthFinding {
 
         @Override
         public String what() {
-            return Few.counted(brokers, "broker is", "brokers are") + " listed as online but " + Text.plural(brokers.size(), "has", "have") + " not caught up with the metadata log for up to " + Text.duration(longest) + ".";
+            return Few.counted(brokers, "broker is", "brokers are") + " listed as online but "
+                    + Text.plural(brokers.size(), "has", "have") + " not caught up with the metadata log for up to "
+                    + Text.duration(longest) + ".";
         }
 
         @Override
@@ -135,7 +139,8 @@ public sealed interface BrokerFinding extends HealthFinding {
 
         @Override
         public String remedy() {
-            return "Check whether the process is running, hung (SIGSTOP, a full garbage collection, a failed disk)" + " or disconnected from the controllers; restart it if it is hung.";
+            return "Check whether the process is running, hung (SIGSTOP, a full garbage collection, a failed disk)"
+                    + " or disconnected from the controllers; restart it if it is hung.";
         }
     }
 
@@ -168,7 +173,8 @@ public sealed interface BrokerFinding extends HealthFinding {
 
         @Override
         public String what() {
-            return Few.counted(brokers, "broker has", "brokers have") + " been fenced for more than " + Text.duration(after) + " and " + Text.plural(brokers.size(), "hosts", "host") + " no replicas.";
+            return Few.counted(brokers, "broker has", "brokers have") + " been fenced for more than "
+                    + Text.duration(after) + " and " + Text.plural(brokers.size(), "hosts", "host") + " no replicas.";
         }
 
         @Override

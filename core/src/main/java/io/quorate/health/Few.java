@@ -4,15 +4,12 @@ package io.quorate.health;
 import io.quorate.internal.Text;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
-import java.time.Duration;
 import java.util.Collection;
-import java.util.stream.Collectors;
 
 /** Phrases and formats that the findings share. */
 final class Few {
     /** The impact of a lost quorum. */
-    static final String FROZEN =
-            "working while a partition's leader is up; if it fails, no new leader is elected until the" + " quorum is back.";
+    static final String FROZEN = "on partitions whose leader fails: no new leader is elected until the quorum is back.";
 
     /** The impact of something that could not be read. */
     static final String UNKNOWN = "Unknown.";
@@ -48,7 +45,8 @@ final class Few {
 
     /** The two lines of a report that say how clients are affected. */
     static String impact(HealthFinding finding, String indent) {
-        return "\n" + indent + "producers: " + phrase(finding.producerImpact()) + "\n" + indent + "consumers: " + phrase(finding.consumerImpact());
+        return "\n" + indent + "producers: " + phrase(finding.producerImpact()) + "\n" + indent + "consumers: "
+                + phrase(finding.consumerImpact());
     }
 
     private static String phrase(String sentence) {

@@ -51,7 +51,8 @@ public record HealthCause(HealthFinding finding, List<HealthFinding> effects) {
     public String describe() {
         return finding.describe()
                 + effects.stream()
-                        .map(effect -> "\n  resulting in " + effect.severity() + " " + effect.id() + ": " + effect.what() + Few.impact(effect, "    "))
+                        .map(effect -> "\n  resulting in " + effect.severity() + " " + effect.id() + ": "
+                                + effect.what() + Few.impact(effect, "    "))
                         .collect(Collectors.joining());
     }
 

@@ -194,7 +194,8 @@ public final class HealthPolicy {
          */
         public Builder usable(double warning, double critical) {
             if (!(critical >= 0 && critical <= warning && warning <= 1)) {
-                throw new IllegalArgumentException("usable requires 0 <= critical <= warning <= 1, but found warning=" + warning + " and critical=" + critical);
+                throw new IllegalArgumentException("usable requires 0 <= critical <= warning <= 1, but found warning="
+                        + warning + " and critical=" + critical);
             }
             this.usableWarning = warning;
             this.usableCritical = critical;
@@ -233,7 +234,8 @@ public final class HealthPolicy {
             excused.addAll(Arrays.asList(sections));
             if (excused.contains(HealthSection.BROKERS) || excused.contains(HealthSection.TOPICS)) {
                 throw new IllegalArgumentException(
-                        "BROKERS and TOPICS cannot be ignored, because every health check needs them; found " + excused);
+                        "BROKERS and TOPICS cannot be ignored, because every health check needs them; found "
+                                + excused);
             }
             this.ignored = excused;
             return this;

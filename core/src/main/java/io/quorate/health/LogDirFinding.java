@@ -2,7 +2,6 @@
 package io.quorate.health;
 
 import io.quorate.internal.Text;
-import io.quorate.cluster.Bytes;
 import java.util.List;
 
 /** Problems of disks. */
@@ -106,7 +105,8 @@ public sealed interface LogDirFinding extends HealthFinding {
 
         @Override
         public String what() {
-            return Text.count(logDirs.size(), "log dir is", "log dirs are") + " low on disk space: " + Text.list(logDirs) + ".";
+            return Text.count(logDirs.size(), "log dir is", "log dirs are") + " low on disk space: "
+                    + Text.list(logDirs) + ".";
         }
 
         @Override

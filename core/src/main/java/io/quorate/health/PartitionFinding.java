@@ -63,7 +63,8 @@ public sealed interface PartitionFinding extends HealthFinding {
         public String remedy() {
             return startFirst.isEmpty()
                     ? "Start the brokers that host their replicas."
-                    : startFirst.stream().limit(3).map(StartFirst::describe).collect(Collectors.joining(" Then: ")) + " Check again after each start, because the eligible leaders can change.";
+                    : startFirst.stream().limit(3).map(StartFirst::describe).collect(Collectors.joining(" Then: "))
+                            + " Check again after each start, because the eligible leaders can change.";
         }
     }
 
@@ -100,7 +101,8 @@ public sealed interface PartitionFinding extends HealthFinding {
 
         @Override
         public String producerImpact() {
-            return "Blocked with acks=all (a TimeoutException after delivery.timeout.ms, not NotEnoughReplicas);" + " with acks=1, writes continue and may be lost.";
+            return "Blocked with acks=all (a TimeoutException after delivery.timeout.ms, not NotEnoughReplicas);"
+                    + " with acks=1, writes continue and may be lost.";
         }
 
         @Override
@@ -110,7 +112,8 @@ public sealed interface PartitionFinding extends HealthFinding {
 
         @Override
         public String remedy() {
-            return "Bring the missing replicas back (see partitions-under-replicated). Do not lower" + " min.insync.replicas: that risks losing acknowledged records.";
+            return "Bring the missing replicas back (see partitions-under-replicated). Do not lower"
+                    + " min.insync.replicas: that risks losing acknowledged records.";
         }
     }
 
@@ -141,7 +144,8 @@ public sealed interface PartitionFinding extends HealthFinding {
 
         @Override
         public String what() {
-            return Few.counted(partitions, "partition has", "partitions have") + " exactly min.insync.replicas in-sync replicas, with others out of sync.";
+            return Few.counted(partitions, "partition has", "partitions have")
+                    + " exactly min.insync.replicas in-sync replicas, with others out of sync.";
         }
 
         @Override
@@ -193,7 +197,10 @@ public sealed interface PartitionFinding extends HealthFinding {
             boolean common = behind.size() == 1 && partitions.size() > 1;
             return Few.counted(partitions, "partition is", "partitions are") + " under-replicated. "
                     + behind.stream().limit(3).map(BehindBroker::describe).collect(Collectors.joining(" "))
-                    + (behind.size() > 3 ? " " + Text.count(behind.size() - 3L, "more broker is", "more brokers are") + " out of sync." : "")
+                    + (behind.size() > 3
+                            ? " " + Text.count(behind.size() - 3L, "more broker is", "more brokers are")
+                                    + " out of sync."
+                            : "")
                     + (common ? " All other brokers are in sync." : "");
         }
 

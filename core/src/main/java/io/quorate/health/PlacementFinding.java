@@ -36,7 +36,8 @@ public sealed interface PlacementFinding extends HealthFinding {
 
         @Override
         public String what() {
-            return Few.counted(partitions, "partition has", "partitions have") + " two replicas in the same rack, although the cluster has " + racks + " racks.";
+            return Few.counted(partitions, "partition has", "partitions have")
+                    + " two replicas in the same rack, although the cluster has " + racks + " racks.";
         }
 
         @Override
@@ -95,7 +96,9 @@ public sealed interface PlacementFinding extends HealthFinding {
 
         @Override
         public String consumerImpact() {
-            return internal > 0 ? "Blocked whenever that broker is down, as are the groups that it coordinates." : "Blocked whenever that broker is down.";
+            return internal > 0
+                    ? "Blocked whenever that broker is down, as are the groups that it coordinates."
+                    : "Blocked whenever that broker is down.";
         }
 
         @Override
@@ -131,7 +134,8 @@ public sealed interface PlacementFinding extends HealthFinding {
 
         @Override
         public String what() {
-            return Few.counted(topics, "topic has", "topics have") + " a min.insync.replicas equal to or above the replication factor.";
+            return Few.counted(topics, "topic has", "topics have")
+                    + " a min.insync.replicas equal to or above the replication factor.";
         }
 
         @Override
@@ -183,7 +187,8 @@ public sealed interface PlacementFinding extends HealthFinding {
 
         @Override
         public String what() {
-            return partitions + " of " + Text.count(of, "partition") + " (" + Few.percent((double) partitions / of) + ") " + Text.plural(partitions, "is", "are") + " not led by the preferred leader.";
+            return partitions + " of " + Text.count(of, "partition") + " (" + Few.percent((double) partitions / of)
+                    + ") " + Text.plural(partitions, "is", "are") + " not led by the preferred leader.";
         }
 
         @Override

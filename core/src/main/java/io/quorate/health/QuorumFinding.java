@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.health;
 
-import io.quorate.internal.Text;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.ReplacedVoter;
+import io.quorate.internal.Text;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -44,7 +44,7 @@ public sealed interface QuorumFinding extends HealthFinding {
 
         @Override
         public String producerImpact() {
-            return isFailure() ? "If the quorum is lost: " + Few.FROZEN : Few.UNKNOWN;
+            return isFailure() ? "If the quorum is lost, blocked " + Few.FROZEN : Few.UNKNOWN;
         }
 
         @Override
@@ -58,7 +58,8 @@ public sealed interface QuorumFinding extends HealthFinding {
                 case DENIED -> "Grant the principal DESCRIBE on the cluster.";
                 case NOT_ASKED -> "Include Section.QUORUM in the observation.";
                 default ->
-                    "Start controllers until a majority is running; check their logs and the network between brokers" + " and controllers.";
+                    "Start controllers until a majority is running; check their logs and the network between brokers"
+                            + " and controllers.";
             };
         }
     }
@@ -98,7 +99,7 @@ public sealed interface QuorumFinding extends HealthFinding {
 
         @Override
         public String producerImpact() {
-            return "At risk: " + Few.FROZEN;
+            return "Blocked " + Few.FROZEN;
         }
 
         @Override
@@ -108,7 +109,8 @@ public sealed interface QuorumFinding extends HealthFinding {
 
         @Override
         public String remedy() {
-            return "Start controllers until a majority (" + (voters.size() / 2 + 1) + ") is running; the election then takes a few seconds.";
+            return "Start controllers until a majority (" + (voters.size() / 2 + 1)
+                    + ") is running; the election then takes a few seconds.";
         }
     }
 
@@ -162,9 +164,12 @@ public sealed interface QuorumFinding extends HealthFinding {
 
         @Override
         public String what() {
-            return behind.size() + " of " + Text.count(voters, "voter") + " (" + Text.list(behind) + ") " + Text.plural(behind.size(), "is", "are") + " not caught up with the metadata log; " + (spare() > 0
+            return behind.size() + " of " + Text.count(voters, "voter") + " (" + Text.list(behind) + ") "
+                    + Text.plural(behind.size(), "is", "are") + " not caught up with the metadata log; "
+                    + (spare() > 0
                             ? "the quorum tolerates " + Text.count(spare(), "more failure") + "."
-                            : "the quorum is lost if one more fails.") + replaced.stream()
+                            : "the quorum is lost if one more fails.")
+                    + replaced.stream()
                             .map(voter -> " C" + voter.describe().substring(1) + ".")
                             .collect(Collectors.joining());
         }
@@ -184,7 +189,8 @@ public sealed interface QuorumFinding extends HealthFinding {
             List<Integer> down = new ArrayList<>(behind);
             replaced.forEach(voter -> down.remove((Integer) voter.nodeId()));
             String repair = down.isEmpty() ? "" : "Start or repair " + Text.named("controller", down) + ". ";
-            return repair + replaced.stream().map(voter -> voter.remedy() + " ").collect(Collectors.joining()) + "Do not restart any other controller until then.";
+            return repair + replaced.stream().map(voter -> voter.remedy() + " ").collect(Collectors.joining())
+                    + "Do not restart any other controller until then.";
         }
     }
 

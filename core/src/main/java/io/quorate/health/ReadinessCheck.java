@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.health;
 
-import io.quorate.internal.Text;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.Partition;
 import io.quorate.cluster.Topic;
 import io.quorate.health.TopicReadiness.Status;
+import io.quorate.internal.Text;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

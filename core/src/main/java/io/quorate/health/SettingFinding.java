@@ -37,12 +37,15 @@ public sealed interface SettingFinding extends HealthFinding {
 
         @Override
         public String what() {
-            return "Replication throttles are set although no reassignment is in progress. Rates: " + (rates.isEmpty() ? "none" : Text.list(rates)) + "; topics: " + (topics.isEmpty() ? "none" : Text.list(topics)) + ".";
+            return "Replication throttles are set although no reassignment is in progress. Rates: "
+                    + (rates.isEmpty() ? "none" : Text.list(rates)) + "; topics: "
+                    + (topics.isEmpty() ? "none" : Text.list(topics)) + ".";
         }
 
         @Override
         public String producerImpact() {
-            return "Unaffected until a replica has to catch up: it is then throttled, and the partition stays" + " under-replicated.";
+            return "Unaffected until a replica has to catch up: it is then throttled, and the partition stays"
+                    + " under-replicated.";
         }
 
         @Override
@@ -52,7 +55,9 @@ public sealed interface SettingFinding extends HealthFinding {
 
         @Override
         public String remedy() {
-            return "Delete leader.replication.throttled.rate and follower.replication.throttled.rate from the" + " brokers, and the two *.replication.throttled.replicas configs from the topics (ThrottleJanitor" + " in quorate-reassignment does this).";
+            return "Delete leader.replication.throttled.rate and follower.replication.throttled.rate from the"
+                    + " brokers, and the two *.replication.throttled.replicas configs from the topics (ThrottleJanitor"
+                    + " in quorate-reassignment does this).";
         }
     }
 
@@ -85,7 +90,8 @@ public sealed interface SettingFinding extends HealthFinding {
 
         @Override
         public String remedy() {
-            return "No action needed. To add or replace a controller, first upgrade kraft.version to 1 with" + " kafka-features.sh (Kafka 4.1 or later).";
+            return "No action needed. To add or replace a controller, first upgrade kraft.version to 1 with"
+                    + " kafka-features.sh (Kafka 4.1 or later).";
         }
     }
 
@@ -108,7 +114,8 @@ public sealed interface SettingFinding extends HealthFinding {
 
         @Override
         public String what() {
-            return "The finalized metadata.version is level " + finalized + ", but the broker that responded supports level " + supported + ".";
+            return "The finalized metadata.version is level " + finalized
+                    + ", but the broker that responded supports level " + supported + ".";
         }
 
         @Override
@@ -123,7 +130,8 @@ public sealed interface SettingFinding extends HealthFinding {
 
         @Override
         public String remedy() {
-            return "When every node runs the new version and you no longer need a rollback, finalize the upgrade" + " (Upgrades.finalizeUpgrade in quorate-upgrade).";
+            return "When every node runs the new version and you no longer need a rollback, finalize the upgrade"
+                    + " (Upgrades.finalizeUpgrade in quorate-upgrade).";
         }
     }
 }

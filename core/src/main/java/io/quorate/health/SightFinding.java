@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.health;
 
-import io.quorate.internal.Text;
 import io.quorate.cluster.Gap;
+import io.quorate.internal.Text;
 import java.util.List;
 
 /** Something that could not be read. */
@@ -40,7 +40,8 @@ public sealed interface SightFinding extends HealthFinding {
 
         @Override
         public String remedy() {
-            return "Check that the brokers are running. Then check bootstrap.servers, the security settings and the" + " network from this host.";
+            return "Check that the brokers are running. Then check bootstrap.servers, the security settings and the"
+                    + " network from this host.";
         }
     }
 
@@ -73,7 +74,9 @@ public sealed interface SightFinding extends HealthFinding {
 
         @Override
         public String what() {
-            return "Could not read: " + Text.list(gaps.stream().map(gap -> Few.cut(gap.describe())).toList()) + ".";
+            return "Could not read: "
+                    + Text.list(
+                            gaps.stream().map(gap -> Few.cut(gap.describe())).toList()) + ".";
         }
 
         @Override
@@ -88,7 +91,11 @@ public sealed interface SightFinding extends HealthFinding {
 
         @Override
         public String remedy() {
-            return "DENIED: grant DESCRIBE and DESCRIBE_CONFIGS on the cluster and the topics; for transactions," + " also READ on the topics and DESCRIBE on the transactional ids. UNREACHABLE: check the broker" + " that did not respond. NOT_ASKED: observe that section, or exclude it with ignoring(...) in the" + " HealthPolicy. To check only the topics that this principal may describe, use" + " visibleTopicsOnly() in the HealthPolicy.";
+            return "DENIED: grant DESCRIBE and DESCRIBE_CONFIGS on the cluster and the topics; for transactions,"
+                    + " also READ on the topics and DESCRIBE on the transactional ids. UNREACHABLE: check the broker"
+                    + " that did not respond. NOT_ASKED: observe that section, or exclude it with ignoring(...) in the"
+                    + " HealthPolicy. To check only the topics that this principal may describe, use"
+                    + " visibleTopicsOnly() in the HealthPolicy.";
         }
     }
 
@@ -117,10 +124,12 @@ public sealed interface SightFinding extends HealthFinding {
 
         @Override
         public String what() {
-            return "Not available on this cluster: " + Text.list(gaps.stream()
+            return "Not available on this cluster: "
+                    + Text.list(gaps.stream()
                             .map(gap ->
                                     gap.subject() + " (" + (gap.needsNewerClient() ? gap.cause() : gap.kind()) + ")")
-                            .toList()) + ".";
+                            .toList())
+                    + ".";
         }
 
         @Override
@@ -136,7 +145,9 @@ public sealed interface SightFinding extends HealthFinding {
         @Override
         public String remedy() {
             boolean client = gaps.stream().anyMatch(Gap::needsNewerClient);
-            return "If this is expected, accept it with ignoring(...) in the HealthPolicy. To read what is" + " UNSUPPORTED, upgrade " + (client ? "the brokers, or kafka-clients where the finding says so" : "the brokers") + ".";
+            return "If this is expected, accept it with ignoring(...) in the HealthPolicy. To read what is"
+                    + " UNSUPPORTED, upgrade "
+                    + (client ? "the brokers, or kafka-clients where the finding says so" : "the brokers") + ".";
         }
     }
 }

@@ -2,6 +2,7 @@
 package io.quorate.health;
 
 import io.quorate.internal.Text;
+
 /**
  * A broker to start so that partitions get a leader again.
  *
@@ -16,10 +17,10 @@ public record StartFirst(int nodeId, int partitions, Recovery recovery, boolean 
         /** It is in the ISR or in the ELR: it has every committed record. */
         NOTHING_LOST("it has every committed record"),
         /** It is the last that was known to be eligible, and it did not shut down cleanly since. */
-        LAST_KNOWN(
-                "it was the last eligible leader, but did not shut down cleanly, so unflushed records may be lost"),
+        LAST_KNOWN("it was the last eligible leader, but did not shut down cleanly, so unflushed records may be lost"),
         /** It is some replica; only an unclean leader election makes it a leader. */
-        UNCLEAN("no replica is known to have every record, so it needs an unclean leader election, which loses" + " the records that it had not replicated");
+        UNCLEAN("no replica is known to have every record, so it needs an unclean leader election, which loses"
+                + " the records that it had not replicated");
 
         private final String words;
 
@@ -32,7 +33,8 @@ public record StartFirst(int nodeId, int partitions, Recovery recovery, boolean 
     public String describe() {
         String brings = Text.count(partitions, "partition") + ": " + recovery.words + ".";
         return online
-                ? "Broker " + nodeId + " is running but does not lead " + brings + " Check its log dirs and its log, repair the disk and restart it."
+                ? "Broker " + nodeId + " is running but does not lead " + brings
+                        + " Check its log dirs and its log, repair the disk and restart it."
                 : "Start broker " + nodeId + " first, to recover " + brings;
     }
 }

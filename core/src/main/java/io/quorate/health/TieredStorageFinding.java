@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.health;
 
-import io.quorate.internal.Text;
 import io.quorate.cluster.TieredPartition;
+import io.quorate.internal.Text;
 import java.util.Comparator;
 import java.util.List;
 
@@ -43,7 +43,8 @@ public sealed interface TieredStorageFinding extends HealthFinding {
         public String what() {
             return "Uploads to remote storage are behind in " + Text.count(partitions.size(), "partition")
                     + ": "
-                    + Text.list(partitions.stream().map(TieredPartition::describe).toList()) + ".";
+                    + Text.list(
+                            partitions.stream().map(TieredPartition::describe).toList()) + ".";
         }
 
         @Override
@@ -60,7 +61,8 @@ public sealed interface TieredStorageFinding extends HealthFinding {
 
         @Override
         public String remedy() {
-            return "Check the leaders' logs for remote storage errors, and check" + " remote.log.manager.copy.max.bytes.per.second. An open transaction also delays uploads.";
+            return "Check the leaders' logs for remote storage errors, and check"
+                    + " remote.log.manager.copy.max.bytes.per.second. An open transaction also delays uploads.";
         }
     }
 }

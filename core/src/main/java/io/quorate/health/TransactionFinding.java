@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.health;
 
-import io.quorate.internal.Text;
 import io.quorate.group.transaction.OpenTransaction;
+import io.quorate.internal.Text;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -54,7 +54,9 @@ public sealed interface TransactionFinding extends HealthFinding {
                                     : Text.duration(Duration.between(open.since(), observedAt)))
                             + " by producer " + open.writer().producerId())
                     .toList();
-            return Text.count(transactions.size(), "transaction is", "transactions are") + " hanging (open, and no coordinator will end " + Text.plural(transactions.size(), "it", "them") + "): " + Text.list(places) + ".";
+            return Text.count(transactions.size(), "transaction is", "transactions are")
+                    + " hanging (open, and no coordinator will end " + Text.plural(transactions.size(), "it", "them")
+                    + "): " + Text.list(places) + ".";
         }
 
         @Override
@@ -64,7 +66,8 @@ public sealed interface TransactionFinding extends HealthFinding {
 
         @Override
         public String consumerImpact() {
-            return "Blocked at the start of the transaction with isolation.level=read_committed" + (groups().isEmpty() ? "." : "; groups that are or will be blocked: " + Text.list(groups()) + ".");
+            return "Blocked at the start of the transaction with isolation.level=read_committed"
+                    + (groups().isEmpty() ? "." : "; groups that are or will be blocked: " + Text.list(groups()) + ".");
         }
 
         @Override

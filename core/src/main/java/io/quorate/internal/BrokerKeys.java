@@ -130,7 +130,8 @@ public final class BrokerKeys {
     private static Map<String, Key> read() {
         InputStream resource = BrokerKeys.class.getResourceAsStream("broker-keys.txt");
         if (resource == null) {
-            throw new IllegalStateException("Resource broker-keys.txt is missing from the package of " + BrokerKeys.class.getName());
+            throw new IllegalStateException(
+                    "Resource broker-keys.txt is missing from the package of " + BrokerKeys.class.getName());
         }
         Map<String, Key> keys = new TreeMap<>();
         try (BufferedReader lines = new BufferedReader(new InputStreamReader(resource, UTF_8))) {

@@ -89,7 +89,9 @@ public enum ClientFeature {
      */
     public static void demandOldest() {
         if (!OLDEST.available) {
-            throw new IllegalStateException("Unsupported kafka-clients: found " + version() + " on the class path, but " + OLDEST.since + " or later is required. Set its version in the build, for example kafka.version with Spring Boot.");
+            throw new IllegalStateException(
+                    "Unsupported kafka-clients: found " + version() + " on the class path, but " + OLDEST.since
+                            + " or later is required. Set its version in the build, for example kafka.version with Spring Boot.");
         }
     }
 

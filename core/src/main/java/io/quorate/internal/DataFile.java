@@ -28,7 +28,8 @@ public final class DataFile {
     public static Map<String, String> read(Class<?> beside, String name) {
         try (InputStream resource = beside.getResourceAsStream(name)) {
             if (resource == null) {
-                throw new IllegalStateException("Resource " + name + " is missing from the package of " + beside.getName());
+                throw new IllegalStateException(
+                        "Resource " + name + " is missing from the package of " + beside.getName());
             }
             return load(new InputStreamReader(resource, UTF_8));
         } catch (IOException e) {

@@ -113,7 +113,8 @@ public final class FileLease implements AutoCloseable {
         private static final long serialVersionUID = 1L;
 
         HeldException(Path file, String owner) {
-            super("another run holds " + file + " (" + owner + "). Wait for it to finish, or stop that process; then resume.");
+            super("another run holds " + file + " (" + owner
+                    + "). Wait for it to finish, or stop that process; then resume.");
         }
     }
 }

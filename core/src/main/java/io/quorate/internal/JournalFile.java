@@ -137,7 +137,8 @@ public final class JournalFile implements AutoCloseable {
     public void append(List<String> texts) {
         if (broken) {
             throw failure.because(
-                    "Cannot write to the journal " + file + ": an earlier write failed, so its content is unknown. Open it again.",
+                    "Cannot write to the journal " + file
+                            + ": an earlier write failed, so its content is unknown. Open it again.",
                     null);
         }
         StringBuilder lines = new StringBuilder();
@@ -179,7 +180,8 @@ public final class JournalFile implements AutoCloseable {
             Files.deleteIfExists(file);
         } catch (IOException e) {
             throw failure.because(
-                    "Could not delete the journal " + file + " of a finished run: " + e + ". It is no longer needed; delete it manually.",
+                    "Could not delete the journal " + file + " of a finished run: " + e
+                            + ". It is no longer needed; delete it manually.",
                     e);
         }
     }

@@ -62,7 +62,8 @@ final class JournalLines {
         String where = "line " + number + " of " + file;
         if (length > LONGEST) {
             throw failure.because(
-                    "Could not read the journal: " + where + " is damaged (longer than " + LONGEST + " bytes). Restore the file from a copy.",
+                    "Could not read the journal: " + where + " is damaged (longer than " + LONGEST
+                            + " bytes). Restore the file from a copy.",
                     null);
         }
         String line = StandardCharsets.UTF_8
@@ -84,7 +85,9 @@ final class JournalLines {
         String text = line.substring(Math.min(line.length(), CHECKSUM + 1));
         if (!line.equals(line(text))) {
             throw failure.because(
-                    "Could not read the journal: " + where + " is damaged (checksum mismatch). Restore the file from a copy, or move it away and start again" + " from the cluster's current state.",
+                    "Could not read the journal: " + where
+                            + " is damaged (checksum mismatch). Restore the file from a copy, or move it away and start again"
+                            + " from the cluster's current state.",
                     null);
         }
         reader.read(text, where);

@@ -108,7 +108,9 @@ public final class Slips {
             return Optional.of("is one name with a comma in it; for several, write [" + name + "]");
         }
         if (stem.contains("*")) {
-            return Optional.of("has a * that is not a wildcard, because Kafka matches only full names and prefixes; list the" + " names, or write a prefix such as 'shop.*'");
+            return Optional.of(
+                    "has a * that is not a wildcard, because Kafka matches only full names and prefixes; list the"
+                            + " names, or write a prefix such as 'shop.*'");
         }
         if (type == ResourceType.TOPIC && !TOPIC.matcher(stem).matches()) {
             return Optional.of("matches no topic, because topic names have only letters, digits, '.', '_' and '-';"
@@ -123,7 +125,8 @@ public final class Slips {
         String type = principal.substring(0, Math.max(0, colon));
         String name = principal.substring(colon + 1);
         if (!type.equals("User") && ALMOST_USER.matcher(type.strip()).matches()) {
-            return Optional.of("matches no principal, because the type is spelled 'User'; write 'User:" + name.strip() + "'");
+            return Optional.of(
+                    "matches no principal, because the type is spelled 'User'; write 'User:" + name.strip() + "'");
         }
         return anyName(principal).or(() -> aclUser(name));
     }
@@ -140,7 +143,9 @@ public final class Slips {
 
     public static Optional<String> user(String name) {
         if (name.equals(DEFAULT_NAME)) {
-            return Optional.of("is treated as a name, because only quotas have a default; name the user, or write '*' for all" + " users in access");
+            return Optional.of(
+                    "is treated as a name, because only quotas have a default; name the user, or write '*' for all"
+                            + " users in access");
         }
         if (PRINCIPAL.matcher(name).matches()) {
             return Optional.of("is a principal where a user name is expected; write '"
@@ -160,7 +165,8 @@ public final class Slips {
             return Optional.of("is one user with a comma in its name; write an entry for each user");
         }
         return name.contains("*")
-                ? Optional.of("has a * that is not a wildcard, because Kafka matches only full user names; name each user")
+                ? Optional.of(
+                        "has a * that is not a wildcard, because Kafka matches only full user names; name each user")
                 : blanks(name);
     }
 

@@ -133,7 +133,8 @@ public final class TextFile {
             result = decoder.decode(in, block.clear(), true);
         } while (result.isOverflow());
         if (result.isError()) {
-            throw new CharConversionException("line " + line(bytes, in.position()) + " is not valid " + charset + "; the file may be in Windows-1252 or ISO-8859-1. Save the file as UTF-8");
+            throw new CharConversionException("line " + line(bytes, in.position()) + " is not valid " + charset
+                    + "; the file may be in Windows-1252 or ISO-8859-1. Save the file as UTF-8");
         }
         int mark = utf8Mark(bytes);
         String text = new String(bytes, mark, bytes.length - mark, charset);

@@ -47,8 +47,8 @@ final class Utf8Stream extends InputStream {
             bytes = StandardCharsets.UTF_8.encode(CharBuffer.wrap(block, 0, Math.max(0, length)));
             return length > 0;
         } catch (CharacterCodingException e) {
-            IOException problem =
-                    new CharConversionException("the file starts as UTF-16 but is not valid UTF-16. Save the file as UTF-8");
+            IOException problem = new CharConversionException(
+                    "the file starts as UTF-16 but is not valid UTF-16. Save the file as UTF-8");
             problem.initCause(e);
             throw problem;
         }

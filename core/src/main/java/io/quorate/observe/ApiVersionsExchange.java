@@ -58,7 +58,8 @@ final class ApiVersionsExchange {
             DataInputStream in = new DataInputStream(socket.getInputStream());
             int length = in.readInt();
             if (length >>> 16 == TLS_ALERT) {
-                throw new IOException("the listener requires TLS: configure it with sockets(ClientSockets.of(clientConfig))");
+                throw new IOException(
+                        "the listener requires TLS: configure it with sockets(ClientSockets.of(clientConfig))");
             }
             if (length < 6 || length > MAX_ANSWER) {
                 throw new IOException("not a Kafka response: its length is " + length + " bytes");
@@ -91,7 +92,8 @@ final class ApiVersionsExchange {
         ByteBuffer buffer = ByteBuffer.wrap(bytes);
         int correlationId = buffer.getInt();
         if (correlationId != CORRELATION_ID) {
-            throw new IOException("not a Kafka response: expected correlation id " + CORRELATION_ID + ", found " + correlationId);
+            throw new IOException(
+                    "not a Kafka response: expected correlation id " + CORRELATION_ID + ", found " + correlationId);
         }
         // Whoever does not know the version says so in the oldest form of the answer.
         boolean refused = buffer.getShort(buffer.position()) == Errors.UNSUPPORTED_VERSION.code();

@@ -63,7 +63,10 @@ final class BrokerReader {
     /** The nodes that a controller lists are controllers, which the quorum tells of. */
     private Registered ofController() {
 
-        Gap gap = new Gap(SUBJECT, Gap.Kind.UNSUPPORTED, "the client is connected to a controller, and only brokers can list brokers");
+        Gap gap = new Gap(
+                SUBJECT,
+                Gap.Kind.UNSUPPORTED,
+                "the client is connected to a controller, and only brokers can list brokers");
         return new Registered(calls.cluster().describe().get().clusterId(), Observed.unavailable(gap));
     }
 

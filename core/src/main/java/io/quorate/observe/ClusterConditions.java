@@ -128,7 +128,8 @@ public final class ClusterConditions {
     private static String role(MetadataQuorum quorum, int nodeId) {
         String old = quorum.replacedVoters().stream()
                 .filter(voter -> voter.nodeId() == nodeId)
-                .map(voter -> ": its voter entry is for metadata directory " + voter.votingDirectoryId() + ", which it no longer has")
+                .map(voter -> ": its voter entry is for metadata directory " + voter.votingDirectoryId()
+                        + ", which it no longer has")
                 .findFirst()
                 .orElse("");
         return quorum.replica(nodeId).isPresent()

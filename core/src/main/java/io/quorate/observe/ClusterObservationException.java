@@ -12,7 +12,8 @@ public final class ClusterObservationException extends KafkaOperationException {
 
     ClusterObservationException(Gap gap, Throwable cause) {
         super(
-                "Could not read the cluster: " + gap.describe() + ". Check bootstrap.servers, the security settings and that a broker is running.",
+                "Could not read the cluster: " + gap.describe()
+                        + ". Check bootstrap.servers, the security settings and that a broker is running.",
                 cause);
         this.gap = gap;
     }

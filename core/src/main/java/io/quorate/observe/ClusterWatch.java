@@ -99,7 +99,8 @@ public final class ClusterWatch {
         throw new ConditionNotMetException(
                 timeout,
                 missing.isEmpty()
-                        ? List.of("the condition held for only " + result.metInARow() + " of " + polls + " consecutive polls")
+                        ? List.of("the condition held for only " + result.metInARow() + " of " + polls
+                                + " consecutive polls")
                         : missing);
     }
 

@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.observe;
 
-import io.quorate.internal.Text;
 import io.quorate.error.KafkaOperationException;
+import io.quorate.internal.Text;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Collectors;
 
 /** A cluster did not meet a condition in time. */
 public final class ConditionNotMetException extends KafkaOperationException {
@@ -18,7 +17,8 @@ public final class ConditionNotMetException extends KafkaOperationException {
 
     ConditionNotMetException(Duration timeout, List<String> missing) {
         super(
-                "Timed out after " + Text.duration(timeout) + " waiting for the cluster. " + Text.count(missing.size(), "unmet condition") + ": " + Text.clauses(missing, SHOWN) + ".",
+                "Timed out after " + Text.duration(timeout) + " waiting for the cluster. "
+                        + Text.count(missing.size(), "unmet condition") + ": " + Text.clauses(missing, SHOWN) + ".",
                 null);
         this.missing = new ArrayList<>(missing);
     }

@@ -237,11 +237,13 @@ public final class KafkaVersionProbe {
     }
 
     private static <T> Observed<T> none(int node) {
-        return Observed.unavailable(new Gap(PROTOCOL + " of node " + node, Gap.Kind.UNSUPPORTED, "this node does not report it"));
+        return Observed.unavailable(
+                new Gap(PROTOCOL + " of node " + node, Gap.Kind.UNSUPPORTED, "this node does not report it"));
     }
 
     private static <T> Observed<T> notAsked(int node) {
-        return Observed.unavailable(new Gap("ApiVersions of node " + node, Gap.Kind.NOT_ASKED, "the Admin API was sufficient"));
+        return Observed.unavailable(
+                new Gap("ApiVersions of node " + node, Gap.Kind.NOT_ASKED, "the Admin API was sufficient"));
     }
 
     /** Builds a {@link KafkaVersionProbe}. Not thread-safe. */

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.records;
 
-import io.quorate.internal.Text;
 import io.quorate.cluster.Gap;
+import io.quorate.internal.Text;
 import io.quorate.result.OperationResult;
 import java.util.List;
 import java.util.SortedMap;

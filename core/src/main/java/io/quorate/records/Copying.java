@@ -3,9 +3,9 @@ package io.quorate.records;
 
 import static java.util.Objects.requireNonNull;
 
-import io.quorate.internal.Text;
 import io.quorate.cluster.Gap;
 import io.quorate.error.OperationInterruptedException;
+import io.quorate.internal.Text;
 import io.quorate.records.SendResult.Delivery;
 import java.util.List;
 import java.util.Map;

@@ -1,14 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.records;
 
-import io.quorate.internal.Text;
 import io.quorate.cluster.Gap;
+import io.quorate.internal.Text;
 import io.quorate.result.OperationResult;
 import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 
 /**
@@ -78,8 +77,8 @@ public final class ReadResult<K, V> implements OperationResult {
 
     @Override
     public String describe() {
-        return "Read " + Text.count(count, "record") + " of topic " + topic + (isSuccess() ? "." : "; the result is incomplete.")
-                + details();
+        return "Read " + Text.count(count, "record") + " of topic " + topic
+                + (isSuccess() ? "." : "; the result is incomplete.") + details();
     }
 
     /** A line for each thing that was left out, each after a line break. */
@@ -87,7 +86,8 @@ public final class ReadResult<K, V> implements OperationResult {
         return lines(gaps.stream().map(gap -> "Not read: " + gap.describe()).toList())
                 + (unreadable == 0 ? "" : "\n" + Text.count(unreadable, "record") + " could not be deserialized.")
                 + lines(heldBack.entrySet().stream()
-                        .map(held -> "An open transaction holds back " + Text.count(held.getValue(), "offset") + " of " + topic + "-" + held.getKey() + ".")
+                        .map(held -> "An open transaction holds back " + Text.count(held.getValue(), "offset") + " of "
+                                + topic + "-" + held.getKey() + ".")
                         .toList());
     }
 

@@ -76,7 +76,9 @@ final class Selection {
     /** A follower would go on for ever after the end time, and drop every record. */
     void requireEndOfFollow() {
         if (untilTime != null && untilOffset == null) {
-            throw new IllegalArgumentException("Cannot follow topic " + topic + " with until(time), because a late record can always arrive. Use forEach, or end it with the" + " stop condition.");
+            throw new IllegalArgumentException("Cannot follow topic " + topic
+                    + " with until(time), because a late record can always arrive. Use forEach, or end it with the"
+                    + " stop condition.");
         }
     }
 
@@ -117,8 +119,7 @@ final class Selection {
                             + " has a start offset but does not exist (the partition count is " + count + ")"));
         }
         if (!problems.isEmpty()) {
-            throw new IllegalArgumentException(
-                    "Cannot read topic " + topic + ": " + String.join("; ", problems) + ".");
+            throw new IllegalArgumentException("Cannot read topic " + topic + ": " + String.join("; ", problems) + ".");
         }
         return numbers.stream().map(number -> new TopicPartition(topic, number)).toList();
     }

@@ -43,7 +43,14 @@ class ConfigPlannerTest {
         scene.withTopic("orders", Map.of(), 1);
         ConfigPlan risky = scene.plan(ONE_DAY);
 
-        assertGolden("config-plan", String.join("\n\n", risky.describe(), scene.objection(risky), scene.plan(BROKER.set("log.retention.hours", "1").set("log.retension.ms", "1")).describe()));
+        assertGolden(
+                "config-plan",
+                String.join(
+                        "\n\n",
+                        risky.describe(),
+                        scene.objection(risky),
+                        scene.plan(BROKER.set("log.retention.hours", "1").set("log.retension.ms", "1"))
+                                .describe()));
     }
 
     @Test
@@ -84,7 +91,7 @@ class ConfigPlannerTest {
         assertThat(scene.plan(ONE_DAY).refusals())
                 .singleElement()
                 .asString()
-                .contains("broker 2 has log.retention.ms=5");
+                .contains("broker 2 has its own log.retention.ms=5");
         assertThat(scene.plan(ONE_DAY.keepBrokerOverrides()).refusals()).isEmpty();
         assertThat(scene.plan(ONE_DAY.keepBrokerOverrides()).describe()).doesNotContain("topic second");
         assertThat(scene.plan(CLUSTER.set("log.retention.ms", "5")).refusals()).isEmpty();
@@ -126,7 +133,8 @@ class ConfigPlannerTest {
         ConfigPlan unvalidated = ConfigPlanner.plan(seen, update, writes -> Optional.of(new TimeoutException("late")));
 
         assertThat(rejected.refusals()).singleElement().asString().endsWith("bad [hidden]");
-        assertThat(unvalidated.describe()).contains("not validated", "cannot be rolled back", "consent to [AVAILABILITY]");
+        assertThat(unvalidated.describe())
+                .contains("not validated", "cannot be rolled back", "consent to [AVAILABILITY]");
         assertThat(unvalidated.basis().objectionsToUndo(seen))
                 .singleElement()
                 .asString()

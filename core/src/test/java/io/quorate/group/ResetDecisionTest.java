@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.group;
 
-import io.quorate.result.Finding;
 import static io.quorate.architecture.Golden.assertGolden;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -9,6 +8,7 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import io.quorate.cluster.Clusters;
 import io.quorate.cluster.Observed;
+import io.quorate.result.Finding;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -58,7 +58,11 @@ class ResetDecisionTest {
         ResetPlan plan = decide(request(new ResetTarget.Earliest()), grown);
 
         assertThat(plan.problems()).isEmpty();
-        assertThat(plan.describe()).contains("not reset, because the group has no committed offset", "orders-1, orders-2", "auto.offset.reset");
+        assertThat(plan.describe())
+                .contains(
+                        "not reset, because the group has no committed offset",
+                        "orders-1, orders-2",
+                        "auto.offset.reset");
     }
 
     @Test

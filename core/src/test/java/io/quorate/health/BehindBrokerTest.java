@@ -31,7 +31,8 @@ class BehindBrokerTest {
     @Test
     void nothingExplainsIt() {
         assertThat(only(behind).causes()).containsExactly(Cause.UNEXPLAINED);
-        assertThat(Seen.check(behind).describe()).contains("Broker 3 is out of sync in 1 partition: it is online, and the Admin API shows no cause");
+        assertThat(Seen.check(behind).describe())
+                .contains("Broker 3 is out of sync in 1 partition: it is online, and the Admin API shows no cause");
     }
 
     @Test

@@ -88,7 +88,7 @@ class BrokerHealthTest {
         assertThat(almost.findingIds()).containsExactly("brokers-missing");
         assertThat(after.findingIds()).containsExactly("stale-registrations");
         assertThat(after.status()).isEqualTo(HealthStatus.DEGRADED);
-        assertThat(after.describe()).contains("1 broker (4) has been fenced for more than 24 h and holds no replica");
+        assertThat(after.describe()).contains("1 broker (4) has been fenced for more than 24 h and hosts no replicas");
     }
 
     @Test

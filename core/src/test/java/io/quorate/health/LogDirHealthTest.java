@@ -38,7 +38,8 @@ class LogDirHealthTest {
         ClusterHealth critical = check(Seen.dir(14), Seen.dir(5), Seen.dir(4));
 
         assertThat(warning.status()).isEqualTo(HealthStatus.DEGRADED);
-        assertThat(warning.describe()).contains("1 log dir is low on disk space: broker 3: /data has 14 % free (14.0 GiB)");
+        assertThat(warning.describe())
+                .contains("1 log dir is low on disk space: broker 3: /data has 14 % free (14.0 GiB)");
         assertThat(critical.status()).isEqualTo(HealthStatus.CRITICAL);
         assertThat(critical.finding(LogDirFinding.Filling.class).orElseThrow().logDirs())
                 .extracting(fill -> fill.place().nodeId())
@@ -71,7 +72,7 @@ class LogDirHealthTest {
         assertThat(health.status()).isEqualTo(HealthStatus.DEGRADED);
         assertThat(health.findingIds()).containsExactly("throttles-left-behind");
         assertThat(health.describe())
-                .contains("rates: broker 1: leader.replication.throttled.rate=1000; topics: orders.");
+                .contains("Rates: broker 1: leader.replication.throttled.rate=1000; topics: orders.");
     }
 
     @Test
@@ -87,7 +88,7 @@ class LogDirHealthTest {
 
         assertThat(health.status()).as("a rate alone holds nobody back").isEqualTo(HealthStatus.HEALTHY);
         assertThat(health.describe())
-                .contains("rates: all brokers: follower.replication.throttled.rate=7; topics: none.");
+                .contains("Rates: all brokers: follower.replication.throttled.rate=7; topics: none.");
     }
 
     @Test
@@ -101,7 +102,7 @@ class LogDirHealthTest {
                 .build();
 
         assertThat(Seen.check(state).status()).isEqualTo(HealthStatus.HEALTHY);
-        assertThat(Seen.check(state).describe()).contains("rates: none; topics: orders.");
+        assertThat(Seen.check(state).describe()).contains("Rates: none; topics: orders.");
     }
 
     @Test

@@ -71,7 +71,9 @@ class PlacementHealthTest {
         assertThat(both.describe())
                 .contains("2 partitions (z-own-0, a-user-0) have a single replica, 1 of them in internal topics")
                 .contains("the groups that it coordinates");
-        assertThat(one.describe()).contains("consumers: blocked whenever that broker is down\n").doesNotContain("internal topics");
+        assertThat(one.describe())
+                .contains("consumers: blocked whenever that broker is down\n")
+                .doesNotContain("internal topics");
         assertThat(Seen.check(oneIsEnough(own)).findingIds()).containsExactly("partitions-single-replica");
     }
 

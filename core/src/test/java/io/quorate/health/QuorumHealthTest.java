@@ -134,7 +134,7 @@ class QuorumHealthTest {
 
         assertThat(health.status()).isEqualTo(HealthStatus.HEALTHY);
         assertThat(health.findingIds()).containsExactlyInAnyOrder("quorum-static", "upgrade-unfinished");
-        assertThat(health.describe()).contains("level 21").contains("knows 30");
+        assertThat(health.describe()).contains("level 21").contains("supports level 30");
     }
 
     @Test
@@ -149,7 +149,8 @@ class QuorumHealthTest {
 
         assertThat(health.status()).isEqualTo(HealthStatus.DEGRADED);
         assertThat(health.findingIds()).containsExactly("brokers-silent");
-        assertThat(health.describe()).contains("up to 7 s: 1 broker (3)");
+        assertThat(health.describe())
+                .contains("1 broker (3) is listed as online but has not caught up with the metadata log for up to 7 s");
     }
 
     @Test

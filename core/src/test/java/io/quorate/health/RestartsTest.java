@@ -35,7 +35,8 @@ class RestartsTest {
         assertThat(absence(starting)).isEqualTo(Absence.STARTING);
 
         ClusterHealth back = check.check(Seen.with(THIN), starting);
-        assertThat(back.describe()).contains("Broker 3 is out of sync in 1 partition: it has just restarted and is catching up");
+        assertThat(back.describe())
+                .contains("Broker 3 is out of sync in 1 partition: it has just restarted and is catching up");
         assertThat(check.check(Seen.with(THIN), back).describe()).contains("has just restarted");
         ClusterHealth whole = check.check(Seen.with(FULL), back);
         assertThat(check.check(Seen.with(THIN), whole).describe()).doesNotContain("has just restarted");

@@ -103,8 +103,8 @@ class ClusterWatchTest {
 
         assertThatExceptionOfType(ConditionNotMetException.class)
                 .isThrownBy(() -> watch.await(state -> missing, Duration.ZERO))
-                .withMessageContaining("(11): thing 1; ")
-                .withMessageEndingWith("thing 10; and more.")
+                .withMessageContaining("11 unmet conditions: thing 1; ")
+                .withMessageEndingWith("thing 10; and 1 more.")
                 .satisfies(e -> assertThat(e.missing()).isEqualTo(missing));
     }
 

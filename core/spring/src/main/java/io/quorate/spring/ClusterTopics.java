@@ -34,7 +34,8 @@ final class ClusterTopics {
         List<NewTopic> selected = admin.select(found);
         if (admin.isOpaque() && !selected.isEmpty()) {
             unchecked.add(
-                    "The NewTopic beans are left to " + admin.admin().getClass().getName() + ", which is a proxy, or overrides how it connects or finds them.");
+                    "The NewTopic beans are left to " + admin.admin().getClass().getName()
+                            + ", which is a proxy, or overrides how it connects or finds them.");
             selected = List.of();
         }
         selected.stream()
@@ -126,8 +127,8 @@ final class ClusterTopics {
         }
         declared.entries().ineffective().forEach(variable -> clusters.stream()
                 .limit(1)
-                .forEach(cluster -> cluster.unchecked.add(
-                        "The environment variable " + variable + " matches no declared topic and property, and has no effect.")));
+                .forEach(cluster -> cluster.unchecked.add("The environment variable " + variable
+                        + " matches no declared topic and property, and has no effect.")));
         return clusters;
     }
 

@@ -54,7 +54,9 @@ final class DeclaredTopics {
         Resource file = adminNames.contains(PRIMARY) ? properties.topicsFile() : null;
         if (file != null && !settings.isEmpty()) {
             throw new StartRefusedException(
-                    "Topics are declared twice: in " + file.getDescription() + " (quorate.topics-file), and under quorate." + String.join(", quorate.", settings.keySet()) + ".",
+                    "Topics are declared twice: in " + file.getDescription()
+                            + " (quorate.topics-file), and under quorate."
+                            + String.join(", quorate.", settings.keySet()) + ".",
                     "Keep only one of them. Both use the same keys, so you can move the entries across.");
         }
         try {

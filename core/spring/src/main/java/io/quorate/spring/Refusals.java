@@ -17,19 +17,27 @@ final class Refusals {
     static StartRefusedException drift(String drifts, List<String> hints) {
         return new StartRefusedException(
                 drifts,
-                hints.stream().map(hint -> hint + "\n").collect(Collectors.joining()) + "Apply the fixes above, or correct the declaration (quorate.topics, or the NewTopic bean). Set" + " the mode with quorate.startup.mode. To accept a risk, set" + " quorate.startup.consents.<topic>=<risk> together with" + " quorate.startup.mode=reconcile.\nquorate.startup.on-drift=warn starts the application with a" + " warning; " + WITHOUT_CHECK);
+                hints.stream().map(hint -> hint + "\n").collect(Collectors.joining())
+                        + "Apply the fixes above, or correct the declaration (quorate.topics, or the NewTopic bean). Set"
+                        + " the mode with quorate.startup.mode. To accept a risk, set"
+                        + " quorate.startup.consents.<topic>=<risk> together with"
+                        + " quorate.startup.mode=reconcile.\nquorate.startup.on-drift=warn starts the application with a"
+                        + " warning; " + WITHOUT_CHECK);
     }
 
     static StartRefusedException topicKey(String written, String bound) {
         return new StartRefusedException(
-                "The key '" + written + "' under quorate.topics would declare the topic '" + bound + "': Spring does not resolve placeholders in keys, and removes special characters from them.",
-                "Use a plain key, and set the topic name with the property 'name': quorate.topics.<key>.name=" + written);
+                "The key '" + written + "' under quorate.topics would declare the topic '" + bound
+                        + "': Spring does not resolve placeholders in keys, and removes special characters from them.",
+                "Use a plain key, and set the topic name with the property 'name': quorate.topics.<key>.name="
+                        + written);
     }
 
     static StartRefusedException ambiguousVariable(String variable, List<String> topics) {
         return new StartRefusedException(
                 "The environment variable " + variable + " is ambiguous: it matches " + String.join(", ", topics) + ".",
-                "Give the topics keys that differ in more than case and separators, and set their names with the" + " property 'name'.");
+                "Give the topics keys that differ in more than case and separators, and set their names with the"
+                        + " property 'name'.");
     }
 
     static StartRefusedException unknownAdmin(String name, List<String> names) {
@@ -41,14 +49,19 @@ final class Refusals {
     static StartRefusedException noAdmin(List<String> names) {
         if (names.size() > 1) {
             return new StartRefusedException(
-                    "Topics, rules or a cluster id are declared for Quorate, but there are several KafkaAdmin beans: " + String.join(", ", names) + ".",
-                    "Mark the KafkaAdmin of their cluster with @Primary, or set quorate.topics.<key>.kafka-admin for" + " each topic. " + WITHOUT_CHECK);
+                    "Topics, rules or a cluster id are declared for Quorate, but there are several KafkaAdmin beans: "
+                            + String.join(", ", names) + ".",
+                    "Mark the KafkaAdmin of their cluster with @Primary, or set quorate.topics.<key>.kafka-admin for"
+                            + " each topic. " + WITHOUT_CHECK);
         }
         String missing = SpringBootVersion.getVersion().startsWith("3.")
                 ? "Enable KafkaAutoConfiguration (it may be excluded), or define a KafkaAdmin bean. "
-                : "Add the dependency org.springframework.boot:spring-boot-starter-kafka: since Spring Boot 4," + " spring-kafka alone is not auto-configured. If you already have it, check that" + " KafkaAutoConfiguration is not excluded. ";
+                : "Add the dependency org.springframework.boot:spring-boot-starter-kafka: since Spring Boot 4,"
+                        + " spring-kafka alone is not auto-configured. If you already have it, check that"
+                        + " KafkaAutoConfiguration is not excluded. ";
         return new StartRefusedException(
-                "Topics are declared for Quorate (quorate.topics), but there is no KafkaAdmin bean to connect to" + " the cluster.",
+                "Topics are declared for Quorate (quorate.topics), but there is no KafkaAdmin bean to connect to"
+                        + " the cluster.",
                 missing + "In tests without Kafka, " + WITHOUT_CHECK);
     }
 
@@ -57,14 +70,17 @@ final class Refusals {
                 "The topics could not be checked, because the Kafka cluster at "
                         + admin.getConfigurationProperties().get(AdminClientConfig.BOOTSTRAP_SERVERS_CONFIG)
                         + " could not be reached (" + cause.getMessage() + ").",
-                "Start the cluster, or correct spring.kafka.bootstrap-servers and the security settings." + " quorate.startup.timeout sets how long to wait; with quorate.startup.on-unreachable=background," + " the application then starts anyway.\nIn tests without Kafka, " + WITHOUT_CHECK,
+                "Start the cluster, or correct spring.kafka.bootstrap-servers and the security settings."
+                        + " quorate.startup.timeout sets how long to wait; with quorate.startup.on-unreachable=background,"
+                        + " the application then starts anyway.\nIn tests without Kafka, " + WITHOUT_CHECK,
                 cause);
     }
 
     static StartRefusedException newTopics(String problems) {
         return new StartRefusedException(
                 "Invalid topic declaration: " + problems,
-                "Correct the declaration. quorate.startup.new-topics=false leaves all NewTopic beans to Spring; " + WITHOUT_CHECK);
+                "Correct the declaration. quorate.startup.new-topics=false leaves all NewTopic beans to Spring; "
+                        + WITHOUT_CHECK);
     }
 
     static StartRefusedException notPossible(IllegalArgumentException cause) {

@@ -222,14 +222,16 @@ final class TopicCheck {
         String topic = drift.topic();
         if (drift instanceof TopicDrift.Missing && cluster.isNamedByVariable(topic)) {
             return Optional.of("Only an environment variable names topic " + topic
-                    + ", so no mode creates it. Correct the variable," + " or set QUORATE_TOPICS_"
+                    + ", so no mode creates it. Correct the variable, or set QUORATE_TOPICS_"
                     + topic.toUpperCase(Locale.ROOT) + "_NAME to the topic's name.");
         }
         String acl = drift instanceof TopicDrift.TooFewPartitions
                 ? "ALTER"
                 : drift instanceof TopicDrift.Config ? "ALTER_CONFIGS" : "CREATE";
         return isLeftToSpring(drift)
-                ? Optional.of("KafkaAdmin did not create or change topic " + topic + " as its bean declares; see its log for the reason. It needs the ACL " + acl + " on the topic.")
+                ? Optional.of("KafkaAdmin did not create or change topic " + topic
+                        + " as its bean declares; see its log for the reason. It needs the ACL " + acl
+                        + " on the topic.")
                 : Optional.empty();
     }
 

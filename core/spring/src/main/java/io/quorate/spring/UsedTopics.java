@@ -167,7 +167,8 @@ final class UsedTopics implements AutoCloseable {
                 .collect(Collectors.joining());
         if (!yaml.isEmpty()) {
             LOGGER.info(
-                    "Listeners use Kafka topics that are not declared. This YAML declares their current settings;" + " update it after any fix:\n\nquorate:\n  topics:\n{}",
+                    "Listeners use Kafka topics that are not declared. This YAML declares their current settings;"
+                            + " update it after any fix:\n\nquorate:\n  topics:\n{}",
                     yaml);
         }
     }

@@ -98,16 +98,17 @@ public final class TransactionChanges {
                 left.add(new Gap(
                         TransactionPlan.subject(open),
                         Gap.Kind.FAILED,
-                        "its state has changed from " + open.standing() + " to " + still.get().standing() + "; plan again"));
+                        "its state has changed from " + open.standing() + " to "
+                                + still.get().standing() + "; plan again"));
                 continue;
             }
             try {
                 if (still.isPresent() ? isAnother(still.get(), open) : !hasWritten(open)) {
-                    left.add(
-                            new Gap(
-                                    TransactionPlan.subject(open),
-                                    Gap.Kind.FAILED,
-                                    "the partition has no such transaction: the plan is for another cluster, or the topic was" + " recreated; check bootstrap.servers, and plan again"));
+                    left.add(new Gap(
+                            TransactionPlan.subject(open),
+                            Gap.Kind.FAILED,
+                            "the partition has no such transaction: the plan is for another cluster, or the topic was"
+                                    + " recreated; check bootstrap.servers, and plan again"));
                     continue;
                 }
                 if (still.isPresent()) {

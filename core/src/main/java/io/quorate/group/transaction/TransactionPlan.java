@@ -38,7 +38,9 @@ public record TransactionPlan(List<OpenTransaction> ends, List<String> problems)
         List<String> problems = new ArrayList<>();
         for (OpenTransaction open : chosen) {
             if (open.standing() == OpenTransaction.Standing.UNKNOWN) {
-                problems.add(subject(open) + ": its coordinator could not be queried, so it may be about to commit; try again when all" + " brokers are online, with DESCRIBE on all transactional ids");
+                problems.add(subject(open)
+                        + ": its coordinator could not be queried, so it may be about to commit; try again when all"
+                        + " brokers are online, with DESCRIBE on all transactional ids");
             } else {
                 ends.add(open);
             }

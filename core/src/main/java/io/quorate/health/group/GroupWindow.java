@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.health.group;
 
-import io.quorate.internal.Text;
 import io.quorate.cluster.Gap;
 import io.quorate.group.ConsumerGroup;
 import io.quorate.group.GroupPartition;
 import io.quorate.group.GroupPhase;
 import io.quorate.group.LagSum;
 import io.quorate.group.PartitionLag;
+import io.quorate.internal.Text;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -25,8 +25,7 @@ final class GroupWindow {
     /** A restart of all members at once is no stop. */
     static final int LOOKS_UNTIL_STOPPED = 3;
 
-    private static final PartitionVerdict NOTHING_TO_READ =
-            new PartitionVerdict(GroupStatus.OK, "has no lag");
+    private static final PartitionVerdict NOTHING_TO_READ = new PartitionVerdict(GroupStatus.OK, "has no lag");
 
     private final Map<TopicPartition, PartitionWindow> partitions = new HashMap<>();
 
@@ -108,7 +107,8 @@ final class GroupWindow {
         }
         return Optional.of(new PartitionVerdict(
                 GroupStatus.STOPPED,
-                "has had no members for " + looksWithoutMembers + " polls, and has a lag of " + look.maxLag.getAsLong() + " in " + look.worstLagAt));
+                "has had no members for " + looksWithoutMembers + " polls, and has a lag of " + look.maxLag.getAsLong()
+                        + " in " + look.worstLagAt));
     }
 
     /** What one look adds up to. */
@@ -135,7 +135,9 @@ final class GroupWindow {
             } else if (one.lag() instanceof PartitionLag.BeyondLogEnd beyond) {
                 beyondEnd = new PartitionVerdict(
                         GroupStatus.STALLED,
-                        "the log of " + partition + " ends " + Text.count(beyond.missing(), "offset") + " before the committed offset, so the group will skip new records up to that offset. Reset its" + " offsets");
+                        "the log of " + partition + " ends " + Text.count(beyond.missing(), "offset")
+                                + " before the committed offset, so the group will skip new records up to that offset. Reset its"
+                                + " offsets");
             } else if (one.commit().isEmpty()) {
                 partitions.remove(partition);
                 withoutCommit++;
@@ -180,7 +182,8 @@ final class GroupWindow {
                         ? known
                         : new PartitionVerdict(
                                 known.status(),
-                                known.reason() + "; not counted: " + Text.count(withoutCommit, "partition") + " without a committed offset");
+                                known.reason() + "; not counted: " + Text.count(withoutCommit, "partition")
+                                        + " without a committed offset");
             }
             return missing != null
                     ? new PartitionVerdict(GroupStatus.UNKNOWN, missing.describe())

@@ -97,8 +97,7 @@ final class PartitionWindow {
         long commit = commits[looks - 1];
         if (rewound) {
             return new PartitionVerdict(
-                    GroupStatus.REWOUND,
-                    "was rewound to offset " + commit + " and has a lag of " + lag());
+                    GroupStatus.REWOUND, "was rewound to offset " + commit + " and has a lag of " + lag());
         }
         if (hasCaughtUpOrComesNearer()) {
             return new PartitionVerdict(GroupStatus.OK, "is keeping up");
@@ -106,10 +105,12 @@ final class PartitionWindow {
         if (looksSinceWritten >= LOOKS - 1) {
             return new PartitionVerdict(
                     GroupStatus.STALLED,
-                    "has been stuck at offset " + commit + " for " + looksSinceWritten + " polls since new records arrived, with a lag of " + lag());
+                    "has been stuck at offset " + commit + " for " + looksSinceWritten
+                            + " polls since new records arrived, with a lag of " + lag());
         }
         if (looks < LOOKS) {
-            return new PartitionVerdict(GroupStatus.UNKNOWN, "has been observed for only " + looks + " of " + LOOKS + " polls");
+            return new PartitionVerdict(
+                    GroupStatus.UNKNOWN, "has been observed for only " + looks + " of " + LOOKS + " polls");
         }
         if (commit > commits[0]) {
             return new PartitionVerdict(
@@ -119,7 +120,8 @@ final class PartitionWindow {
         return lagAtCommit > MARKERS
                 ? new PartitionVerdict(
                         GroupStatus.STALLED,
-                        "is stuck at offset " + commit + " with a lag of " + lag() + ", including records from before its last commit")
+                        "is stuck at offset " + commit + " with a lag of " + lag()
+                                + ", including records from before its last commit")
                 : new PartitionVerdict(GroupStatus.OK, "has a lag of only " + lag() + ", and traffic is low");
     }
 

@@ -93,7 +93,8 @@ public final class ClusterMetrics implements MeterBinder, AutoCloseable {
     public void bindTo(MeterRegistry registry) {
         synchronized (lock) {
             if (closed) {
-                throw new IllegalStateException("Cannot register meters: this ClusterMetrics is closed. Build a new one.");
+                throw new IllegalStateException(
+                        "Cannot register meters: this ClusterMetrics is closed. Build a new one.");
             }
             if (bound.stream().anyMatch(meters -> meters.isOf(registry))) {
                 throw new IllegalStateException(

@@ -14,7 +14,10 @@ enum Family {
     UNDER_REPLICATED("kafka.under.replicated.partitions", "Partitions with a replica that is not in the ISR", "topic"),
     OFFLINE("kafka.offline.partitions", "Partitions without a leader", "topic"),
     UNDER_MIN_ISR("kafka.under.min.isr.partitions", "Partitions that reject writes with acks=all", "topic"),
-    AT_MIN_ISR("kafka.at.min.isr.partitions", "Partitions that will reject writes with acks=all if one more replica is lost", "topic"),
+    AT_MIN_ISR(
+            "kafka.at.min.isr.partitions",
+            "Partitions that will reject writes with acks=all if one more replica is lost",
+            "topic"),
     REASSIGNING("kafka.reassigning.partitions", "Partitions that are being reassigned", "topic"),
     QUORUM_AVAILABLE("kafka.quorum.available", "1 if the quorum was read and has a leader, else 0", ""),
     QUORUM_LEADER("kafka.quorum.leader.id", "Node id of the active controller", ""),
@@ -28,20 +31,18 @@ enum Family {
     GROUP_LAG_SECONDS("kafka.group.lag.seconds", "Estimated lag of the group, in seconds", "group"),
     GROUP_MEMBERS("kafka.group.members", "Members of the group", "group"),
     GROUP_STATUS("kafka.group.status", "1 for the current status of the group", "group,status"),
-    HANGING_TRANSACTIONS(
-            "kafka.transactions.hanging",
-            "Partitions with a hanging transaction",
-            "topic"),
+    HANGING_TRANSACTIONS("kafka.transactions.hanging", "Partitions with a hanging transaction", "topic"),
     TIERED_PENDING("kafka.tiered.pending.offsets", "Offsets that are not in remote storage yet", "topic"),
     TIERED_BEHIND("kafka.tiered.behind.partitions", "Partitions with more than two segments to upload", "topic"),
-    TIERED_OVERDUE("kafka.tiered.overdue.bytes", "Bytes kept past local retention because they have not been uploaded", "topic"),
-    LOG_DIR_USABLE(
-            "kafka.log.dir.usable.ratio", "Usable space as a fraction of the volume size", "broker_id,dir"),
+    TIERED_OVERDUE(
+            "kafka.tiered.overdue.bytes",
+            "Bytes kept past local retention because they have not been uploaded",
+            "topic"),
+    LOG_DIR_USABLE("kafka.log.dir.usable.ratio", "Usable space as a fraction of the volume size", "broker_id,dir"),
     LOG_DIR_ONLINE("kafka.log.dir.online", "1 if the log dir is healthy, 0 if it failed", "broker_id,dir"),
     FINDINGS("kafka.health.findings", "Findings of the last check", "finding,severity"),
     COLLECTION_SECONDS("kafka.health.collection.seconds", "Time taken to collect the last snapshot", ""),
-    SECTION_AGE(
-            "kafka.health.section.age.seconds", "Age of each section when the last snapshot was taken", "section"),
+    SECTION_AGE("kafka.health.section.age.seconds", "Age of each section when the last snapshot was taken", "section"),
     LEFT_OUT("kafka.health.series.left.out", "Series omitted because of a cardinality limit", "metric");
 
     /** The value of the tag topic that stands for all of them. */

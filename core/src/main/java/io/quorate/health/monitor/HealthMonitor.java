@@ -130,8 +130,10 @@ public final class HealthMonitor implements AutoCloseable {
         }
         Duration silent = Duration.ofNanos(time.nanos() - lastSign);
         return silent.compareTo(settings.stuckAfter()) > 0
-                ? ProbeAnswer.no("the monitor thread has made no progress for " + silent.toSeconds() + " s: a listener may be stuck")
-                : ProbeAnswer.yes("the monitor polls the cluster every " + settings.interval().toMillis() + " ms");
+                ? ProbeAnswer.no("the monitor thread has made no progress for " + silent.toSeconds()
+                        + " s: a listener may be stuck")
+                : ProbeAnswer.yes("the monitor polls the cluster every "
+                        + settings.interval().toMillis() + " ms");
     }
 
     /**
@@ -196,7 +198,8 @@ public final class HealthMonitor implements AutoCloseable {
         }
         Duration age = Duration.ofNanos(time.nanos() - last.begun());
         return age.compareTo(settings.staleAfter()) > 0
-                ? Optional.of("the last snapshot is " + age.toSeconds() + " s old, and the limit is " + settings.staleAfter().toMillis() + " ms" + cause())
+                ? Optional.of("the last snapshot is " + age.toSeconds() + " s old, and the limit is "
+                        + settings.staleAfter().toMillis() + " ms" + cause())
                 : Optional.empty();
     }
 

@@ -172,8 +172,8 @@ final class MonitorCycle {
                 throw e;
             } catch (RuntimeException | Error e) {
                 // What was seen of the cluster is told all the same.
-                String why =
-                        "Could not run the probe: " + AdminErrors.gap("probe", e).describe();
+                String why = "Could not run the probe: "
+                        + AdminErrors.gap("probe", e).describe();
                 probed = new ProbeReport(time.now(), List.of(), Optional.of(why));
             }
         }

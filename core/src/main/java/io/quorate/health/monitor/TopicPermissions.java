@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.health.monitor;
 
-import io.quorate.internal.Text;
 import io.quorate.health.TopicReadiness;
 import io.quorate.health.TopicReadiness.Status;
+import io.quorate.internal.Text;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashMap;

@@ -21,7 +21,8 @@ public sealed interface BrokerAnswer {
     record Answered(int nodeId, Duration written, Duration endToEnd) implements BrokerAnswer {
         @Override
         public String describe() {
-            return "broker " + nodeId + " acknowledged the record in " + written.toMillis() + " ms and returned it after " + endToEnd.toMillis() + " ms";
+            return "broker " + nodeId + " acknowledged the record in " + written.toMillis()
+                    + " ms and returned it after " + endToEnd.toMillis() + " ms";
         }
     }
 
@@ -35,7 +36,8 @@ public sealed interface BrokerAnswer {
     record Failed(int nodeId, Duration after, String cause) implements BrokerAnswer {
         @Override
         public String describe() {
-            return "broker " + nodeId + " did not acknowledge and return the record within " + after.toMillis() + " ms: " + cause;
+            return "broker " + nodeId + " did not acknowledge and return the record within " + after.toMillis()
+                    + " ms: " + cause;
         }
     }
 

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.health.probe;
 
-import io.quorate.internal.Text;
 import io.quorate.cluster.Broker;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Partition;
 import io.quorate.cluster.Topic;
 import io.quorate.error.OperationInterruptedException;
+import io.quorate.internal.Text;
 import io.quorate.internal.admin.AdminClients;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.observe.ClusterObserver;
@@ -96,7 +96,8 @@ public final class BrokerProbe implements AutoCloseable {
             return new ProbeReport(
                     at,
                     List.of(),
-                    Optional.of("Could not run the probe: " + AdminErrors.gap("cluster", e).describe()));
+                    Optional.of("Could not run the probe: "
+                            + AdminErrors.gap("cluster", e).describe()));
         }
     }
 
@@ -110,7 +111,8 @@ public final class BrokerProbe implements AutoCloseable {
             return new ProbeReport(
                     at,
                     List.of(),
-                    Optional.of("Could not run the probe: topic " + topic + " is unavailable (" + why + "). Call prepareTopic() once."));
+                    Optional.of("Could not run the probe: topic " + topic + " is unavailable (" + why
+                            + "). Call prepareTopic() once."));
         }
         Map<Integer, Integer> led = new TreeMap<>();
         for (Partition partition : seen.get().partitions()) {
@@ -171,7 +173,10 @@ public final class BrokerProbe implements AutoCloseable {
                 .filter(seen -> seen.partitionCount() >= partitions
                         && seen.partitions().stream().noneMatch(Partition::isOffline))
                 .isPresent();
-        return ready ? List.of() : List.of("topic " + topic + " does not have " + Text.count(partitions, "partition") + " with a leader yet");
+        return ready
+                ? List.of()
+                : List.of("topic " + topic + " does not have " + Text.count(partitions, "partition")
+                        + " with a leader yet");
     }
 
     private Admin admin() {

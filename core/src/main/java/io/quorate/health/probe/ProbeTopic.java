@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.health.probe;
 
-import io.quorate.internal.Text;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Partition;
 import io.quorate.cluster.Topic;
 import io.quorate.internal.ReplicaLists;
+import io.quorate.internal.Text;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.Recheck;

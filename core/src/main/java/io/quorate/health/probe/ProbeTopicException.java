@@ -11,7 +11,9 @@ public final class ProbeTopicException extends KafkaOperationException {
 
     ProbeTopicException(String topic, Throwable cause) {
         super(
-                "Could not create the probe topic " + topic + ": " + cause.getClass().getSimpleName() + ": " + cause.getMessage() + ". The principal needs CREATE and DESCRIBE on the topic.",
+                "Could not create the probe topic " + topic + ": "
+                        + cause.getClass().getSimpleName() + ": " + cause.getMessage()
+                        + ". The principal needs CREATE and DESCRIBE on the topic.",
                 cause);
         this.topic = topic;
     }

@@ -188,6 +188,8 @@ public final class ClientSettings {
 
     /** Without the cause: Kafka's parser quotes the word at which it stopped, which may be part of the password. */
     private static IllegalArgumentException invalidJaas() {
-        return new IllegalArgumentException("Cannot connect: sasl.jaas.config is not valid. Expected: LoginModuleClass required" + " name=\"value\" ...;");
+        return new IllegalArgumentException(
+                "Cannot connect: sasl.jaas.config is not valid. Expected: LoginModuleClass required"
+                        + " name=\"value\" ...;");
     }
 }

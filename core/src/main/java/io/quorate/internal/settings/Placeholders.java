@@ -33,7 +33,8 @@ final class Placeholders {
     private String fill(String text, int depth) {
         characters += text.length();
         if (characters > MOST_CHARACTERS || lookups > MOST_LOOKUPS || depth > DEEPEST) {
-            throw new IllegalArgumentException("its placeholders are circular, or exceed " + MOST_LOOKUPS + " references, " + MOST_CHARACTERS + " characters or " + DEEPEST + " levels");
+            throw new IllegalArgumentException("its placeholders are circular, or exceed " + MOST_LOOKUPS
+                    + " references, " + MOST_CHARACTERS + " characters or " + DEEPEST + " levels");
         }
         StringBuilder filled = new StringBuilder();
         int from = 0;

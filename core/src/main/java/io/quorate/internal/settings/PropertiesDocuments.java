@@ -47,7 +47,9 @@ final class PropertiesDocuments {
         Map<String, String> entries = new TreeMap<>();
         for (String name : properties.stringPropertyNames()) {
             if (OF_CODE.matcher(name).find()) {
-                throw new IllegalArgumentException("it contains code, markup or other text instead of settings. Write its settings as a .properties" + " file, or audit the map that the client gets");
+                throw new IllegalArgumentException(
+                        "it contains code, markup or other text instead of settings. Write its settings as a .properties"
+                                + " file, or audit the map that the client gets");
             }
             entries.put(name, properties.getProperty(name));
         }

@@ -29,7 +29,8 @@ final class SettingsLimits {
             throw new IllegalArgumentException("it has more than " + SETTINGS + " settings");
         }
         if (characters > CHARACTERS_OF_NAMES || levels > LEVELS_OF_NAMES) {
-            throw new IllegalArgumentException("the names of its settings have more than " + CHARACTERS_OF_NAMES + " characters or " + LEVELS_OF_NAMES + " levels in total");
+            throw new IllegalArgumentException("the names of its settings have more than " + CHARACTERS_OF_NAMES
+                    + " characters or " + LEVELS_OF_NAMES + " levels in total");
         }
     }
 }

@@ -103,7 +103,8 @@ final class YamlMeasure {
         if (size == null) {
             throw new YamlException(
                     line,
-                    "invalid YAML: found undefined alias " + name + "; if *" + name + " is meant as text, put it in quotes");
+                    "invalid YAML: found undefined alias " + name + "; if *" + name
+                            + " is meant as text, put it in quotes");
         }
         if (size.open) {
             throw new YamlException(line, "alias *" + name + " refers to a value that contains it");

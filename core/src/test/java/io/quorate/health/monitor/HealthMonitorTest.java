@@ -74,8 +74,7 @@ class HealthMonitorTest {
         time.advance(Duration.ofSeconds(1));
 
         assertThat(monitor.readiness().ok()).isFalse();
-        assertThat(monitor.readiness().reason())
-                .isEqualTo("the last snapshot is 31 s old, and the limit is 30000 ms");
+        assertThat(monitor.readiness().reason()).isEqualTo("the last snapshot is 31 s old, and the limit is 30000 ms");
     }
 
     @Test
@@ -257,7 +256,7 @@ class HealthMonitorTest {
                         .start())
                 .isInstanceOf(ConfigException.class);
         assertThatThrownBy(() -> HealthMonitor.builder(Map.of()).pollInterval(Duration.ofMillis(1)))
-                .hasMessageContaining("pollInterval must be at least PT0.1S, not PT0.001S");
+                .hasMessageContaining("pollInterval must be at least PT0.1S, but is PT0.001S");
     }
 
     private HealthSnapshot snapshot() {

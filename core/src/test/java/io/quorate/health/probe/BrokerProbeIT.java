@@ -64,7 +64,8 @@ class BrokerProbeIT {
             ProbeReport follower = until(probe, report -> report.answer(2)
                     .filter(BrokerAnswer.LeadsNothing.class::isInstance)
                     .isPresent());
-            assertThat(follower.describe()).contains("broker 2 was not probed: quorate-probe-1 is currently led by broker 1");
+            assertThat(follower.describe())
+                    .contains("broker 2 was not probed: quorate-probe-1 is currently led by broker 1");
 
             leadBack(live, new TopicPartition("quorate-probe", 1));
             until(probe, report -> answered(report, 1) && answered(report, 2));

@@ -77,7 +77,7 @@ class TransactionRacesTest {
         TransactionResult result = changes.apply(changes.plan(List.of(planned)));
 
         assertThat(result.ended()).isEmpty();
-        assertThat(result.left()).singleElement().asString().contains("is HANGING now");
+        assertThat(result.left()).singleElement().asString().contains("changed from ONGOING to HANGING");
     }
 
     private List<OpenTransaction> found() {
