@@ -38,7 +38,7 @@ class UnknownPropertyTest {
                 "quorate.topic.orders.keyed|Did you mean quorate.topics.orders.keyed?",
                 "quorate.topics.a.min-in-sync-replica|Did you mean quorate.topics.a.min-in-sync-replicas?",
                 "quorate.rules.min-replication-facto|Did you mean quorate.rules.min-replication-factor?",
-                "quorate.health.colour|quorate.health has enabled, interval, metrics."
+                "quorate.health.colour|Valid properties under quorate.health: enabled, interval, metrics."
             })
     void theNearestNameIsLookedForWhereTheNameIsWrong(String name, String advice) {
         assertThat(UnknownPropertyAnalyzer.advice(ConfigurationPropertyName.of(name)))
