@@ -36,7 +36,7 @@ public sealed interface HealthFinding extends Finding
         };
     }
 
-    /** {@return {@code ERROR} if the {@link #status()} is critical or unknown, {@code WARNING} if it is degraded, and otherwise {@code INFO}} */
+    /** {@return {@code ERROR} if the {@link #status()} is critical or unknown, {@code WARNING} if degraded, else {@code INFO}} */
     @Override
     default Level level() {
         return switch (status()) {
