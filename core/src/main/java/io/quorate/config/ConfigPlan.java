@@ -4,6 +4,7 @@ package io.quorate.config;
 import io.quorate.cluster.ConfigValue;
 import io.quorate.internal.JsonObject;
 import io.quorate.internal.JsonText;
+import io.quorate.internal.Text;
 import io.quorate.topic.ConfigRisk;
 import io.quorate.topic.Risk;
 import java.util.ArrayList;
@@ -177,8 +178,7 @@ public final class ConfigPlan {
                 .collect(Collectors.groupingBy(
                         Effect::change, LinkedHashMap::new, Collectors.mapping(Effect::subject, Collectors.toList())));
         List<String> lines = new ArrayList<>();
-        subjects.forEach((change, all) -> lines.add(String.join(", ", all.subList(0, Math.min(SHOWN, all.size())))
-                + (all.size() > SHOWN ? " and " + (all.size() - SHOWN) + " more" : "") + ": " + change));
+        subjects.forEach((change, all) -> lines.add(Text.list(all, SHOWN) + ": " + change));
         return lines;
     }
 

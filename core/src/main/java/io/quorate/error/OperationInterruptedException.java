@@ -14,9 +14,6 @@ public final class OperationInterruptedException extends KafkaOperationException
      * @param what what was being waited for
      */
     public OperationInterruptedException(String what) {
-        super(
-                "Stopped waiting for " + what
-                        + ": the thread was interrupted. What was started on the cluster continues there.",
-                null);
+        super("Interrupted while waiting for " + what + ". Operations already started on the cluster continue.", null);
     }
 }

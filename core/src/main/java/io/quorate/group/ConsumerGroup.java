@@ -4,6 +4,7 @@ package io.quorate.group;
 import io.quorate.cluster.Observed;
 import io.quorate.internal.ByPartition;
 import io.quorate.internal.JsonText;
+import io.quorate.internal.Text;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -126,7 +127,7 @@ public record ConsumerGroup(
      */
     public String describe() {
         return "group " + groupId + ": " + phase + ", "
-                + (members.isPresent() ? members.getAsInt() + " members" : "members unknown") + ", lag "
+                + (members.isPresent() ? Text.count(members.getAsInt(), "member") : "members unknown") + ", lag "
                 + lag().map(LagSum::describe).orElse("unknown");
     }
 

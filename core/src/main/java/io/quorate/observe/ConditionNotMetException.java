@@ -2,10 +2,10 @@
 package io.quorate.observe;
 
 import io.quorate.error.KafkaOperationException;
+import io.quorate.internal.Text;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Collectors;
 
 /** A cluster did not meet a condition in time. */
 public final class ConditionNotMetException extends KafkaOperationException {
@@ -17,9 +17,8 @@ public final class ConditionNotMetException extends KafkaOperationException {
 
     ConditionNotMetException(Duration timeout, List<String> missing) {
         super(
-                "Gave up waiting for the cluster after " + timeout + ". Still missing (" + missing.size() + "): "
-                        + missing.stream().limit(SHOWN).collect(Collectors.joining("; "))
-                        + (missing.size() > SHOWN ? "; and more" : "") + ".",
+                "Timed out after " + Text.duration(timeout) + " waiting for the cluster. "
+                        + Text.count(missing.size(), "unmet condition") + ": " + Text.clauses(missing, SHOWN) + ".",
                 null);
         this.missing = new ArrayList<>(missing);
     }

@@ -127,8 +127,8 @@ final class ClusterTopics {
         }
         declared.entries().ineffective().forEach(variable -> clusters.stream()
                 .limit(1)
-                .forEach(cluster -> cluster.unchecked.add(
-                        "The variable " + variable + " names no declared topic and property, and has no effect.")));
+                .forEach(cluster -> cluster.unchecked.add("The environment variable " + variable
+                        + " matches no declared topic and property, and has no effect.")));
         return clusters;
     }
 

@@ -7,6 +7,7 @@ import io.quorate.cluster.Gap;
 import io.quorate.cluster.Partition;
 import io.quorate.cluster.Topic;
 import io.quorate.error.OperationInterruptedException;
+import io.quorate.internal.Text;
 import io.quorate.internal.admin.AdminClients;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.observe.ClusterObserver;
@@ -95,7 +96,7 @@ public final class BrokerProbe implements AutoCloseable {
             return new ProbeReport(
                     at,
                     List.of(),
-                    Optional.of("Did not run the probe: "
+                    Optional.of("Could not run the probe: "
                             + AdminErrors.gap("cluster", e).describe()));
         }
     }
@@ -110,7 +111,7 @@ public final class BrokerProbe implements AutoCloseable {
             return new ProbeReport(
                     at,
                     List.of(),
-                    Optional.of("Did not run the probe: topic " + topic + " was not seen (" + why
+                    Optional.of("Could not run the probe: topic " + topic + " is unavailable (" + why
                             + "). Call prepareTopic() once."));
         }
         Map<Integer, Integer> led = new TreeMap<>();
@@ -141,7 +142,7 @@ public final class BrokerProbe implements AutoCloseable {
                 .map(own -> new BrokerAnswer.LeadsNothing(
                         nodeId,
                         seen.topicPartition(own.index()) + " is "
-                                + (own.isOffline() ? "offline" : "led by broker " + own.leader() + " now")))
+                                + (own.isOffline() ? "offline" : "currently led by broker " + own.leader())))
                 .orElseGet(() -> new BrokerAnswer.LeadsNothing(
                         nodeId, "topic " + topic + " has no partition for it; call prepareTopic()"));
     }
@@ -172,7 +173,10 @@ public final class BrokerProbe implements AutoCloseable {
                 .filter(seen -> seen.partitionCount() >= partitions
                         && seen.partitions().stream().noneMatch(Partition::isOffline))
                 .isPresent();
-        return ready ? List.of() : List.of("topic " + topic + " has no " + partitions + " partitions with leaders");
+        return ready
+                ? List.of()
+                : List.of("topic " + topic + " does not have " + Text.count(partitions, "partition")
+                        + " with a leader yet");
     }
 
     private Admin admin() {
@@ -237,7 +241,7 @@ public final class BrokerProbe implements AutoCloseable {
          */
         public Builder timeout(Duration longest) {
             if (longest.compareTo(Duration.ofMillis(100)) < 0) {
-                throw new IllegalArgumentException("timeout must be at least 100 ms, not " + longest);
+                throw new IllegalArgumentException("timeout must be at least 100 ms, but is " + longest);
             }
             this.timeout = longest;
             return this;

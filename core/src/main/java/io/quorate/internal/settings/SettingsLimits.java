@@ -30,7 +30,7 @@ final class SettingsLimits {
         }
         if (characters > CHARACTERS_OF_NAMES || levels > LEVELS_OF_NAMES) {
             throw new IllegalArgumentException("the names of its settings have more than " + CHARACTERS_OF_NAMES
-                    + " characters or " + LEVELS_OF_NAMES + " levels together");
+                    + " characters or " + LEVELS_OF_NAMES + " levels in total");
         }
     }
 }
