@@ -32,7 +32,7 @@ import picocli.CommandLine.ParameterException;
  */
 @Command(
         name = "examples.jar",
-        description = "Runs a scenario of Quorate. Without a name, lists them.",
+        description = "Runs a Quorate scenario. Without a scenario name, lists all of them.",
         mixinStandardHelpOptions = true,
         subcommands = {
             OneToThree.class,

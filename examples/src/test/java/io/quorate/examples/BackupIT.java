@@ -30,7 +30,7 @@ class BackupIT {
 
         Examples.Ended saved = Examples.call("backup", "--out", file.toString(), "--bootstrap-servers", servers);
         assertThat(saved.exitCode()).as(saved.out()).isZero();
-        assertThat(saved.out()).contains("1 topics, 0 groups", "Not in it: ACLs: UNSUPPORTED");
+        assertThat(saved.out()).contains("(topics: 1, groups: 0)", "Not saved: ACLs: UNSUPPORTED");
         assertThat(file).content().contains("\"cleanup.policy\" : \"compact\"");
 
         cluster.admin().deleteTopics(List.of("orders")).all().get(60, TimeUnit.SECONDS);

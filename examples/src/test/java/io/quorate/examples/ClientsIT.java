@@ -94,18 +94,18 @@ class ClientsIT {
 
         assertThat(run("groups", "list", "--bootstrap-servers", servers)).contains(group, "Empty");
         assertThat(run("groups", "describe", group, "--bootstrap-servers", servers))
-                .contains("commit 3", "lag in all: 0");
+                .contains("commit 3", "total lag: 0");
         String[] reset = {"groups", "reset", group, "--to", "earliest", "--bootstrap-servers", servers};
         assertThat(run(reset)).contains("3 -> 0", "reads 3 again", "Nothing was changed");
         String[] done = Arrays.copyOf(reset, reset.length + 1);
         done[reset.length] = "--yes";
-        assertThat(run(done)).contains("Done: 1 partitions");
+        assertThat(run(done)).contains("Partitions reset: 1");
         assertThat(run("groups", "describe", group, "--bootstrap-servers", servers))
-                .contains("commit 0", "lag in all: 3");
+                .contains("commit 0", "total lag: 3");
         assertThat(run("groups", "transactions", "--bootstrap-servers", servers))
-                .contains("No transaction hangs.");
+                .contains("No hanging transactions.");
         assertThat(run("groups", "delete", group, "--yes", "--bootstrap-servers", servers))
-                .contains("Deleted 1 groups");
+                .contains("Groups deleted: 1");
         assertThat(Examples.call("groups", "describe", group, "--bootstrap-servers", servers)
                         .exitCode())
                 .isEqualTo(1);

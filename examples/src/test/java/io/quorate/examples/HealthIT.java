@@ -50,7 +50,7 @@ class HealthIT {
             assertThat(get(url + "health").statusCode()).isEqualTo(200);
             Optional<Process> browser = browse(url, "healthy");
 
-            await(out, line -> line.contains("[x] It is missed"));
+            await(out, line -> line.contains("[x] The broker is reported as missing"));
             awaitMetrics(url, "kafka_cluster_brokers 2.0");
             assertThat(get(url + "state").body()).contains("\"online\":false").contains("is fenced");
             if (browser.isPresent()) {

@@ -37,10 +37,10 @@ class OneToThreeIT {
                 .containsPattern("\\[ok\\] +brokers ready: 3 online, 3 needed")
                 .containsPattern("\\[ok\\] +replication factor 3 everywhere: (\\d+) of \\1 partitions")
                 .containsPattern("\\[ok\\] +min.insync.replicas 2 everywhere")
-                .containsPattern("\\[ok\\] +every ISR full: (\\d+) of \\1 partitions")
+                .containsPattern("\\[ok\\] +all replicas in sync: (\\d+) of \\1 partitions")
                 .containsPattern("\\[ok\\] +quorum 3 of 3")
                 .containsPattern("\\[ok\\] +lag back to normal")
-                .containsPattern("whole run +[1-9]\\d* ms")
+                .containsPattern("entire run +[1-9]\\d* ms")
                 .doesNotContain("[FAIL]", "Exception");
     }
 
@@ -95,13 +95,13 @@ class OneToThreeIT {
             String servers = cluster.bootstrapServers();
 
             Examples.Ended tooFew = Examples.run("one-to-three", "--bootstrap-servers", servers, "--yes");
-            assertThat(tooFew.out()).contains("Refused", "Start 2 more");
+            assertThat(tooFew.out()).contains("Refused", "Start 2 more brokers");
             assertThat(tooFew.exitCode()).isEqualTo(1);
 
             cluster.addNode(NodeSpec.combined(2));
             cluster.addNode(NodeSpec.combined(3));
             Examples.Ended unanswered = Examples.run("one-to-three", "--bootstrap-servers", servers);
-            assertThat(unanswered.out()).contains("Do it? [y/N]", "Nothing was changed.");
+            assertThat(unanswered.out()).contains("Apply this plan? [y/N]", "Nothing was changed.");
             assertThat(unanswered.exitCode()).isEqualTo(1);
 
             DurabilityResult result = ReadmeExample.makeDurable(servers);

@@ -34,6 +34,6 @@ class RollingUpgradeIT {
         Examples.Ended ended = Examples.call("rolling-upgrade", "--layout", "square");
 
         assertThat(ended.exitCode()).isEqualTo(2);
-        assertThat(ended.out()).contains("combined or separate, not square");
+        assertThat(ended.out()).contains("must be combined or separate, not square");
     }
 }

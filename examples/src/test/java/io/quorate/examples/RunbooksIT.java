@@ -165,7 +165,7 @@ class RunbooksIT {
     void argumentsThatWouldSelectTooMuchAreRefused() throws Exception {
         String file = "--password-file=" + Files.writeString(directory.resolve("empty"), "\n");
 
-        assertThat(run(2, "housekeeping --yes --delete-groups", "")).contains("not empty");
+        assertThat(run(2, "housekeeping --yes --delete-groups", "")).contains("a non-empty prefix");
         assertThat(run(2, "housekeeping --yes --trim audit")).contains("--older-than");
         assertThat(run(2, "housekeeping --yes --trim audit --older-than=-P1D")).contains("negative");
         assertThat(run(2, "onboard * --yes --topic a", file)).contains("wildcards");

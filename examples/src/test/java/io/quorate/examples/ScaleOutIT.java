@@ -19,7 +19,7 @@ class ScaleOutIT {
 
         assertThat(ended.exitCode()).as(ended.out()).isZero();
         assertThat(ended.out())
-                .contains("Give new broker 4 a share", "COMPLETED")
+                .contains("Move replicas to new broker 4", "COMPLETED")
                 .containsPattern("\\[#+\\.*\\] +\\d+ %")
                 .containsPattern("\\[ok\\] +throttle left behind: none")
                 .containsPattern("\\[ok\\] +broker 4 carries at least 80 % of its share")

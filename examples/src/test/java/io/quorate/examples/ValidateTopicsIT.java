@@ -111,7 +111,7 @@ class ValidateTopicsIT {
     @CsvSource(
             delimiter = '|',
             value = {
-                "topics: []|--mode=all|--mode is validate, create-missing",
+                "topics: []|--mode=all|--mode must be validate, create-missing",
                 "topics: []|--consent=orders|is not SUBJECT=RISK",
                 "topics: []|--consent=orders=SAFE|is not SUBJECT=RISK",
                 "'topics: [{name: a, partitons: 3}]'|--mode=validate|has no 'partitons'",

@@ -75,7 +75,7 @@ final class Cancellation {
     }
 
     private CancellationResult run() {
-        targets.keySet().forEach(name -> open.put(name, AssignmentCheck.failure(name, "it could not be read")));
+        targets.keySet().forEach(name -> open.put(name, AssignmentCheck.failure(name, "the partition could not be read")));
         if (!open.isEmpty()) {
             round(AssignmentCheck.read(quorate, open.keySet(), SECTIONS));
         }
@@ -150,7 +150,7 @@ final class Cancellation {
             return Optional.empty();
         }
         return Optional.of("too few of its original replicas " + originals(move) + " are in the ISR " + isr
-                + ", so going back could lose records or stop producers; wait until they are in sync, or let it complete"
+                + ", so cancelling could lose records or block producers; wait until they are in sync, or let it complete"
                 + (state.minInSyncReplicas(topic).isPresent()
                         ? ""
                         : ". All are required, because min.insync.replicas could not be read"
@@ -171,9 +171,9 @@ final class Cancellation {
                 && unchangedPolls.merge(name, 1, Integer::sum) < POLLS_TO_BELIEVE) {
             // A move that only adds or only removes replicas lists the same ones in progress as after one of its two
             // ends.
-            open.put(name, unknown(name, "it has ended, and the brokers did not report in time how"));
+            open.put(name, unknown(name, "the reassignment ended, but the brokers did not report its result in time"));
         } else if (replicas.equals(move.target()) && !accepted.contains(name)) {
-            fail(name, AssignmentCheck.failure(name, "it completed first; the replicas are " + replicas));
+            fail(name, AssignmentCheck.failure(name, "the reassignment completed before it could be cancelled; the replicas are " + replicas));
         } else if (Set.copyOf(replicas).equals(Set.copyOf(originals(move)))) {
             open.remove(name);
             (sent.contains(name) ? cancelled : notInProgress).add(name);

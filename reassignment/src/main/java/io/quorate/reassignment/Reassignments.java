@@ -56,10 +56,10 @@ public final class Reassignments {
     }
 
     /**
-     * Returns the reassignments of a cluster.
+     * Returns the entry point for reassignments on a cluster.
      *
      * @param quorate the cluster; its {@code Admin} must stay open until every run has ended
-     * @return the entry to planning and moving
+     * @return an instance with default settings
      */
     public static Reassignments of(Quorate quorate) {
         return new Reassignments(quorate, executor -> {});
@@ -77,8 +77,7 @@ public final class Reassignments {
     }
 
     /**
-     * Sets the journal with which another process adopts the copies and restores the throttle after a crash. If not set, each run has its
-     * own in memory. One run at a time owns the journal of a cluster.
+     * Sets the journal with which another process adopts the copies and restores the throttle after a crash. By default, each run has its own in-memory journal. One run at a time owns the journal of a cluster.
      *
      * @param journal the journal
      * @return a copy with this setting
@@ -89,7 +88,7 @@ public final class Reassignments {
     }
 
     /**
-     * Sets the listener, in place of an earlier one. Of a durability plan it hears the moves of replicas and the waits for the window.
+     * Sets the listener, replacing any earlier one. For a durability plan, it receives replica moves and waits for the time window.
      *
      * @param listener called on the thread of the run
      * @return a copy with this setting
@@ -125,7 +124,7 @@ public final class Reassignments {
      * Reads the cluster and plans the moves that reach a goal and spread each topic. Changes nothing.
      *
      * @param goal what to reach, for example {@link ReassignmentGoal.AddBrokers}
-     * @return what would move and why; a plan that cannot be carried out has {@link ReassignmentPlan#problems}
+     * @return what would move and why; a plan that cannot be executed has {@link ReassignmentPlan#problems}
      * @throws io.quorate.observe.ClusterObservationException if no broker answers
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
@@ -134,10 +133,10 @@ public final class Reassignments {
     }
 
     /**
-     * Reads the cluster and plans for some topics only, or under limits of your own. Changes nothing.
+     * Reads the cluster and plans with a topic filter or custom limits. Changes nothing.
      *
-     * @param request the goal, which topics may move for it, and what must hold
-     * @return what would move and why; a plan that cannot be carried out has {@link ReassignmentPlan#problems}
+     * @param request the goal, the topics that may move, and the constraints
+     * @return what would move and why; a plan that cannot be executed has {@link ReassignmentPlan#problems}
      * @throws io.quorate.observe.ClusterObservationException if no broker answers
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
@@ -147,10 +146,10 @@ public final class Reassignments {
 
     /**
      * Reads the cluster and plans how to make it survive the loss of a broker: controllers, replicas and {@code
-     * min.insync.replicas}, in the order that is safe. Changes nothing.
+     * min.insync.replicas}, in a safe order. Changes nothing.
      *
      * @param policy how durable the cluster should be; the defaults are 3 replicas, 2 of them in sync, and 3 controllers
-     * @return the steps; a plan that cannot be carried out has {@link DurabilityPlan#problems}
+     * @return the steps; a plan that cannot be executed has {@link DurabilityPlan#problems}
      * @throws io.quorate.observe.ClusterObservationException if no broker answers
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
@@ -159,11 +158,11 @@ public final class Reassignments {
     }
 
     /**
-     * Starts to move what a plan says, in a thread of its own. Changes the cluster.
+     * Starts executing a plan on a new thread. Changes the cluster.
      *
      * @param plan what to move
-     * @return the run: wait for it, pause it, cancel it
-     * @throws io.quorate.reassignment.execute.PlanRejectedException if the plan has problems or cannot be carried out now
+     * @return a handle to await, pause or cancel the run
+     * @throws io.quorate.reassignment.execute.PlanRejectedException if the plan has problems or cannot be executed now
      * @throws io.quorate.reassignment.execute.StalePlanException if the plan is for another cluster
      * @throws IllegalArgumentException if a throttle is below 1 MB/s
      * @throws io.quorate.reassignment.journal.JournalOwnershipException if another run owns the journal
@@ -176,10 +175,10 @@ public final class Reassignments {
     }
 
     /**
-     * Starts to make a cluster as durable as a plan says, in a thread of its own. Changes the cluster.
+     * Starts executing a durability plan on a new thread. Changes the cluster.
      *
      * @param plan the steps
-     * @return the run: wait for it, or cancel it
+     * @return a handle to await or cancel the run
      * @throws io.quorate.reassignment.execute.PlanRejectedException if the plan has problems
      * @throws io.quorate.reassignment.execute.StalePlanException if the plan is for another cluster
      * @throws IllegalArgumentException if a throttle is below 1 MB/s
@@ -211,7 +210,7 @@ public final class Reassignments {
      * sync. No throttle is changed; the result lists those that are left. Needs {@code ALTER} on the cluster and {@code DESCRIBE} on the topics,
      * and uses {@code DESCRIBE_CONFIGS} on both.
      *
-     * @param reassignments some of {@link #list()}; none cancels nothing
+     * @param reassignments entries from {@link #list()}; if empty, nothing is cancelled
      * @return what was cancelled, and why the rest was not
      * @throws io.quorate.observe.ClusterObservationException if no broker answers; nothing was changed
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
@@ -222,7 +221,7 @@ public final class Reassignments {
 
     /**
      * Cancels the reassignments of a JSON file that are in progress, like {@code kafka-reassign-partitions.sh --cancel}, with the checks of
-     * {@link #cancel(Collection)}. What has completed stays, and moves between the log dirs of a broker continue.
+     * {@link #cancel(Collection)}. Completed reassignments are not rolled back, and moves between the log dirs of a broker continue.
      *
      * @param assignment the file that was executed
      * @return what was cancelled, and why the rest was not
@@ -234,11 +233,11 @@ public final class Reassignments {
     }
 
     /**
-     * Checks that the partitions of a JSON file have its replicas, in its order and its log dirs, like {@code kafka-reassign-partitions.sh
+     * Checks that the partitions of a JSON file have the replicas, replica order and log dirs that it specifies, like {@code kafka-reassign-partitions.sh
      * --verify}. Changes nothing: unlike the script, it removes no throttle.
      *
      * @param assignment the file that was executed
-     * @return a success if all of it is so and none of the partitions is being reassigned; otherwise each difference
+     * @return a success if everything matches and none of the partitions is being reassigned; otherwise the differences
      * @throws io.quorate.observe.ClusterObservationException if no broker answers
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment;
 
+import io.quorate.internal.Text;
 import io.quorate.Quorate;
 import io.quorate.cluster.ClusterState;
 import io.quorate.reassignment.execute.ReassignmentExecution;
@@ -82,7 +83,7 @@ public final class TopicReplicas implements TopicReassigner {
     private record AllRefused(Map<String, String> refused) implements TopicReassignment {
         @Override
         public Progress progress() {
-            return new Progress(1, Optional.empty(), "nothing was begun");
+            return new Progress(1, Optional.empty(), "nothing was started");
         }
 
         @Override
@@ -93,7 +94,7 @@ public final class TopicReplicas implements TopicReassigner {
 
         @Override
         public Optional<Result> await(Duration timeout) {
-            return Optional.of(new Result(false, "nothing was begun", refused));
+            return Optional.of(new Result(false, "nothing was started", refused));
         }
 
         @Override
@@ -106,7 +107,7 @@ public final class TopicReplicas implements TopicReassigner {
             return execution
                     .progress()
                     .map(seen -> new Progress(seen.fraction(), seen.eta(), seen.describe()))
-                    .orElse(new Progress(0, Optional.empty(), "it has not begun"));
+                    .orElse(new Progress(0, Optional.empty(), "not started"));
         }
 
         @Override
@@ -153,11 +154,10 @@ public final class TopicReplicas implements TopicReassigner {
         private static String describe(ReassignmentResult result) {
             List<String> parts = new ArrayList<>();
             parts.add(result.outcome() + " after " + result.took().toSeconds() + " s: "
-                    + result.progress().count(MoveState.DONE) + " of "
-                    + result.progress().total() + " partitions reassigned");
+                    + result.progress().count(MoveState.DONE) + " of " + Text.count(result.progress().total(), "partition") + " reassigned");
             result.failure().ifPresent(failure -> parts.add(String.valueOf(failure.getMessage())));
             result.unfinished().stream().limit(1).forEach(move -> parts.add("not done: " + move));
-            result.owed().forEach(debt -> parts.add("still owed: " + debt));
+            result.pendingCleanup().forEach(item -> parts.add("cleanup pending: " + item));
             return String.join("; ", parts);
         }
     }

@@ -24,7 +24,7 @@ public final class AddBrokerTool {
                     .journal(FileJournal.in(Path.of("reassignment-journal")))
                     .listener(event -> System.out.println(event.describe()));
             ReassignmentPlan plan = moves.plan(ReassignmentGoal.addBrokers(Integer.parseInt(args[1])));
-            System.out.println(plan.describe() + "\nDo it? [yes]");
+            System.out.println(plan.describe() + "\nApply this plan? [yes]");
             if (!answers.nextLine().equals("yes")) {
                 return;
             }
@@ -36,7 +36,7 @@ public final class AddBrokerTool {
                 });
                 cancel.setDaemon(true);
                 cancel.start();
-                System.out.println("Press Enter to cancel and undo everything");
+                System.out.println("Press Enter to cancel and roll back");
                 System.out.println(run.await(Duration.ofDays(1)).throwIfFailed().describe());
             }
         }

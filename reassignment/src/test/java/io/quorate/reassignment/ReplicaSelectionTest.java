@@ -36,7 +36,7 @@ class ReplicaSelectionTest {
                 .extracting(move -> move.partition().topic())
                 .containsExactlyInAnyOrder("fits", "small");
         assertThat(selected.refused()).containsOnlyKeys("large", "strict", "gone", "wide");
-        assertThat(selected.refused().get("large")).contains("too little disk space");
+        assertThat(selected.refused().get("large")).contains("too little free space");
         assertThat(selected.refused().get("strict")).contains("min.insync.replicas is 3");
     }
 

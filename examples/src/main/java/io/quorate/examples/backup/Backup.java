@@ -21,14 +21,14 @@ import picocli.CommandLine.Option;
         description = {
             "Saves topics, configs, offsets, ACLs, quotas and users as one JSON document.",
             "",
-            "Records and secrets are not in it. The same cluster gives the same document, so two can be compared.",
+            "Records and secrets are not included. The output is deterministic, so two backups can be compared.",
             ""
         },
         mixinStandardHelpOptions = true,
         exitCodeListHeading = "%nExit code:%n",
         exitCodeList = {
-            "0:all of it is saved",
-            "1:something could not be read; the document says what",
+            "0:everything was saved",
+            "1:something could not be read; the document lists it",
             "2:bad arguments"
         })
 public final class Backup implements Callable<Integer> {
@@ -38,7 +38,7 @@ public final class Backup implements Callable<Integer> {
     @Mixin
     private VisibilityOption visibility = new VisibilityOption();
 
-    @Option(names = "--out", required = true, paramLabel = "FILE", description = "where to; replaced if it is there")
+    @Option(names = "--out", required = true, paramLabel = "FILE", description = "the output file; overwritten if it exists")
     private @Nullable Path out;
 
     /** Made by picocli. */
@@ -51,13 +51,13 @@ public final class Backup implements Callable<Integer> {
             ClusterBackup backup = visibility.quorate(admin).build().backup();
             backup.writeTo(file);
             System.out.printf(
-                    "Saved cluster %s to %s: %d topics, %d groups.%n",
+                    "Saved cluster %s to %s (topics: %d, groups: %d).%n",
                     backup.clusterId(),
                     file,
                     backup.topics().orElse(Map.of()).size(),
                     backup.groups().orElse(Map.of()).size());
             for (Gap gap : backup.gaps()) {
-                System.out.println("Not in it: " + gap.describe());
+                System.out.println("Not saved: " + gap.describe());
             }
             return backup.isComplete() ? 0 : 1;
         }

@@ -33,16 +33,16 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "restore",
         description = {
-            "Shows what a backup would bring back, and does it with --yes.",
+            "Shows what a backup would restore, and restores it with --yes.",
             "",
-            "Creates and sets what is missing; deletes, shrinks and lowers nothing.",
+            "Creates and sets what is missing; never deletes, shrinks or lowers anything.",
             ""
         },
         mixinStandardHelpOptions = true,
         exitCodeListHeading = "%nExit code:%n",
         exitCodeList = {
-            "0:all of the backup is in the cluster, or would be with --yes",
-            "1:something is refused, impossible, or failed",
+            "0:the backup is fully restored, or would be with --yes",
+            "1:something was refused, cannot be restored, or failed",
             "2:bad arguments"
         })
 public final class Restore implements Callable<Integer> {
@@ -55,7 +55,7 @@ public final class Restore implements Callable<Integer> {
     @Mixin
     private VisibilityOption visibility = new VisibilityOption();
 
-    @Parameters(index = "0", paramLabel = "FILE", description = "a backup")
+    @Parameters(index = "0", paramLabel = "FILE", description = "the backup file")
     private @Nullable Path file;
 
     @Option(
@@ -73,10 +73,10 @@ public final class Restore implements Callable<Integer> {
     @Option(names = "--placement", description = "${COMPLETION-CANDIDATES} (default: brokers_choose)")
     private Placement placement = Placement.BROKERS_CHOOSE;
 
-    @Option(names = "--add-partitions", description = "give topics that exist the partitions that they lack")
+    @Option(names = "--add-partitions", description = "add missing partitions to existing topics")
     private boolean addPartitions;
 
-    @Option(names = "--yes", description = "do it")
+    @Option(names = "--yes", description = "apply the changes")
     private boolean yes;
 
     /** Made by picocli. */
@@ -96,7 +96,7 @@ public final class Restore implements Callable<Integer> {
             boolean whole = plan.steps(RestoreStep.Outcome.REFUSED).isEmpty()
                     && plan.steps(RestoreStep.Outcome.NOT_POSSIBLE).isEmpty();
             if (!yes) {
-                System.out.println("Nothing was changed. Add --yes to do it.");
+                System.out.println("Nothing was changed. Add --yes to apply this plan.");
                 return whole ? 0 : 1;
             }
             RestoreResult result = restore.apply(plan);

@@ -35,11 +35,12 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "audit-client",
         description = {
-            "Says what is wrong with the settings of Kafka clients in a file, and what they survive.",
+            "Audits the Kafka client settings in a file, and shows which failures the clients tolerate.",
             "",
-            "Reads files for Kafka's own clients and tools, of Spring Boot (application.yml or .properties, SPRING_KAFKA_*"
-                    + " in .env), of Quarkus, and of workers and connectors of Kafka Connect. With --bootstrap-servers,"
-                    + " looks at the topics and the brokers too.",
+            "Reads the config files of Kafka's own clients and tools, Spring Boot (application.yml or"
+ + " .properties, SPRING_KAFKA_*"
+                    + " in .env), Quarkus, and Kafka Connect workers and connectors. With --bootstrap-servers,"
+                    + " also checks the topics and brokers.",
             ""
         },
         mixinStandardHelpOptions = true,
@@ -50,39 +51,39 @@ public final class AuditClient implements Callable<Integer> {
     @Spec
     private @Nullable CommandSpec spec;
 
-    @Parameters(index = "0", paramLabel = "FILE", description = "the settings")
+    @Parameters(index = "0", paramLabel = "FILE", description = "the config file")
     private @Nullable Path file;
 
     @Option(
             names = "--role",
             paramLabel = "producer|consumer|admin|streams",
-            description = "which client (default: the one that the keys are for)")
+            description = "the client type (default: inferred from the keys)")
     private @Nullable String role;
 
     @Option(
             names = "--profiles",
             split = ",",
             paramLabel = "PROFILE,...",
-            description = "what the application is started with (default: those that the file names)")
+            description = "the application's active profiles (default: those set in the file)")
     private List<String> profiles = new ArrayList<>();
 
     @Option(
             names = "--env-file",
             paramLabel = "FILE",
-            description = "variables that the application has, which fill in ${...} and set SPRING_KAFKA_*")
+            description = "the application's environment variables, which fill in ${...} and set SPRING_KAFKA_*")
     private @Nullable Path variables;
 
     @Option(
             names = "--goal",
             paramLabel = "zero-loss|exactly-once|low-latency|high-throughput|operations|monitoring",
-            description = "what it must be good at")
+            description = "the goal to audit against")
     private @Nullable String goal;
 
     @Option(
             names = "--topics",
             split = ",",
             paramLabel = "TOPIC,...",
-            description = "what it writes or reads (default: all topics of the cluster)")
+            description = "the topics that it produces to or consumes from (default: all topics)")
     private Set<String> topics = new HashSet<>();
 
     @Mixin
@@ -103,8 +104,8 @@ public final class AuditClient implements Callable<Integer> {
             throw bad(
                     role == null
                             ? "The keys in " + file
-                                    + " fit several clients: say --role producer, consumer, admin or streams"
-                            : "Did not audit " + file + ": it has no " + role);
+                                    + " match several client types: specify --role producer, consumer, admin or streams"
+                            : "Cannot audit " + file + ": it configures no " + role);
         }
         ClientGoal wanted = goal == null ? ClientGoal.UNSTATED : word(ClientGoal.class, "--goal", goal);
         ClusterState cluster = connection.isGiven() ? observe() : null;
@@ -133,7 +134,7 @@ public final class AuditClient implements Callable<Integer> {
                 .filter(line -> !line.startsWith(" ") || told.add(line))
                 .toList();
         int repeated = lines.size() - news.size();
-        return String.join("\n", news) + "\n" + (repeated > 0 ? "  and " + repeated + " lines as above\n" : "");
+        return String.join("\n", news) + "\n" + (repeated > 0 ? "  repeated lines omitted: " + repeated + "\n" : "");
     }
 
     private ClusterState observe() {
@@ -156,7 +157,7 @@ public final class AuditClient implements Callable<Integer> {
                 .filter(one ->
                         one.name().replace('_', '-').toLowerCase(Locale.ROOT).equals(word))
                 .findFirst()
-                .orElseThrow(() -> bad(option + " " + word + ": see --help for what there is"));
+                .orElseThrow(() -> bad(option + " " + word + ": unknown value"));
     }
 
     private ParameterException bad(String message) {

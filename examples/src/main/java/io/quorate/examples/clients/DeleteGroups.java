@@ -17,7 +17,7 @@ import picocli.CommandLine.Parameters;
 /** Deletes groups. */
 @Command(
         name = "delete",
-        description = "Deletes groups and their commits, with --yes.",
+        description = "Deletes groups and their committed offsets, with --yes.",
         mixinStandardHelpOptions = true)
 final class DeleteGroups implements Callable<Integer> {
     @Mixin
@@ -26,19 +26,19 @@ final class DeleteGroups implements Callable<Integer> {
     @Parameters(paramLabel = "GROUP", arity = "1..*", description = "the groups")
     private Set<String> ids = new HashSet<>();
 
-    @Option(names = "--yes", description = "do it")
+    @Option(names = "--yes", description = "delete the groups")
     private boolean yes;
 
     @Override
     public Integer call() throws Exception {
         if (!yes) {
-            System.out.println("Would delete " + ids + ". Nothing was changed. Add --yes to do it.");
+            System.out.println("Would delete " + ids + ". Nothing was changed. Add --yes to delete them.");
             return 0;
         }
         try (Admin admin = connection.openForChanges()) {
             List<Gap> left = GroupChanges.using(admin).deleteGroups(ids);
             left.forEach(gap -> System.out.println("Not deleted: " + gap.describe()));
-            System.out.println("Deleted " + (ids.size() - left.size()) + " groups.");
+            System.out.println("Groups deleted: " + (ids.size() - left.size()));
             return left.isEmpty() ? 0 : 1;
         }
     }

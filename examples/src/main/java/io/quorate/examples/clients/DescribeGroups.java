@@ -18,7 +18,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Shows members, commits and lag. */
-@Command(name = "describe", description = "Shows members, commits and lag.", mixinStandardHelpOptions = true)
+@Command(name = "describe", description = "Shows members, committed offsets and lag.", mixinStandardHelpOptions = true)
 final class DescribeGroups implements Callable<Integer> {
     @Mixin
     private Connection connection = new Connection();
@@ -26,7 +26,7 @@ final class DescribeGroups implements Callable<Integer> {
     @Parameters(paramLabel = "GROUP", arity = "1..*", description = "the groups")
     private Set<String> ids = new HashSet<>();
 
-    @Option(names = "--read-committed", description = "the groups read committed records only")
+    @Option(names = "--read-committed", description = "compute the lag for isolation.level=read_committed")
     private boolean readCommitted;
 
     @Override
@@ -46,11 +46,11 @@ final class DescribeGroups implements Callable<Integer> {
                     print(consumers);
                 }
             });
-            members.gaps().stream().map(Gap::describe).forEach(gap -> System.out.println("Not seen: " + gap));
+            members.gaps().stream().map(Gap::describe).forEach(gap -> System.out.println("Could not read " + gap));
             Set<String> missing = new HashSet<>(ids);
             missing.removeAll(members.orElse(Map.of()).keySet());
             missing.forEach(
-                    id -> System.out.println((members.isComplete() ? "There is no group " : "Not seen: group ") + id));
+                    id -> System.out.println((members.isComplete() ? "No such group: " : "Could not read group ") + id));
             return missing.isEmpty() && members.isComplete() && commits.isComplete() ? 0 : 1;
         }
     }
@@ -58,7 +58,7 @@ final class DescribeGroups implements Callable<Integer> {
     private static void print(String id, Observed<GroupDescription> group) {
         group.value().ifPresent(one -> {
             System.out.printf(
-                    "%s: %s, %s, coordinator %d, %d members%n",
+                    "%s: %s, %s, coordinator %d, members: %d%n",
                     id,
                     one.type(),
                     one.phase(),
@@ -68,7 +68,7 @@ final class DescribeGroups implements Callable<Integer> {
                     .forEach(member -> System.out.printf(
                             "  %s on %s reads %s%n", member.clientId(), member.host(), member.assignment()));
         });
-        group.gaps().forEach(gap -> System.out.println(id + ": not seen: " + gap.describe()));
+        group.gaps().forEach(gap -> System.out.println(id + ": could not read " + gap.describe()));
     }
 
     private static void print(ConsumerGroup group) {
@@ -79,6 +79,6 @@ final class DescribeGroups implements Callable<Integer> {
                         partition,
                         one.commit().map(commit -> "commit " + commit.offset()).orElse("no commit"),
                         one.lag()));
-        group.lag().ifPresent(lag -> System.out.println("  lag in all: " + lag.describe()));
+        group.lag().ifPresent(lag -> System.out.println("  total lag: " + lag.describe()));
     }
 }

@@ -12,7 +12,7 @@ import picocli.CommandLine.Spec;
 /** Looks after consumer groups. */
 @Command(
         name = "groups",
-        description = "Lists, describes, resets and deletes groups, and shows transactions that hold them back.",
+        description = "Lists, describes, resets and deletes groups, and shows transactions that block them.",
         mixinStandardHelpOptions = true,
         subcommands = {
             ListGroups.class,
@@ -31,6 +31,6 @@ public final class Groups implements Callable<Integer> {
     @Override
     public Integer call() {
         throw new ParameterException(
-                Objects.requireNonNull(spec).commandLine(), "Missing: list, describe, reset, delete or transactions");
+                Objects.requireNonNull(spec).commandLine(), "Missing subcommand: list, describe, reset, delete or transactions");
     }
 }

@@ -27,7 +27,7 @@ final class ListGroups implements Callable<Integer> {
                     .values()
                     .forEach(group -> System.out.printf(
                             "%-40s %-10s %-12s %s%n", group.groupId(), group.type(), group.phase(), group.protocol()));
-            groups.gaps().stream().map(Gap::describe).forEach(gap -> System.out.println("Not seen: " + gap));
+            groups.gaps().stream().map(Gap::describe).forEach(gap -> System.out.println("Could not read " + gap));
             return groups.isComplete() ? 0 : 1;
         }
     }

@@ -33,7 +33,7 @@ import picocli.CommandLine.Spec;
 /** Resets a group. */
 @Command(
         name = "reset",
-        description = "Shows what a reset of a group's offsets does, and does it with --yes.",
+        description = "Shows the effect of resetting a group's offsets, and applies it with --yes.",
         mixinStandardHelpOptions = true)
 final class ResetGroup implements Callable<Integer> {
     @Spec
@@ -57,16 +57,16 @@ final class ResetGroup implements Callable<Integer> {
             names = "--topics",
             split = ",",
             paramLabel = "TOPIC,...",
-            description = "all partitions of these (default: those that it has commits for)")
+            description = "reset all partitions of these topics (default: partitions with committed offsets)")
     private @Nullable Set<String> topics;
 
-    @Option(names = "--clamp", description = "take the start or end of a log where an offset is not in it")
+    @Option(names = "--clamp", description = "use the log's start or end offset if an offset is out of range")
     private boolean clamp;
 
-    @Option(names = "--create", description = "make the group if it is not there")
+    @Option(names = "--create", description = "create the group if it does not exist")
     private boolean create;
 
-    @Option(names = "--yes", description = "do it")
+    @Option(names = "--yes", description = "apply the reset")
     private boolean yes;
 
     @Override
@@ -90,12 +90,12 @@ final class ResetGroup implements Callable<Integer> {
                 return 1;
             }
             if (!yes) {
-                System.out.println("Nothing was changed. Add --yes to do it.");
+                System.out.println("Nothing was changed. Add --yes to apply this plan.");
                 return 0;
             }
             ResetResult result = changes.apply(plan);
             result.throwIfIncomplete();
-            System.out.println("Done: " + result.applied().size() + " partitions.");
+            System.out.println("Partitions reset: " + result.applied().size());
             return 0;
         }
     }
@@ -114,7 +114,7 @@ final class ResetGroup implements Callable<Integer> {
                 case "time" -> new ResetTarget.Timestamp(Instant.parse(value));
                 case "ago" -> new ResetTarget.Ago(Duration.parse(value));
                 case "backup" -> ResetTarget.fromBackup(commits(Path.of(value)));
-                default -> throw bad("--to " + where + ": see --help for what there is");
+                default -> throw bad("--to " + where + ": unknown value");
             };
         } catch (NumberFormatException | DateTimeParseException e) {
             throw bad("--to " + where + ": " + e.getMessage());
@@ -126,7 +126,7 @@ final class ResetGroup implements Callable<Integer> {
             GroupBackup saved =
                     ClusterBackup.readFrom(file).groups().orElse(Map.of()).get(group);
             if (saved == null || saved.commits().value().isEmpty()) {
-                throw bad(file + " has no offsets of group " + group);
+                throw bad(file + " has no offsets for group " + group);
             }
             return saved.commits().value().get();
         } catch (BackupException e) {

@@ -21,7 +21,7 @@ import picocli.CommandLine.Option;
 /** Shows what groups of committed records wait for, and ends it. */
 @Command(
         name = "transactions",
-        description = "Shows transactions that hold groups back; ends those that hang with --yes.",
+        description = "Shows transactions that block consumer groups, and aborts hanging ones with --yes.",
         mixinStandardHelpOptions = true)
 final class ShowTransactions implements Callable<Integer> {
     @Mixin
@@ -29,10 +29,10 @@ final class ShowTransactions implements Callable<Integer> {
 
     @Option(
             names = "--open-for",
-            description = "shows those that are open for so many minutes (default: ${DEFAULT-VALUE})")
+            description = "show transactions open for at least this many minutes (default: ${DEFAULT-VALUE})")
     private int minutes = (int) OpenTransactions.LONGER_THAN_ALLOWED.toMinutes();
 
-    @Option(names = "--yes", description = "end those that hang")
+    @Option(names = "--yes", description = "abort hanging transactions")
     private boolean yes;
 
     @Override
@@ -42,26 +42,26 @@ final class ShowTransactions implements Callable<Integer> {
                     .openFor(Duration.ofMinutes(Math.max(1, minutes)))
                     .build()
                     .observe();
-            seen.gaps().stream().map(Gap::describe).forEach(gap -> System.out.println("Not seen: " + gap));
+            seen.gaps().stream().map(Gap::describe).forEach(gap -> System.out.println("Could not read " + gap));
             List<OpenTransaction> open = seen.orElse(List.of());
             open.forEach(one -> System.out.println(one.describe(Time.system().now())));
             List<OpenTransaction> hanging = open.stream()
                     .filter(one -> one.standing() == OpenTransaction.Standing.HANGING)
                     .toList();
             if (hanging.isEmpty()) {
-                System.out.println("No transaction hangs" + (seen.isComplete() ? "." : ", as far as was seen."));
+                System.out.println("No hanging transactions" + (seen.isComplete() ? "." : " found, but the check is incomplete."));
                 return seen.isComplete() ? 0 : 1;
             }
             TransactionChanges changes = TransactionChanges.using(admin);
             TransactionPlan plan = changes.plan(hanging);
             System.out.print(plan.describe());
             if (!yes) {
-                System.out.println("Nothing was changed. Add --yes to do it.");
+                System.out.println("Nothing was changed. Add --yes to apply this plan.");
                 return 1;
             }
             TransactionResult result = changes.apply(plan);
             result.left().forEach(gap -> System.out.println("Not ended: " + gap.describe()));
-            System.out.println("Ended " + result.ended().size() + " transactions.");
+            System.out.println("Transactions ended: " + result.ended().size());
             return result.isComplete() ? 0 : 1;
         }
     }

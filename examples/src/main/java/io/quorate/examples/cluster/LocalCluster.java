@@ -18,26 +18,26 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "cluster",
         description = {
-            "Starts a cluster on this machine, prints its address, and keeps it until you press Enter or kill it.",
+            "Starts a local cluster, prints its address, and runs until you press Enter or kill it.",
             "",
-            "Use it to try an application. Topics are not created by themselves, and nothing of the cluster stays behind.",
+            "Use it to try an application. Topic auto-creation is off, and the cluster's data is deleted when it stops.",
             ""
         },
         mixinStandardHelpOptions = true,
         sortOptions = false,
         exitCodeListHeading = "%nExit code:%n",
-        exitCodeList = {"0:it was stopped", "2:bad arguments"})
+        exitCodeList = {"0:the cluster was stopped", "2:bad arguments"})
 public final class LocalCluster implements Callable<Integer> {
     @Spec
     private @Nullable CommandSpec spec;
 
-    @Option(names = "--nodes", paramLabel = "NUMBER", description = "brokers that are controllers, too (default: 1)")
+    @Option(names = "--nodes", paramLabel = "NUMBER", description = "the number of combined broker and controller nodes (default: 1)")
     private int nodes = 1;
 
     @Option(
             names = "--release",
             paramLabel = "VERSION",
-            description = "of Kafka (default: " + KafkaDistribution.CURRENT + ")")
+            description = "the Kafka version (default: " + KafkaDistribution.CURRENT + ")")
     private String release = KafkaDistribution.CURRENT;
 
     /** Made by picocli. */
@@ -47,7 +47,7 @@ public final class LocalCluster implements Callable<Integer> {
     public Integer call() throws Exception {
         if (nodes < 1) {
             throw new ParameterException(
-                    Objects.requireNonNull(spec).commandLine(), "--nodes is 1 or more, not " + nodes);
+                    Objects.requireNonNull(spec).commandLine(), "--nodes must be at least 1, not " + nodes);
         }
         try (TestCluster cluster =
                 TestCluster.builder().version(release).nodes(nodes).start()) {

@@ -35,13 +35,13 @@ public final class Connection {
     @Option(
             names = {"--bootstrap-server", "--bootstrap-servers"},
             paramLabel = "HOST:PORT,...",
-            description = "the cluster")
+            description = "the brokers to connect to")
     private @Nullable String bootstrapServers;
 
     @Option(
             names = "--command-config",
             paramLabel = "FILE",
-            description = "properties of the Admin client, security settings for example")
+            description = "Admin client properties, such as security settings")
     private @Nullable Path commandConfig;
 
     private @Nullable Map<String, String> file;
@@ -57,7 +57,7 @@ public final class Connection {
      */
     public boolean isGiven() {
         if (bootstrapServers == null && commandConfig != null && !file().containsKey(ClientSettings.BOOTSTRAP)) {
-            throw bad("--command-config goes with --bootstrap-servers, unless the file has bootstrap.servers");
+            throw bad("--command-config requires --bootstrap-servers, unless the file has bootstrap.servers");
         }
         return bootstrapServers != null || commandConfig != null;
     }
@@ -142,9 +142,9 @@ public final class Connection {
             try {
                 file = commandConfig == null ? Map.of() : DataFile.parse(TextFile.readProperties(commandConfig));
             } catch (IOException e) {
-                throw bad("--command-config " + commandConfig + " was not read: " + TextFile.why(e));
+                throw bad("--command-config " + commandConfig + " could not be read: " + TextFile.why(e));
             } catch (IllegalArgumentException e) {
-                throw bad("--command-config " + commandConfig + " was not read: " + e.getMessage());
+                throw bad("--command-config " + commandConfig + " could not be read: " + e.getMessage());
             }
         }
         return file;
@@ -155,7 +155,7 @@ public final class Connection {
             return Admin.create(AdminClients.leavingFrozenBrokers(settings));
         } catch (KafkaException e) {
             Throwable cause = e.getCause() == null ? e : e.getCause();
-            throw bad("No client can be made: " + cause.getMessage());
+            throw bad("Could not create the Admin client: " + cause.getMessage());
         }
     }
 

@@ -25,7 +25,7 @@ public final class Looks {
     public static ClusterState until(ClusterObserver observer, Predicate<ClusterState> expected) {
         try {
             return ClusterWatch.using(observer)
-                    .await(state -> expected.test(state) ? List.of() : List.of("what is expected"), LONGEST);
+                    .await(state -> expected.test(state) ? List.of() : List.of("the expected state"), LONGEST);
         } catch (ConditionNotMetException e) {
             return observer.observe();
         }

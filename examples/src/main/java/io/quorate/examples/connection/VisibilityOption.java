@@ -10,7 +10,7 @@ public final class VisibilityOption {
     @Option(
             names = "--assume-all-topics-visible",
             description =
-                    "where it cannot be checked, assume that the principal may describe every topic (assumeAllTopicsVisible())")
+                    "if it cannot be checked, assume that the principal may describe every topic (assumeAllTopicsVisible())")
     private boolean assumed;
 
     /** Creates the option; picocli sets it. */

@@ -20,7 +20,7 @@ public final class PhaseLines {
         for (PhaseReport phase : report.phases()) {
             out.printf(
                     Locale.ROOT,
-                    "  %-26s %5d ms (phase of %.1f s, %d records)%n",
+                    "  %-26s %5d ms (phase of %.1f s, records: %d)%n",
                     phase.name(),
                     phase.longestTimeWithoutAck().toMillis(),
                     phase.length().toMillis() / 1e3,
@@ -29,7 +29,7 @@ public final class PhaseLines {
         out.printf(
                 Locale.ROOT,
                 "  %-26s %5d ms%n",
-                "whole run",
+                "entire run",
                 report.longestTimeWithoutAck().toMillis());
     }
 }

@@ -33,13 +33,13 @@ final class FaultStory {
         time.sleep(each);
         out.println("\n== Broker " + VICTIM + " is killed");
         cluster.kill(VICTIM);
-        good &= await("Its controller is missed", health -> health.findingIds().contains("quorum-degraded"));
-        good &= await("It is missed", health -> health.findingIds().contains("brokers-missing"));
+        good &= await("The quorum is reported as degraded", health -> health.findingIds().contains("quorum-degraded"));
+        good &= await("The broker is reported as missing", health -> health.findingIds().contains("brokers-missing"));
         monitor.latest()
                 .ifPresent(snapshot ->
                         out.println(snapshot.health().describe().indent(2).stripTrailing()));
         time.sleep(each);
-        out.println("\n== Broker " + VICTIM + " is started again");
+        out.println("\n== Broker " + VICTIM + " is restarted");
         cluster.start(VICTIM);
         good &= await("The cluster is healthy again", health -> health.status() == HealthStatus.HEALTHY);
         time.sleep(each);
@@ -62,7 +62,7 @@ final class FaultStory {
             time.sleep(LOOK);
         }
         out.printf(
-                "[ ] %s: not seen within %d s. Last: %s%n",
+                "[ ] %s: not observed within %d s. Last: %s%n",
                 what,
                 PATIENCE.toSeconds(),
                 monitor.latest().map(HealthSnapshot::toString).orElse("nothing"));

@@ -38,13 +38,13 @@ import picocli.CommandLine.Spec;
         description = {
             "Serves the health of a cluster on loopback: a live page, /health and /metrics.",
             "",
-            "Without --bootstrap-servers it starts three brokers with traffic on them; --fault kills one and brings it back.",
+            "Without --bootstrap-servers it starts three brokers with traffic; --fault kills one and restarts it.",
             ""
         },
         mixinStandardHelpOptions = true,
         sortOptions = false,
         exitCodeListHeading = "%nExit code:%n",
-        exitCodeList = {"0:ended as asked", "1:with --fault: the fault was not seen as it should be", "2:bad arguments"
+        exitCodeList = {"0:stopped normally", "1:with --fault: the fault was not detected as expected", "2:bad arguments"
         })
 public final class Health implements Callable<Integer> {
     private static final String TOPIC = "orders";
@@ -70,30 +70,30 @@ public final class Health implements Callable<Integer> {
             names = "--ignore",
             split = ",",
             paramLabel = "SECTION,...",
-            description = "sections that the cluster denies or does not offer, such as quorum,log_dirs (notToBeSeen)")
+            description = "sections that the cluster denies or does not support, such as quorum,log_dirs")
     private Set<HealthSection> ignored = EnumSet.noneOf(HealthSection.class);
 
-    @Option(names = "--port", description = "where to listen on loopback (default: any free port)")
+    @Option(names = "--port", description = "the loopback port to listen on (default: any free port)")
     private int port;
 
     @Option(
             names = "--every",
             paramLabel = "PT1S",
-            description = "how often to look at the cluster (default: ${DEFAULT-VALUE})")
+            description = "the poll interval (default: ${DEFAULT-VALUE})")
     private Duration every = Duration.ofSeconds(2);
 
-    @Option(names = "--for", paramLabel = "PT10M", description = "how long (default: until Ctrl-C)")
+    @Option(names = "--for", paramLabel = "PT10M", description = "how long to run (default: until Ctrl-C)")
     private Duration howLong = FOR_EVER;
 
     @Option(
             names = "--fault",
-            description = "kill a broker of the embedded cluster, bring it back, and end after a summary")
+            description = "kill a broker of the embedded cluster, restart it, print a summary and exit")
     private boolean fault;
 
     @Option(
             names = "--pause",
             paramLabel = "PT5S",
-            description = "with --fault: how long each state stays to be looked at (default: ${DEFAULT-VALUE})")
+            description = "with --fault: how long to pause in each state (default: ${DEFAULT-VALUE})")
     private Duration pause = Duration.ofSeconds(5);
 
     /** Creates the scenario. */
@@ -103,7 +103,7 @@ public final class Health implements Callable<Integer> {
     public Integer call() throws Exception {
         if (connection.isGiven()) {
             if (fault) {
-                throw bad("--fault kills brokers of the embedded cluster only: leave out --bootstrap-servers");
+                throw bad("--fault kills brokers of the embedded cluster only: omit --bootstrap-servers");
             }
             // The monitor makes its client later, and continues where it cannot: here a typing mistake is told at once.
             connection.open().close();

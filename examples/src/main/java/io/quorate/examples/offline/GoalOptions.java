@@ -27,30 +27,30 @@ final class GoalOptions {
             names = "--remove",
             required = true,
             paramLabel = "IDS",
-            description = "take every replica off these brokers")
+            description = "move all replicas off these brokers")
     private @Nullable String remove;
 
     @Option(
             names = "--replace",
             required = true,
             paramLabel = "A:B",
-            description = "put broker B in the place of broker A")
+            description = "replace broker A with broker B")
     private @Nullable String replace;
 
     @Option(
             names = "--replication-factor",
             required = true,
             paramLabel = "N",
-            description = "give partitions N replicas")
+            description = "change the replication factor to N")
     private @Nullable Integer replicationFactor;
 
-    @Option(names = "--repair-racks", required = true, description = "spread replicas over racks where they are not")
+    @Option(names = "--repair-racks", required = true, description = "repair partitions that are not spread over racks")
     private boolean repairRacks;
 
     @Option(
             names = "--balance-leaders",
             required = true,
-            description = "make every broker lead its share, without copying data")
+            description = "balance preferred leaders, without copying data")
     private boolean balanceLeaders;
 
     @Option(
@@ -95,14 +95,14 @@ final class GoalOptions {
         if (rebalance) {
             return new ReassignmentGoal.Rebalance();
         }
-        throw new BadInput("Nothing to plan for: give one of --rebalance, --add, --remove, --replace,"
+        throw new BadInput("Missing goal: specify one of --rebalance, --add, --remove, --replace,"
                 + " --replication-factor, --repair-racks, --balance-leaders, --broker-list");
     }
 
     private static ReassignmentGoal replacement(String text, ReplicaMap cluster) {
         Matcher matcher = PAIR.matcher(text.trim());
         if (!matcher.matches()) {
-            throw new BadInput("--replace " + text + ": expected two ids of brokers like 3:7, the one that goes first");
+            throw new BadInput("--replace " + text + ": expected two broker ids as OLD:NEW, such as 3:7");
         }
         known("--replace", matcher.group(1), cluster);
         known("--replace", matcher.group(2), cluster);
@@ -119,7 +119,7 @@ final class GoalOptions {
         for (int id : ids) {
             if (cluster.brokerIndex(id) < 0) {
                 throw new BadInput(
-                        option + " " + text + ": neither the racks file nor the assignment names broker " + id);
+                        option + " " + text + ": neither the racks file nor the assignment lists broker " + id);
             }
         }
         return ids;

@@ -18,7 +18,7 @@ final class NodeIds {
         for (String part : text.trim().split(",", -1)) {
             Matcher matcher = PART.matcher(part.trim());
             if (!matcher.matches()) {
-                throw wrong(option, text, "\"" + part + "\" is no id and no range");
+                throw wrong(option, text, "\"" + part + "\" is not an id or a range");
             }
             int from = Integer.parseInt(matcher.group(1));
             int to = matcher.group(2) == null ? from : Integer.parseInt(matcher.group(2));
@@ -30,7 +30,7 @@ final class NodeIds {
             }
             for (int id = from; id <= to; id++) {
                 if (!ids.add(id)) {
-                    throw wrong(option, text, id + " is named twice");
+                    throw wrong(option, text, id + " is listed twice");
                 }
             }
         }
@@ -38,6 +38,6 @@ final class NodeIds {
     }
 
     private static BadInput wrong(String option, String text, String problem) {
-        return new BadInput(option + " " + text + ": " + problem + ". Expected ids of brokers like 0-29,31");
+        return new BadInput(option + " " + text + ": " + problem + ". Expected broker ids such as 0-29,31");
     }
 }

@@ -40,16 +40,16 @@ import picocli.CommandLine.Spec;
         description = {
             "Plans a reassignment from files, and shows each broker's load before and after.",
             "",
-            "Reads who has which replica (the JSON of kafka-reassign-partitions, or what its --generate prints), where the"
-                    + " brokers stand, and how big partitions are; writes the JSON for kafka-reassign-partitions --execute.",
+            "Reads the current assignment (the JSON of kafka-reassign-partitions, or what its --generate"
+ + " prints), the brokers' racks and the partition sizes; writes the JSON for kafka-reassign-partitions --execute.",
             ""
         },
         mixinStandardHelpOptions = true,
         sortOptions = false,
         exitCodeListHeading = "%nExit code:%n",
         exitCodeList = {
-            "0:the plan is written, also if there is nothing to do",
-            "1:there is no valid plan; it says why",
+            "0:the plan was written, even if there is nothing to do",
+            "1:there is no valid plan; the output says why",
             "2:bad arguments or files"
         })
 public final class OfflinePlan implements Callable<Integer> {
@@ -60,7 +60,7 @@ public final class OfflinePlan implements Callable<Integer> {
             names = "--before",
             required = true,
             paramLabel = "FILE.json",
-            description = "the present assignment of all partitions")
+            description = "the current assignment of all partitions")
     private @Nullable Path before;
 
     @Option(names = "--racks", required = true, paramLabel = "FILE.csv", description = "the brokers: broker,rack")
@@ -91,18 +91,17 @@ public final class OfflinePlan implements Callable<Integer> {
                     + " with the fewest bytes (default: spread-topics)")
     private String strategy = "spread-topics";
 
-    @Option(names = "--topics", paramLabel = "REGEX", description = "change only topics whose whole name matches")
+    @Option(names = "--topics", paramLabel = "REGEX", description = "change only topics whose full name matches")
     private @Nullable String topics;
 
     @Option(
             names = "--movement",
             paramLabel = "forced|new|full",
             description =
-                    "only what must move, onto new brokers only, or until every broker has its share (default: what"
-                            + " suits the goal)")
+                    "required moves only, moves onto new brokers only, or a full rebalance (default: depends on the goal)")
     private @Nullable String movement;
 
-    @Option(names = "--weight", paramLabel = "count|bytes", description = "what is made even (default: count)")
+    @Option(names = "--weight", paramLabel = "count|bytes", description = "what to balance (default: count)")
     private String weight = "count";
 
     @Option(
@@ -114,7 +113,7 @@ public final class OfflinePlan implements Callable<Integer> {
     @Option(names = "--out", required = true, paramLabel = "FILE.json", description = "where to write the plan")
     private @Nullable Path out;
 
-    @Option(names = "--report", paramLabel = "FILE.html", description = "where to write a page with pictures")
+    @Option(names = "--report", paramLabel = "FILE.html", description = "where to write an HTML report")
     private @Nullable Path report;
 
     /** Made by picocli. */
@@ -150,7 +149,7 @@ public final class OfflinePlan implements Callable<Integer> {
 
         ReassignmentReport told = ReassignmentReport.of(plan);
         console.print(told.describe());
-        console.printf(Locale.ROOT, "%nPlanned in %.0f ms of CPU, %.0f ms by the clock%n", cpuMillis, wallMillis);
+        console.printf(Locale.ROOT, "%nPlanned in %.0f ms of CPU time, %.0f ms elapsed%n", cpuMillis, wallMillis);
         if (report != null) {
             Files.writeString(report, told.html());
             console.println("Report: " + report);
@@ -164,7 +163,7 @@ public final class OfflinePlan implements Callable<Integer> {
             ReassignmentJson.writePlan(plan, file);
         }
         console.println(
-                "Plan: " + out + (plan.isEmpty() ? " (nothing in it, which Kafka's tool refuses to execute)" : ""));
+                "Plan: " + out + (plan.isEmpty() ? " (empty; kafka-reassign-partitions rejects an empty plan)" : ""));
         return 0;
     }
 
@@ -184,7 +183,7 @@ public final class OfflinePlan implements Callable<Integer> {
         if (topics != null) {
             Predicate<String> selected = pattern(topics).asMatchPredicate();
             if (cluster.topics().stream().map(ReplicaMap.Topic::name).noneMatch(selected)) {
-                console.println("Warning: --topics " + topics + " matches the whole name of no topic in " + before);
+                console.println("Warning: --topics " + topics + " does not match the full name of any topic in " + before);
             }
             request.topics(selected);
         }
@@ -242,7 +241,7 @@ public final class OfflinePlan implements Callable<Integer> {
             return Pattern.compile(regex);
         } catch (PatternSyntaxException e) {
             throw new BadInput("--topics " + regex + ": " + e.getDescription() + " at " + e.getIndex()
-                    + ". Expected a regular expression of Java for the whole name of a topic");
+                    + ". Expected a Java regular expression that matches the full topic name");
         }
     }
 
@@ -267,7 +266,7 @@ public final class OfflinePlan implements Callable<Integer> {
                         .equals(other.toAbsolutePath().normalize());
         if (same) {
             throw new BadInput(
-                    option + " " + file + ": would overwrite the file of " + otherOption + ". Name another file");
+                    option + " " + file + ": would overwrite the file of " + otherOption + ". Choose another file");
         }
     }
 

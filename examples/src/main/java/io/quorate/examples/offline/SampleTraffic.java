@@ -74,7 +74,7 @@ public final class SampleTraffic implements Callable<Integer> {
             return 1;
         }
         TrafficCsv.write(rates, file);
-        System.out.println("Saved the rates of " + rates.rates().size() + " partitions to " + file);
+        System.out.println("Saved the rates to " + file + " (partitions: " + rates.rates().size() + ")");
         return 0;
     }
 }

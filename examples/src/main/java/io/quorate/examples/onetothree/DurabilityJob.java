@@ -41,7 +41,7 @@ final class DurabilityJob {
                 ? chosen
                 : Path.of(System.getProperty("java.io.tmpdir"), "quorate-backup-" + state.clusterId() + ".json");
         ClusterExport.using(admin).observe().writeTo(file);
-        out.println("Backup of all but the records (topics, configs, offsets, ACLs, quotas): " + file);
+        out.println("Backup without records (topics, configs, offsets, ACLs, quotas): " + file);
     }
 
     DurabilityPlan plan() {

@@ -57,7 +57,7 @@ final class EmbeddedCluster {
 
     /** Returns whether every line of the checklist is met. */
     boolean run() throws Exception {
-        say("Starting one broker: the cluster that so many teams have");
+        say("Starting a single-broker cluster");
         try (TestCluster cluster = TestCluster.builder().nodes(1).start()) {
             createTopics(cluster);
             out.printf(
@@ -83,7 +83,7 @@ final class EmbeddedCluster {
         DurabilityPlan plan = job.plan();
         out.print(plan.describe());
 
-        say("Doing it");
+        say("Applying the plan");
         beginPhase(workload, "one becomes three");
         DurabilityResult result = job.run(plan, JOB_TIMEOUT);
         out.printf(Locale.ROOT, "Done in %.1f s%n", result.took().toMillis() / 1e3);
@@ -99,7 +99,7 @@ final class EmbeddedCluster {
         beginPhase(workload, "broker " + victim + " comes back");
         cluster.start(victim);
         awaitFullIsr(cluster);
-        out.println("Every ISR is full again; electing the preferred leaders");
+        out.println("All replicas are in sync again; electing the preferred leaders");
         job.settle(PATIENCE);
 
         beginPhase(workload, "three brokers");
@@ -133,7 +133,7 @@ final class EmbeddedCluster {
                                 report.lost(),
                                 report.duplicated(),
                                 report.reordered(),
-                                report.isComplete() ? "" : ", not complete: " + report.incompleteBecause()));
+                                report.isComplete() ? "" : ", incomplete: " + report.incompleteBecause()));
         DurabilityPlan again = DurabilityJob.plan(settled);
         list.add("planning again", again.isEmpty(), again.isEmpty() ? "nothing to do" : again.describe());
         say("Longest time without an acknowledgement, by phase");

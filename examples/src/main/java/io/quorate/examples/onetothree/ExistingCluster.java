@@ -50,7 +50,7 @@ final class ExistingCluster {
     }
 
     private boolean isConfirmed() throws IOException {
-        out.print("Do it? [y/N] ");
+        out.print("Apply this plan? [y/N] ");
         out.flush();
         BufferedReader in = new BufferedReader(new InputStreamReader(System.in, Charset.defaultCharset()));
         String answer = in.readLine();

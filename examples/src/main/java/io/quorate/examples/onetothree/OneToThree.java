@@ -18,21 +18,21 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "one-to-three",
         description = {
-            "One broker becomes three, in place, under load, and no record is lost.",
+            "Grows a cluster from one broker to three, in place and under load, without losing a record.",
             "",
             "Without options: starts an embedded broker with five topics of RF 1 and traffic on them, adds two brokers,"
-                    + " raises the replication factor to 3 and min.insync.replicas to 2, kills a broker and lets it come"
-                    + " back, and prints a checklist.",
-            "With --bootstrap-servers: does the job on a cluster that runs, after showing the dry run and asking.",
+                    + " raises the replication factor to 3 and min.insync.replicas to 2, kills and restarts a broker, and"
+ + " prints a checklist.",
+            "With --bootstrap-servers: applies the same changes to a running cluster, after a dry run and a confirmation.",
             ""
         },
         mixinStandardHelpOptions = true,
         sortOptions = false,
         exitCodeListHeading = "%nExit code:%n",
         exitCodeList = {
-            "0:every line of the checklist is met",
-            "1:a line is not met, or the plan was refused",
-            "2:bad" + " arguments"
+            "0:all checks passed",
+            "1:a check failed, or the plan was refused",
+            "2:bad arguments"
         })
 public final class OneToThree implements Callable<Integer> {
     @Spec
@@ -41,14 +41,14 @@ public final class OneToThree implements Callable<Integer> {
     @Mixin
     private Connection connection = new Connection();
 
-    @Option(names = "--yes", description = "do not ask before the cluster is changed")
+    @Option(names = "--yes", description = "do not ask for confirmation")
     private boolean yes;
 
     @Option(
             names = "--backup",
             paramLabel = "FILE",
             description = "where to write topics and committed offsets before anything is changed (default:"
-                    + " quorate-backup-CLUSTER.json in the directory for temporary files)")
+                    + " quorate-backup-CLUSTER.json in the temporary directory)")
     private @Nullable Path backup;
 
     /** Made by picocli. */
@@ -58,7 +58,7 @@ public final class OneToThree implements Callable<Integer> {
     public Integer call() throws Exception {
         if (!connection.isGiven()) {
             if (yes) {
-                throw badArguments("--yes goes with --bootstrap-servers");
+                throw badArguments("--yes requires --bootstrap-servers");
             }
             return new EmbeddedCluster(System.out, backup).run() ? 0 : 1;
         }

@@ -18,7 +18,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "rolling-upgrade",
         description = {
-            "A cluster goes to another release, node by node, under load, and no record is lost.",
+            "Upgrades a cluster node by node, under load, without losing a record.",
             "",
             "Starts an embedded cluster with an idempotent and a transactional producer and a consumer group on it, plans"
                     + " the upgrade, rolls the nodes, verifies, finalizes, and prints a checklist.",
@@ -28,8 +28,8 @@ import picocli.CommandLine.Spec;
         sortOptions = false,
         exitCodeListHeading = "%nExit code:%n",
         exitCodeList = {
-            "0:every line of the checklist is met",
-            "1:a line is not met, or the plan was refused",
+            "0:all checks passed",
+            "1:a check failed, or the plan was refused",
             "2:bad arguments"
         })
 public final class RollingUpgrade implements Callable<Integer> {
@@ -45,7 +45,7 @@ public final class RollingUpgrade implements Callable<Integer> {
     @Option(
             names = "--to",
             paramLabel = "VERSION",
-            description = "the release to go to (default: 4.4.0, with ZooKeeper 3.9.2)")
+            description = "the target release (default: 4.4.0, with ZooKeeper 3.9.2)")
     private @Nullable String to;
 
     @Option(
@@ -58,10 +58,11 @@ public final class RollingUpgrade implements Callable<Integer> {
             names = "--era",
             paramLabel = "ERA",
             description =
-                    "kraft or zookeeper (default: kraft). With ZooKeeper and --to 4.0 or newer it leaves ZooKeeper on the way")
+                    "kraft or zookeeper (default: kraft). With ZooKeeper and --to 4.0 or newer the upgrade includes the"
+ + " migration to KRaft")
     private String era = "kraft";
 
-    @Option(names = "--report", paramLabel = "FILE.html", description = "where to write a page about the run")
+    @Option(names = "--report", paramLabel = "FILE.html", description = "where to write an HTML report of the run")
     private @Nullable Path report;
 
     /** Made by picocli. */
@@ -72,7 +73,7 @@ public final class RollingUpgrade implements Callable<Integer> {
         boolean zookeeper = oneOf("--era", era, "kraft", "zookeeper").equals("zookeeper");
         boolean separate = oneOf("--layout", layout, "combined", "separate").equals("separate");
         if (zookeeper && separate) {
-            throw badArguments("--layout goes with --era kraft: with ZooKeeper every node is a broker");
+            throw badArguments("--layout requires --era kraft: with ZooKeeper every node is a broker");
         }
         Layout shape = zookeeper ? Layout.ZOOKEEPER : separate ? Layout.SEPARATE : Layout.COMBINED;
         KafkaVersion source = version("--from", from, zookeeper ? "2.8.2" : "3.9.2");
@@ -83,7 +84,7 @@ public final class RollingUpgrade implements Callable<Integer> {
     private String oneOf(String option, String value, String first, String second) {
         String word = value.toLowerCase(Locale.ROOT);
         if (!word.equals(first) && !word.equals(second)) {
-            throw badArguments(option + " is " + first + " or " + second + ", not " + value);
+            throw badArguments(option + " must be " + first + " or " + second + ", not " + value);
         }
         return word;
     }

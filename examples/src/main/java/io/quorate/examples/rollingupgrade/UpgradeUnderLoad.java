@@ -69,7 +69,7 @@ final class UpgradeUnderLoad {
 
     /** Returns whether every line of the checklist is met. */
     boolean run(KafkaVersion from, KafkaVersion to) throws Exception {
-        say("Starting a cluster of " + from);
+        say("Starting a cluster on Kafka " + from);
         TestClusterBuilder builder = TestCluster.builder().layout(layout).version(from.toString());
         builder = layout == Layout.SEPARATE ? builder.brokers(3).controllers(3) : builder.nodes(3);
         try (TestCluster cluster = builder.start()) {
@@ -100,7 +100,7 @@ final class UpgradeUnderLoad {
                     say("Dry run");
                     out.println(way.describe());
                     way.upgrade().ifPresent(upgrades::add);
-                    say(way.isExecutable() ? "Carrying it out" : "Refused: the plan cannot be carried out.");
+                    say(way.isExecutable() ? "Applying the plan" : "Refused: the plan cannot be executed.");
                     return way.isExecutable();
                 },
                 LONGEST));
@@ -122,7 +122,7 @@ final class UpgradeUnderLoad {
         say("Dry run");
         out.println(plan.describe());
         if (!plan.isExecutable()) {
-            out.println("Refused: the plan cannot be carried out.");
+            out.println("Refused: the plan cannot be executed.");
             return false;
         }
         RollingUpgradeCoordinator coordinator = coordinator(cluster, load, lifecycle);
@@ -169,7 +169,7 @@ final class UpgradeUnderLoad {
     private void mark(Workload load, String phase) {
         String name = phase;
         for (int time = 2; !phases.add(name); time++) {
-            name = phase + ", time " + time;
+            name = phase + " (" + time + ")";
         }
         load.mark(name);
     }
@@ -206,7 +206,7 @@ final class UpgradeUnderLoad {
                                 judged.lost(),
                                 judged.duplicated(),
                                 judged.reordered(),
-                                judged.isComplete() ? "" : ", not complete: " + judged.incompleteBecause()));
+                                judged.isComplete() ? "" : ", incomplete: " + judged.incompleteBecause()));
         say("Longest time without an acknowledgement, by phase");
         PhaseLines.print(out, judged);
         out.println();

@@ -50,10 +50,10 @@ final class Housekeeping implements Callable<Integer> {
     @Override
     public Integer call() {
         if ((topic == null) != (age == null) || (age != null && age.isNegative())) {
-            throw Runbooks.bad(spec, "--trim and --older-than go together, and the age must not be negative");
+            throw Runbooks.bad(spec, "--trim and --older-than must be given together, and the age must not be negative");
         }
         if (prefix != null && prefix.isBlank()) {
-            throw Runbooks.bad(spec, "--delete-groups needs a prefix that is not empty");
+            throw Runbooks.bad(spec, "--delete-groups needs a non-empty prefix");
         }
         try (Quorate quorate = connection.connect()) {
             System.out.println(quorate.health().describe().stripTrailing());
@@ -79,7 +79,7 @@ final class Housekeeping implements Callable<Integer> {
                 Observed<Map<String, ListedGroup>> groups = quorate.groups().list();
                 success &= isComplete(groups);
                 leftovers = withoutMembers(groups, prefix);
-                System.out.println("Will delete these groups and their commits: " + leftovers);
+                System.out.println("Will delete these groups and their committed offsets: " + leftovers);
             }
             System.out.println("Will elect the preferred leaders.");
             if (!yes) {
@@ -111,7 +111,7 @@ final class Housekeeping implements Callable<Integer> {
     }
 
     private static boolean isComplete(Observed<?> observed) {
-        observed.gaps().forEach(gap -> System.out.println("Not seen: " + gap.describe()));
+        observed.gaps().forEach(gap -> System.out.println("Could not read " + gap.describe()));
         return observed.isComplete();
     }
 }

@@ -44,7 +44,7 @@ final class OnCall implements Callable<Integer> {
             names = "--from-offsets",
             split = ",",
             paramLabel = "PARTITION=OFFSET",
-            description = "where the last replay ended, as it printed (default: replay all)")
+            description = "the offsets that the last replay printed (default: replay all)")
     private @Nullable Map<Integer, Long> start;
 
     @Option(names = "--yes", description = "apply the plan")
@@ -76,7 +76,7 @@ final class OnCall implements Callable<Integer> {
                             + ", partition " + letter.partition() + ", offset " + letter.offset() + ", key "
                             + letter.key()));
             System.out.println(found.describe().stripTrailing());
-            System.out.println("Will copy " + found.count() + " records from " + deadLetters + " to " + topic + ".");
+            System.out.println("Will copy " + found.count() + (found.count() == 1 ? " record" : " records") + " from " + deadLetters + " to " + topic + ".");
             if (!yes) {
                 System.out.println(Runbooks.NOTHING_CHANGED);
                 return 0;

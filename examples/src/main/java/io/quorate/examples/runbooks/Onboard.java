@@ -43,7 +43,7 @@ final class Onboard implements Callable<Integer> {
     @Option(names = "--topic", required = true, paramLabel = "TOPIC", description = "the user's topic")
     private String topic = "";
 
-    @Option(names = "--partitions", paramLabel = "N", description = "of a new topic (default: the brokers')")
+    @Option(names = "--partitions", paramLabel = "N", description = "the partition count of a new topic (default: the broker default)")
     private @Nullable Integer partitions;
 
     @Option(
@@ -119,7 +119,7 @@ final class Onboard implements Callable<Integer> {
             return lines.get(0);
         } catch (IOException e) {
             throw Runbooks.bad(
-                    spec, "--password-file was not read: " + e.getClass().getSimpleName());
+                    spec, "--password-file could not be read: " + e.getClass().getSimpleName());
         }
     }
 }

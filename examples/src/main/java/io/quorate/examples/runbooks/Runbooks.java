@@ -27,7 +27,7 @@ public final class Runbooks implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        throw bad(spec, "Missing: housekeeping, onboard or on-call");
+        throw bad(spec, "Missing subcommand: housekeeping, onboard or on-call");
     }
 
     static ParameterException bad(@Nullable CommandSpec spec, String message) {

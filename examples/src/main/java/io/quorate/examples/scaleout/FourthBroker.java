@@ -117,7 +117,7 @@ final class FourthBroker {
         out.print(ReassignmentReport.of(plan).describe());
         ReassignmentResult result = move(cluster, plan);
 
-        say("Traffic by the brokers' own counters, with replication");
+        say("Traffic from the brokers' own counters, including replication");
         List<BrokerTraffic> after = measure(cluster, workloads);
         TrafficMeter.print(out, before, after);
 
@@ -174,7 +174,7 @@ final class FourthBroker {
         list.add(
                 "planning again",
                 again.isEmpty() && again.problems().isEmpty(),
-                again.whyEmpty().orElseGet(() -> again.moves().size() + " partitions to move"));
+                again.whyEmpty().orElseGet(() -> "partitions to move: " + again.moves().size()));
     }
 
     private static void checkRecords(List<Workload> workloads, Checklist list) {
@@ -189,7 +189,7 @@ final class FourthBroker {
                                     load.lost(),
                                     load.duplicated(),
                                     load.reordered(),
-                                    load.isComplete() ? "" : ", not complete: " + load.incompleteBecause()));
+                                    load.isComplete() ? "" : ", incomplete: " + load.incompleteBecause()));
         }
     }
 

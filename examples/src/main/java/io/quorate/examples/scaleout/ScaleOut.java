@@ -17,7 +17,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "scale-out",
         description = {
-            "Three brokers become four under load, and the new one takes its share of the traffic.",
+            "Adds a fourth broker under load, and moves its share of the traffic to it.",
             "",
             "Starts an embedded cluster of three brokers with busy and idle topics, adds a fourth, samples the traffic,"
                     + " moves replicas under a throttle, and prints each broker's measured traffic and a checklist.",
@@ -26,7 +26,7 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         sortOptions = false,
         exitCodeListHeading = "%nExit code:%n",
-        exitCodeList = {"0:every line of the checklist is met", "1:a line is not met", "2:bad arguments"})
+        exitCodeList = {"0:all checks passed", "1:a check failed", "2:bad arguments"})
 public final class ScaleOut implements Callable<Integer> {
     @Spec
     private @Nullable CommandSpec spec;
@@ -38,7 +38,7 @@ public final class ScaleOut implements Callable<Integer> {
             names = "--report",
             paramLabel = "FILE.html",
             description =
-                    "where to write the report (default: quorate-scale-out.html in the directory for temporary files)")
+                    "where to write the report (default: quorate-scale-out.html in the temporary directory)")
     private @Nullable Path report;
 
     /** Made by picocli. */

@@ -50,7 +50,7 @@ final class EmbeddedPath {
             String topic = policies.topics().stream().findFirst().orElse("orders");
             Map<String, String> tampered = Map.of("segment.ms", "60000", "retention.ms", "99999999999");
             TopicOperations.using(cluster.admin()).setConfigs(topic, tampered);
-            System.out.println("\n(Somebody changes topic " + topic + " by hand: " + tampered + ")");
+            System.out.println("\n(Changing topic " + topic + " manually: " + tampered + ")");
             awaitSeenByAll(cluster, topic, tampered);
             say("3. Reconcile what is safe", reconciler.apply(policies, Mode.RECONCILE_SAFE));
             ReconcileResult last = say(
@@ -70,7 +70,7 @@ final class EmbeddedPath {
                 .await(
                         state -> isSeen(state.topicConfigs().orElse(Map.of()).get(topic), configs)
                                 ? List.of()
-                                : List.of("the change by hand is not seen"),
+                                : List.of("the manual change is not visible yet"),
                         Duration.ofSeconds(30));
     }
 

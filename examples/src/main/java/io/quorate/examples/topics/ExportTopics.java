@@ -26,17 +26,17 @@ import picocli.CommandLine.Option;
 @Command(
         name = "export-topics",
         description = {
-            "Writes the topics of a cluster, and who may use them, as a YAML file of policies, for validate-topics or an application.",
+            "Exports a cluster's topics and ACLs as a YAML policy file, for validate-topics or an application.",
             "",
-            "Only what was set on a topic is in it, so applying the file at once changes nothing.",
+            "Only configs that are set on the topic itself are included, so applying the file right away changes nothing.",
             ""
         },
         mixinStandardHelpOptions = true,
         sortOptions = false,
         exitCodeListHeading = "%nExit code:%n",
         exitCodeList = {
-            "0:everything is written",
-            "1:something was left out; the lines on standard error say what",
+            "0:everything was exported",
+            "1:something was omitted; standard error lists it",
             "2:bad arguments"
         })
 public final class ExportTopics implements Callable<Integer> {
@@ -55,13 +55,13 @@ public final class ExportTopics implements Callable<Integer> {
     @Option(
             names = "--out",
             paramLabel = "FILE.yaml",
-            description = "where to; replaced if it is there (default: print)")
+            description = "the output file; overwritten if it exists (default: standard output)")
     private @Nullable Path out;
 
     @Option(
             names = "--backup",
             paramLabel = "FILE.json",
-            description = "write the topics of a backup, not of a running cluster")
+            description = "export the topics of a backup instead of a running cluster")
     private @Nullable Path backup;
 
     @Option(
@@ -96,10 +96,9 @@ public final class ExportTopics implements Callable<Integer> {
             try {
                 Files.writeString(out, text);
             } catch (IOException e) {
-                throw new UncheckedIOException("Did not write " + out, e);
+                throw new UncheckedIOException("Could not write " + out, e);
             }
-            System.out.println("Wrote " + topics.policies().policies().size() + " topics, and what "
-                    + access.policy().grants().size() + " principals may do, to " + out);
+            System.out.println("Wrote " + out + " (topics: " + topics.policies().policies().size() + ", principals: " + access.policy().grants().size() + ")");
         }
         topics.leftOut().forEach(System.err::println);
         access.leftOut().forEach(System.err::println);

@@ -39,9 +39,9 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "validate-topics",
         description = {
-            "Compares topics, and who may use them, with what YAML files declare, and removes what differs if asked.",
+            "Compares topics and ACLs with YAML policy files, and optionally fixes the differences.",
             "",
-            "Without --bootstrap-servers it starts three brokers and shows the whole path on them.",
+            "Without --bootstrap-servers it starts three brokers and demonstrates validation and reconciliation on them.",
             ""
         },
         mixinStandardHelpOptions = true,
@@ -49,7 +49,7 @@ import picocli.CommandLine.Spec;
         exitCodeListHeading = "%nExit code:%n",
         exitCodeList = {
             "0:everything is as declared",
-            "1:something is not, or the cluster does not answer",
+            "1:something differs, or the cluster is not responding",
             "2:bad arguments or files"
         })
 public final class ValidateTopics implements Callable<Integer> {
@@ -67,15 +67,15 @@ public final class ValidateTopics implements Callable<Integer> {
     @Option(
             names = "--policies",
             paramLabel = "FILE.yaml",
-            description = "what the topics should be like, and who may use them; may be repeated")
+            description = "a YAML file of topic and access policies; may be repeated")
     private List<Path> policies = new ArrayList<>();
 
     @Option(
             names = "--as",
             paramLabel = "PRINCIPAL",
             description =
-                    "who the client logs in as, for example User:deployer, or super-user: no change takes the control of the"
-                            + " cluster from it (default: from nobody)")
+                    "the client's own principal, such as User:deployer, or super-user; changes that would lock it out"
+ + " of the cluster are refused (default: changes must not lock out any principal)")
     private @Nullable String principal;
 
     @Option(
@@ -89,20 +89,20 @@ public final class ValidateTopics implements Callable<Integer> {
             names = "--consent",
             paramLabel = "SUBJECT=RISK",
             description =
-                    "take a risk for one topic or principal, for example orders=ORDERING or User:shop=UNKNOWN_OWNER; from"
-                            + " --mode reconcile on; may be repeated")
+                    "accept a risk for one topic or principal, for example orders=ORDERING or User:shop=UNKNOWN_OWNER;"
+ + " needs --mode reconcile or reassign; may be repeated")
     private List<String> consents = new ArrayList<>();
 
     @Option(names = "--plan", description = "only show what the mode would change")
     private boolean isPlan;
 
-    @Option(names = "--json", description = "print the differences, and what becomes of them, as JSON")
+    @Option(names = "--json", description = "print the differences, and the action for each, as JSON")
     private boolean isJson;
 
     @Option(
             names = DETAILED,
             description =
-                    "end as terraform plan does: 0 if there is nothing to do, 1 after an error, 2 if something differs")
+                    "exit like terraform plan: 0 if there is nothing to do, 1 after an error, 2 if something differs")
     private boolean isDetailed;
 
     @Option(
@@ -115,7 +115,7 @@ public final class ValidateTopics implements Callable<Integer> {
             names = "--journal",
             paramLabel = "DIR",
             description =
-                    "where --mode reassign notes what it does: if it is killed, the same command continues, and removes its throttle")
+                    "the journal directory for --mode reassign: after a crash, the same command resumes and removes its throttle")
     private @Nullable Path journal;
 
     /** Creates the scenario. */
@@ -185,7 +185,7 @@ public final class ValidateTopics implements Callable<Integer> {
             return Mode.valueOf(mode.toUpperCase(Locale.ROOT).replace('-', '_'));
         } catch (IllegalArgumentException e) {
             throw badArguments(
-                    "--mode is validate, create-missing, reconcile-safe, reconcile or reassign, not '" + mode + "'");
+                    "--mode must be validate, create-missing, reconcile-safe, reconcile or reassign, not '" + mode + "'");
         }
     }
 

@@ -23,11 +23,11 @@ import picocli.CommandLine.Spec;
 /** Looks at the files of a cluster that others wrote. */
 @Command(
         name = "lint",
-        description = "Says what will break in Compose files, Kubernetes manifests and properties of one cluster.",
+        description = "Finds errors in the Compose files, Kubernetes manifests and properties files of one cluster.",
         mixinStandardHelpOptions = true,
         sortOptions = false,
         exitCodeListHeading = "%nExit code:%n",
-        exitCodeList = {"0:no error", "1:errors, or something that was not understood", "2:bad arguments"})
+        exitCodeList = {"0:no errors", "1:errors, or input that could not be interpreted", "2:bad arguments"})
 public final class Lint implements Callable<Integer> {
     private static final long LARGEST = 16_000_000;
 
@@ -73,7 +73,7 @@ public final class Lint implements Callable<Integer> {
         if (!Files.isRegularFile(file) || !Files.isReadable(file) || Files.size(file) > LARGEST) {
             throw new ParameterException(
                     java.util.Objects.requireNonNull(spec).commandLine(),
-                    file + ": no readable file of less than " + LARGEST + " bytes");
+                    file + ": not a readable file of less than " + LARGEST + " bytes");
         }
         return new ManifestFile(file.toString(), text(file));
     }

@@ -23,23 +23,23 @@ import picocli.CommandLine.Option;
 @Command(
         name = "render",
         description =
-                "Renders a topology: server.properties, a Compose file, Kubernetes manifests, a page with a picture.",
+                "Renders a topology: server.properties, a Compose file, Kubernetes manifests, an HTML diagram.",
         mixinStandardHelpOptions = true,
         sortOptions = false)
 public final class Render implements Callable<Integer> {
     @Option(names = "--layout", required = true, description = "one of ${COMPLETION-CANDIDATES}")
     private @Nullable Layouts layout;
 
-    @Option(names = "--out", required = true, paramLabel = "DIR", description = "where the files go")
+    @Option(names = "--out", required = true, paramLabel = "DIR", description = "the output directory")
     private @Nullable Path out;
 
     @Option(
             names = "--cluster-id",
             paramLabel = "ID",
-            description = "of a cluster that is there already (default: a new one)")
+            description = "the id of an existing cluster (default: a new one)")
     private @Nullable String clusterId;
 
-    @Option(names = "--release", paramLabel = "X.Y.Z", description = "of Kafka (default: ${DEFAULT-VALUE})")
+    @Option(names = "--release", paramLabel = "X.Y.Z", description = "the Kafka version (default: ${DEFAULT-VALUE})")
     private String release = "4.4.0";
 
     /** Made by picocli. */

@@ -12,7 +12,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "tolerance",
         description =
-                "Says what a topology survives: brokers, controllers and racks that are lost, as a runbook has it.",
+                "Shows which broker, controller and rack failures a topology tolerates.",
         mixinStandardHelpOptions = true)
 public final class Tolerance implements Callable<Integer> {
     @Option(names = "--layout", description = "one of ${COMPLETION-CANDIDATES} (default: all)")

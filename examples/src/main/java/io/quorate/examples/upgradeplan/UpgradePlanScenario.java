@@ -42,10 +42,10 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "upgrade-plan",
         description = {
-            "Prints the preflight and the plan of an upgrade. Changes nothing.",
+            "Prints the preflight checks and the plan of an upgrade. Changes nothing.",
             "",
-            "Asks every node what it runs, checks what stands in the way, and says in which order the nodes would be"
-                    + " restarted, what would be finalized, and from where there is no way back.",
+            "Detects each node's version, runs the preflight checks, and shows the restart order, what would be"
+ + " finalized, and the point after which the upgrade cannot be rolled back.",
             ""
         },
         mixinStandardHelpOptions = true,
@@ -53,7 +53,7 @@ import picocli.CommandLine.Spec;
         exitCodeListHeading = "%nExit code:%n",
         exitCodeList = {
             "0:the upgrade may start",
-            "1:something keeps it from starting; the preflight says what",
+            "1:the upgrade is blocked; the preflight checks say why",
             "2:bad arguments"
         })
 public final class UpgradePlanScenario implements Callable<Integer> {
@@ -74,17 +74,18 @@ public final class UpgradePlanScenario implements Callable<Integer> {
     @Option(
             names = "--from",
             paramLabel = "VERSION",
-            description = "what the nodes run, with the patch number no protocol tells")
+            description = "the current version, including the patch number, which the protocol does not report")
     private @Nullable String from;
 
-    @Option(names = "--max-parallel", paramLabel = "N", description = "brokers of a rack at a time (default: 1)")
+    @Option(names = "--max-parallel", paramLabel = "N", description = "how many brokers of a rack restart at a time (default: 1)")
     private int maxParallel = 1;
 
     @Option(
             names = "--controller",
             paramLabel = "ID@HOST:PORT",
             description =
-                    "where a controller listens that the brokers do not name, or is going to, in place of ZooKeeper. May be repeated")
+                    "the endpoint of a controller that the brokers do not report, or of one that will replace"
+ + " ZooKeeper. May be repeated")
     private List<String> controllers = new ArrayList<>();
 
     @Option(
@@ -96,13 +97,13 @@ public final class UpgradePlanScenario implements Callable<Integer> {
     @Option(
             names = "--override",
             paramLabel = "CHECK=REASON",
-            description = "a check that may fail, and why. May be repeated")
+            description = "a check whose failure is accepted, and the reason. May be repeated")
     private List<String> overrides = new ArrayList<>();
 
-    @Option(names = "--report", paramLabel = "FILE.html", description = "where to write a page with the waves")
+    @Option(names = "--report", paramLabel = "FILE.html", description = "where to write an HTML report with the restart waves")
     private @Nullable Path report;
 
-    @Option(names = "--json", paramLabel = "FILE.json", description = "where to write the plan, for programs")
+    @Option(names = "--json", paramLabel = "FILE.json", description = "where to write the plan as JSON")
     private @Nullable Path json;
 
     /** Made by picocli. */
@@ -149,7 +150,7 @@ public final class UpgradePlanScenario implements Callable<Integer> {
     /** What lies between a cluster with ZooKeeper and a release that has none. */
     private String wayOut(Admin admin, KafkaVersion target) {
         if (controllers.isEmpty()) {
-            return "Name the controllers that are to take over from ZooKeeper with --controller, and the way there is shown, too.";
+            return "To see the migration plan too, use --controller to name the controllers that will replace ZooKeeper.";
         }
         Map<Integer, Endpoint> endpoints = new TreeMap<>();
         controllers.forEach(text -> endpoints.putAll(endpoint(text)));
@@ -187,7 +188,7 @@ public final class UpgradePlanScenario implements Callable<Integer> {
                 return;
             }
         }
-        throw new IllegalArgumentException("--override " + text + ": there is no check " + id);
+        throw new IllegalArgumentException("--override " + text + ": unknown check " + id);
     }
 
     private void named(UpgradeObserver.Builder observer, String text) {

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.durability;
 
+import io.quorate.result.Finding;
+import io.quorate.internal.Text;
 import io.quorate.cluster.Gap;
 import java.util.List;
 import java.util.Set;
@@ -10,9 +12,26 @@ import java.util.TreeSet;
  * Something that keeps a cluster from being as durable as you want, and that only a change of its nodes can fix.
  * Advice does not stop a plan.
  */
-public sealed interface DurabilityAdvice {
-    /** {@return what was seen and what to do: one or two sentences} */
-    String describe();
+public sealed interface DurabilityAdvice extends Finding {
+/** {@return what was found and what to do about it} */
+String describe();
+
+/** {@return {@code WARNING}: advice does not block a plan} */
+@Override
+default Level level() {
+return Level.WARNING;
+}
+
+@Override
+default String message() {
+return describe();
+}
+
+/** {@return an empty string, because the message includes the remedy} */
+@Override
+default String remedy() {
+return "";
+}
 
     /**
      * The quorum has too few voters and is static, so none can be added while it runs.
@@ -33,13 +52,12 @@ public sealed interface DurabilityAdvice {
 
         @Override
         public String describe() {
-            return "The quorum is static (kraft.version 0) with voters " + new TreeSet<>(voters) + " of " + wanted
-                    + " wanted, so no controller can be added through the Admin API. With Kafka 4.1 or newer: set"
+            return "The quorum is static (kraft.version 0) with voters " + new TreeSet<>(voters) + "; the policy requires " + wanted + ", but no controller can be added through the Admin API. With Kafka 4.1 or newer: set"
                     + " controller.quorum.bootstrap.servers on every node, raise kraft.version to 1"
                     + " (kafka-features.sh upgrade --feature kraft.version=1; it cannot be lowered again), remove"
                     + " controller.quorum.voters, start the new controllers, and plan again. Until then the loss of "
                     + (voters.size() <= 2 ? "one controller" : (voters.size() - 1) / 2 + 1 + " controllers")
-                    + " stops all changes of the cluster, elections included.";
+                    + " blocks all metadata changes, including leader elections.";
         }
     }
 
@@ -65,10 +83,10 @@ public sealed interface DurabilityAdvice {
 
         @Override
         public String describe() {
-            return "The quorum has voters " + new TreeSet<>(voters) + " and " + wanted + " are wanted; controllers that"
+            return "The quorum has voters " + new TreeSet<>(voters) + ", but the policy requires " + wanted + ". Controllers that"
                     + " could be added: " + new TreeSet<>(waiting) + ". Start more controllers (formatted with"
                     + " --no-initial-controllers) and plan again. Voters are added in pairs, because an even number"
-                    + " survives no more losses than the odd number below it.";
+                    + " tolerates no more failures than the odd number below it.";
         }
     }
 
@@ -80,8 +98,8 @@ public sealed interface DurabilityAdvice {
     record UnknownControllerEndpoint(int nodeId) implements DurabilityAdvice {
         @Override
         public String describe() {
-            return "Controller " + nodeId + " follows the quorum and could vote, but the cluster does not tell where it"
-                    + " listens. Name it with DurabilityPolicy.Builder.controllerEndpoint(" + nodeId
+            return "Controller " + nodeId + " is an observer and could become a voter, but the cluster does not report its endpoint. Set it"
+ + " with DurabilityPolicy.Builder.controllerEndpoint(" + nodeId
                     + ", ...) and plan again.";
         }
     }
@@ -95,8 +113,8 @@ public sealed interface DurabilityAdvice {
         @Override
         public String describe() {
             return "Node " + nodeId
-                    + " is named as gone for good, and it runs, so the cluster does not forget it. Empty it by a"
-                    + " reassignment with the goal Decommission, stop it, and plan again.";
+                    + " is retired by the policy but still running, so it is not unregistered. Move its replicas off it"
+ + " with the goal Decommission, stop it, and plan again.";
         }
     }
 
@@ -112,9 +130,8 @@ public sealed interface DurabilityAdvice {
         @Override
         public String describe() {
             String lack = key.endsWith("min.isr") ? "a min.insync.replicas that is too low" : "too few replicas";
-            return key + "=" + value + " on at least one broker: what Kafka creates by it later will have " + lack
-                    + ". Set " + key + "=" + wanted + " in server.properties of every broker, and restart them"
-                    + " one by one.";
+            return key + "=" + value + " on at least one broker: topics created with this setting will have " + lack
+                    + ". Set " + key + "=" + wanted + " in server.properties on every broker, and do a rolling restart.";
         }
     }
 
@@ -129,8 +146,7 @@ public sealed interface DurabilityAdvice {
     record OwnMinIsr(int nodeId, int value, int wanted) implements DurabilityAdvice {
         @Override
         public String describe() {
-            return "Broker " + nodeId + " has min.insync.replicas=" + value + " of its own, and " + wanted
-                    + " is wanted: topics that are created later follow it wherever this broker leads. Remove it"
+            return "Broker " + nodeId + " overrides min.insync.replicas (expected " + wanted + ", found " + value + "). New topics inherit the override on the partitions that this broker leads. Remove it"
                     + " with quorate.configs(): ConfigUpdate.of(Configs.broker(" + nodeId
                     + ")).remove(\"min.insync.replicas\").";
         }
@@ -159,9 +175,8 @@ public sealed interface DurabilityAdvice {
         @Override
         public String describe() {
             return "The default min.insync.replicas=" + value
-                    + " is kept, because topics that are left as they are take"
-                    + " it over and have no more than " + wanted + " replicas: " + topics + ". Set min.insync.replicas"
-                    + " on them, or cover them, and plan again.";
+                    + " is kept, because topics that the plan does not change inherit it and have at most " + Text.count(wanted, "replica") + ": " + topics + ". Set min.insync.replicas"
+                    + " on them, or include them in the policy, and plan again.";
         }
     }
 
@@ -173,7 +188,7 @@ public sealed interface DurabilityAdvice {
     record NotChecked(Gap gap) implements DurabilityAdvice {
         @Override
         public String describe() {
-            return "Check " + gap.subject() + ": " + gap.cause() + ".";
+            return "Check " + gap.subject() + " manually: " + gap.cause() + ".";
         }
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.durability;
 
+import io.quorate.internal.Text;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.MetadataQuorum;
@@ -31,7 +32,7 @@ public record DurabilityChecklist(List<Line> lines) {
      * @param seen what was seen
      */
     public record Line(String question, boolean met, String seen) {
-        /** {@return the line as text, for example {@code [ok] every ISR full: 103 of 103 partitions}} */
+        /** {@return the line as text, for example {@code [ok] all replicas in sync: 103 of 103 partitions}} */
         public String describe() {
             return (met ? "[ok]   " : "[FAIL] ") + question + ": " + seen;
         }
@@ -63,12 +64,12 @@ public record DurabilityChecklist(List<Line> lines) {
                 Preconditions.seesOnlineBrokers(state) ? Observed.present(List.of()) : state.brokers(),
                 online >= factor && dead.isEmpty(),
                 online + " online, " + factor + " needed"
-                        + (dead.isEmpty() ? "" : "; replicas are on brokers " + dead + ", which are not")));
+                        + (dead.isEmpty() ? "" : "; replicas are on brokers " + dead + ", which are offline")));
         Predicate<Partition> hasEnough = partition -> partition.targetReplicationFactor() >= factor;
         lines.add(partitions(policy, state, "replication factor " + factor + " everywhere", hasEnough));
         lines.add(minIsr(policy, state));
-        lines.add(partitions(policy, state, "every ISR full", p -> !p.isOffline() && p.isFullyInSync()));
-        lines.add(partitions(policy, state, "preferred leaders lead", p -> p.leader() == p.preferredLeader()));
+        lines.add(partitions(policy, state, "all replicas in sync", p -> !p.isOffline() && p.isFullyInSync()));
+        lines.add(partitions(policy, state, "leaders are preferred replicas", p -> p.leader() == p.preferredLeader()));
         if (!Preconditions.usesZooKeeper(state)) {
             lines.add(quorum(policy, state));
         }
@@ -112,7 +113,7 @@ public record DurabilityChecklist(List<Line> lines) {
                 question,
                 state.topics(),
                 bad.isEmpty(),
-                all - bad.size() + " of " + all + " partitions" + (bad.isEmpty() ? "" : ", not so " + bad.get(0)));
+                all - bad.size() + " of " + Text.count(all, "partition") + (bad.isEmpty() ? "" : ", first mismatch: " + bad.get(0)));
     }
 
     private static Line minIsr(DurabilityPolicy policy, ClusterState state) {
@@ -125,8 +126,8 @@ public record DurabilityChecklist(List<Line> lines) {
         OptionalInt lowest = state.brokerConfigs().orElse(Map.of()).values().stream()
                 .mapToInt(configs -> configs.intValue("min.insync.replicas").orElse(0))
                 .min();
-        String seen = topics.size() - bad.size() + " of " + topics.size() + " topics"
-                + (bad.isEmpty() ? "" : ", not so " + bad.get(0)) + "; default of the brokers "
+        String seen = topics.size() - bad.size() + " of " + Text.count(topics.size(), "topic")
+                + (bad.isEmpty() ? "" : ", first mismatch: " + bad.get(0)) + "; broker default "
                 + (lowest.isPresent() ? lowest.getAsInt() : "unknown");
         boolean met = bad.isEmpty() && lowest.orElse(0) >= wanted;
         Observed<?> needed = state.topicConfigs().isComplete() ? state.brokerConfigs() : state.topicConfigs();
@@ -148,11 +149,11 @@ public record DurabilityChecklist(List<Line> lines) {
                 "quorum " + policy.controllers() + " of " + policy.controllers(),
                 state.quorum(),
                 voters >= policy.controllers() && leader >= 0,
-                voters + " voters, leader " + leader);
+                Text.count(voters, "voter") + ", leader " + leader);
     }
 
     private static Line line(String question, Observed<?> needed, boolean met, String seen) {
         String gaps = needed.gaps().stream().map(Gap::describe).collect(Collectors.joining("; "));
-        return needed.isComplete() ? new Line(question, met, seen) : new Line(question, false, "not seen: " + gaps);
+        return needed.isComplete() ? new Line(question, met, seen) : new Line(question, false, "unknown: " + gaps);
     }
 }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.durability;
 
-import io.quorate.cluster.Bytes;
+import io.quorate.internal.Text;
 import io.quorate.internal.JsonObject;
 import io.quorate.internal.JsonParts;
 import io.quorate.internal.JsonText;
@@ -97,15 +97,15 @@ public final class DurabilityPlan {
             lines.add("Refused, nothing will be changed:");
             problems.forEach(problem -> lines.add("  ! " + problem.describe() + " " + problem.remedy()));
         } else if (steps.isEmpty()) {
-            lines.add("Nothing to do" + (advice.isEmpty() ? ": the cluster meets the policy already." : " but this:"));
+            lines.add("Nothing to do" + (advice.isEmpty() ? ": the cluster already meets the policy." : " automatically:"));
         }
         for (int i = 0; i < steps.size(); i++) {
             lines.add(String.format("%4d. %s", i + 1, steps.get(i).describe()));
         }
         if (!steps.isEmpty()) {
-            lines.add("In all " + Bytes.describe(bytesToCopy()) + " are copied between brokers.");
+            lines.add("Total to copy between brokers: " + Text.bytes(bytesToCopy()) + ".");
         }
-        advice.forEach(item -> lines.add("  * By hand: " + item.describe()));
+        advice.forEach(item -> lines.add("  * Manual action: " + item.describe()));
         return String.join("\n", lines) + "\n";
     }
 
@@ -126,6 +126,6 @@ public final class DurabilityPlan {
 
     @Override
     public String toString() {
-        return "DurabilityPlan for " + clusterId + ": " + steps.size() + " steps, " + problems.size() + " problems";
+        return "DurabilityPlan for " + clusterId + ": " + Text.count(steps.size(), "step") + ", " + Text.count(problems.size(), "problem");
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.durability;
 
+import io.quorate.internal.Text;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.ControllerEndpoint;
 import io.quorate.cluster.Topic;
@@ -14,8 +15,8 @@ import java.util.function.Predicate;
 /**
  * The replicas, {@code min.insync.replicas} and controllers that a cluster should have.
  *
- * <p>Immutable. The usual one is {@code DurabilityPolicy.builder().build()}: three replicas, two of them in sync before a
- * write is acknowledged, three controllers, every topic, internal ones too.
+ * <p>Immutable. The default is {@code DurabilityPolicy.builder().build()}: three replicas, two of them in sync before a
+ * write is acknowledged, three controllers, for all topics, including internal ones.
  */
 public final class DurabilityPolicy {
     private final int replicationFactor;
@@ -56,21 +57,21 @@ public final class DurabilityPolicy {
     }
 
     /**
-     * Tells whether topics that have more than the policy asks for are lowered to it.
+     * Returns whether values above the policy's are lowered to match it.
      *
-     * @return {@code false} if nothing is ever taken away
+     * @return {@code false} if values are only raised
      */
     public boolean isExact() {
         return exact;
     }
 
-    /** {@return how many controllers should vote} */
+    /** {@return the number of voters in the controller quorum} */
     public int controllers() {
         return controllers;
     }
 
     /**
-     * Tells whether the policy is about a topic.
+     * Returns whether the policy applies to a topic.
      *
      * @param topicName its name
      * @return {@code true} if the topic should be made durable
@@ -79,12 +80,12 @@ public final class DurabilityPolicy {
         return topics.test(topicName);
     }
 
-    /** {@return where controllers listen that the cluster cannot tell about: endpoints by node id} */
+    /** {@return the controller endpoints that the cluster does not report, by node id} */
     public Map<Integer, List<ControllerEndpoint>> controllerEndpoints() {
         return controllerEndpoints;
     }
 
-    /** {@return the nodes that are gone for good} */
+    /** {@return the permanently removed nodes} */
     public Set<Integer> retired() {
         return retired;
     }
@@ -95,10 +96,10 @@ public final class DurabilityPolicy {
                 .toList();
     }
 
-    /** {@return the policy in words} */
+    /** {@return the policy as human-readable text} */
     public String describe() {
         return "replication factor " + (exact ? "exactly " : "") + replicationFactor + ", min.insync.replicas="
-                + minInSyncReplicas + ", " + controllers + " controllers";
+                + minInSyncReplicas + ", " + Text.count(controllers, "controller");
     }
 
     /** Builds a {@link DurabilityPolicy}. Not thread-safe. */
@@ -137,8 +138,8 @@ public final class DurabilityPolicy {
         }
 
         /**
-         * Asks to lower, too: partitions with more replicas than the replication factor lose those above it, and topics
-         * with a higher {@code min.insync.replicas} get the lower one before that. If not set, nothing is taken away.
+         * Also lowers values: partitions with more replicas than the replication factor lose the extra ones, after any
+         * higher {@code min.insync.replicas} has been lowered. If not set, values are only raised.
          *
          * @return this builder
          */
@@ -148,9 +149,9 @@ public final class DurabilityPolicy {
         }
 
         /**
-         * Sets how many controllers should vote. If not set, 3.
+         * Sets the number of voters in the controller quorum. If not set, 3.
          *
-         * @param count an odd number: an even one survives no more losses than the odd number below it
+         * @param count an odd number: an even one tolerates no more failures than the odd number below it
          * @return this builder
          */
         public Builder controllers(int count) {
@@ -159,9 +160,9 @@ public final class DurabilityPolicy {
         }
 
         /**
-         * Sets which topics should be made durable. If not set, all, internal ones too.
+         * Sets which topics should be made durable. If not set, all topics, including internal ones.
          *
-         * @param covered tells by name
+         * @param covered a filter on topic names
          * @return this builder
          */
         public Builder topics(Predicate<String> covered) {
@@ -170,8 +171,8 @@ public final class DurabilityPolicy {
         }
 
         /**
-         * Says where a controller listens. Needed for controllers that are not brokers, because the cluster does not tell
-         * where a controller listens until it votes. If not set, it is taken from the node's own broker configs.
+         * Sets a controller's endpoint. Needed for controllers that are not brokers, because the cluster only reports
+         * the endpoints of voters. If not set, it is taken from the node's own broker configs.
          *
          * @param nodeId the controller's node id
          * @param endpoint its controller listener
@@ -183,9 +184,9 @@ public final class DurabilityPolicy {
         }
 
         /**
-         * Names nodes that are gone for good, such as a broker that was emptied and stopped. The cluster forgets them, and none
-         * of them has a vote in the quorum any more. A node that still runs, or has replicas, is not touched. If not set, none.
-         * Before Kafka 4.0 a stopped broker cannot be told from a forgotten one, so there each plan has the step again.
+         * Names permanently removed nodes, such as a broker that was emptied and stopped. They are unregistered and removed from
+         * the quorum's voters, unless they are still running or host replicas. If not set, none. Before Kafka 4.0, a stopped
+         * broker is indistinguishable from an unregistered one, so every plan repeats the step.
          *
          * @param nodeIds their node ids
          * @return this builder
@@ -199,23 +200,23 @@ public final class DurabilityPolicy {
          * Returns the policy.
          *
          * @return an immutable policy
-         * @throws IllegalArgumentException if the numbers do not fit each other; it names all that is wrong
+         * @throws IllegalArgumentException if the values are invalid or inconsistent; the message lists every problem
          */
         public DurabilityPolicy build() {
             StringBuilder wrong = new StringBuilder();
             if (replicationFactor < 2) {
-                wrong.append(" replicationFactor=" + replicationFactor + " survives no loss; use 2 or more, better 3.");
+                wrong.append(" replicationFactor=" + replicationFactor + " tolerates no broker failure; use at least 2, preferably 3.");
             }
             if (minInSyncReplicas < 1 || minInSyncReplicas >= replicationFactor) {
                 wrong.append(
                         " minInSyncReplicas=" + minInSyncReplicas + " must be at least 1 and below replicationFactor="
-                                + replicationFactor + ", or the loss of one broker stops every acks=all producer.");
+                                + replicationFactor + ", or the loss of one broker blocks every acks=all producer.");
             }
             if (controllers < 1 || controllers % 2 == 0) {
                 wrong.append(" controllers=").append(controllers).append(" must be an odd number.");
             }
             if (!wrong.isEmpty()) {
-                throw new IllegalArgumentException("Not a durability policy:" + wrong);
+                throw new IllegalArgumentException("Invalid durability policy:" + wrong);
             }
             return new DurabilityPolicy(this);
         }

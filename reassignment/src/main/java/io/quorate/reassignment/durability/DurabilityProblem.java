@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.durability;
 
-import io.quorate.cluster.Bytes;
+import io.quorate.result.Finding;
+import io.quorate.internal.Text;
 import io.quorate.cluster.Gap;
 import java.util.List;
 import java.util.Set;
@@ -9,12 +10,24 @@ import java.util.TreeSet;
 import org.apache.kafka.common.TopicPartition;
 
 /** Why a cluster cannot be made durable as it is now. A plan with a problem is not run. */
-public sealed interface DurabilityProblem {
-    /** {@return what was seen; a sentence with values} */
-    String describe();
+public sealed interface DurabilityProblem extends Finding {
+/** {@return what was found, as a sentence} */
+String describe();
 
-    /** {@return what to do about it; a sentence} */
-    String remedy();
+/** {@return what to do about it, as a sentence} */
+@Override
+String remedy();
+
+/** {@return {@code ERROR}: a plan with a problem is rejected} */
+@Override
+default Level level() {
+return Level.ERROR;
+}
+
+@Override
+default String message() {
+return describe();
+}
 
     /**
      * Something that decides could not be read.
@@ -24,14 +37,14 @@ public sealed interface DurabilityProblem {
     record NotObserved(Gap gap) implements DurabilityProblem {
         @Override
         public String describe() {
-            return "Could not see " + gap.describe() + ".";
+            return "Could not read " + gap.describe() + ".";
         }
 
         @Override
         public String remedy() {
             return gap.kind() == Gap.Kind.UNSUPPORTED
                     ? "The policy cannot be applied without it. To change only replicas, use the goal ChangeReplicationFactor."
-                    : "Make it readable and plan again; what cannot be read does not count as good.";
+                    : "Fix the cause and plan again; the policy cannot be checked without this information.";
         }
     }
 
@@ -54,13 +67,12 @@ public sealed interface DurabilityProblem {
 
         @Override
         public String describe() {
-            return "Replication factor " + needed + " needs " + needed + " brokers, and online are only "
-                    + new TreeSet<>(online) + ".";
+            return "Replication factor " + needed + " needs " + needed + " brokers, found " + online.size() + " online: " + new TreeSet<>(online) + ".";
         }
 
         @Override
         public String remedy() {
-            return "Start " + (needed - online.size()) + " more and plan again.";
+            return "Start " + Text.count(needed - online.size(), "more broker") + " and plan again.";
         }
     }
 
@@ -75,13 +87,12 @@ public sealed interface DurabilityProblem {
         @Override
         public String describe() {
             return "Topic " + topic + " has min.insync.replicas=" + minInSyncReplicas
-                    + ", and its partitions should have " + replicationFactor
-                    + " replicas: no acks=all producer could write.";
+                    + ", above the target replication factor " + replicationFactor + ": producers with acks=all could not write.";
         }
 
         @Override
         public String remedy() {
-            return "Lower its min.insync.replicas, or ask for a higher replication factor, and plan again.";
+            return "Lower its min.insync.replicas, or request a higher replication factor, and plan again.";
         }
     }
 
@@ -93,12 +104,13 @@ public sealed interface DurabilityProblem {
     record NoPlacement(String reason) implements DurabilityProblem {
         @Override
         public String describe() {
-            return "Replicas that partitions lack cannot be placed: " + reason;
+            return "Cannot place the missing replicas: " + reason;
         }
 
         @Override
         public String remedy() {
-            return "Make brokers able to receive replicas (online, not cordoned, with log dirs that answer) and plan again.";
+            return "Make sure that enough brokers can receive replicas (online, not cordoned, with readable log dirs)"
+ + " and plan again.";
         }
     }
 
@@ -111,7 +123,7 @@ public sealed interface DurabilityProblem {
     record DeadBroker(int nodeId, int replicas) implements DurabilityProblem {
         @Override
         public String describe() {
-            return "Broker " + nodeId + " is not online and holds " + replicas + " replicas.";
+            return "Broker " + nodeId + " is offline and hosts " + Text.count(replicas, "replica") + ".";
         }
 
         @Override
@@ -167,12 +179,12 @@ public sealed interface DurabilityProblem {
 
         @Override
         public String describe() {
-            return partition + " is being reassigned to " + target + " by somebody else.";
+            return partition + " is being reassigned to " + target + " by another client.";
         }
 
         @Override
         public String remedy() {
-            return "Wait until it is done, or cancel it (Reassignments.cancel), and plan again.";
+            return "Wait for the reassignment to finish, or cancel it (Reassignments.cancel), and plan again.";
         }
     }
 
@@ -206,13 +218,13 @@ public sealed interface DurabilityProblem {
     record NotEnoughDisk(int nodeId, String path, long needed, long usable) implements DurabilityProblem {
         @Override
         public String describe() {
-            return "Broker " + nodeId + " would receive up to " + Bytes.describe(needed) + " in " + path + ", where "
-                    + (usable < 0 ? "the free space is not known" : Bytes.describe(usable) + " are free") + ".";
+            return "Broker " + nodeId + " would receive up to " + Text.bytes(needed) + " in " + path + ", where "
+                    + (usable < 0 ? "the free space is unknown" : Text.bytes(usable) + " is free") + ".";
         }
 
         @Override
         public String remedy() {
-            return "Make room, add a broker, or let topics keep less (retention.ms, retention.bytes).";
+            return "Free disk space, add a broker, or reduce retention (retention.ms, retention.bytes).";
         }
     }
 }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.durability;
 
-import io.quorate.cluster.Bytes;
+import io.quorate.internal.Text;
 import io.quorate.cluster.ControllerEndpoint;
 import io.quorate.reassignment.plan.PartitionMove;
 import java.util.List;
@@ -125,7 +125,7 @@ public sealed interface DurabilityStep
 
         @Override
         public String describe() {
-            return "Wait until brokers " + new TreeSet<>(nodeIds) + " are online";
+            return "Wait for " + Text.named("broker", new TreeSet<>(nodeIds)) + " to be online";
         }
 
         @Override
@@ -155,7 +155,7 @@ public sealed interface DurabilityStep
 
         @Override
         public String describe() {
-            return "Add controller " + nodeId + " (" + endpoints.get(0).endpoint() + ") to the quorum, once caught up";
+            return "Add controller " + nodeId + " (" + endpoints.get(0).endpoint() + ") to the quorum once it has caught up";
         }
 
         @Override
@@ -205,8 +205,7 @@ public sealed interface DurabilityStep
             int before =
                     moves.stream().mapToInt(move -> move.from().size()).min().orElse(0);
             int after = moves.stream().mapToInt(move -> move.to().size()).max().orElse(0);
-            return "Raise the replication factor of " + topic + " from " + before + " to " + after + ": " + moves.size()
-                    + " partitions, copying " + Bytes.describe(bytes);
+            return "Raise the replication factor of " + topic + " from " + before + " to " + after + ": " + Text.count(moves.size(), "partition") + ", copying " + Text.bytes(bytes);
         }
 
         @Override
@@ -232,7 +231,7 @@ public sealed interface DurabilityStep
 
         @Override
         public String describe() {
-            return "Wait until every replica of " + topics.size() + " topics is in the ISR";
+            return "Wait until every replica of " + Text.count(topics.size(), "topic") + " is in the ISR";
         }
 
         @Override
@@ -270,7 +269,7 @@ public sealed interface DurabilityStep
     record RaiseDefaultMinIsr(int from, int to) implements DurabilityStep {
         @Override
         public String describe() {
-            return "Set min.insync.replicas=" + to + " as the default of the cluster (now " + from + ")";
+            return "Set min.insync.replicas=" + to + " as the cluster default (now " + from + ")";
         }
 
         @Override
@@ -329,8 +328,7 @@ public sealed interface DurabilityStep
             int before =
                     moves.stream().mapToInt(move -> move.from().size()).max().orElse(0);
             int after = moves.stream().mapToInt(move -> move.to().size()).min().orElse(0);
-            return "Lower the replication factor of " + topic + " from " + before + " to " + after + ": " + moves.size()
-                    + " partitions";
+            return "Lower the replication factor of " + topic + " from " + before + " to " + after + ": " + Text.count(moves.size(), "partition");
         }
 
         @Override
@@ -360,7 +358,7 @@ public sealed interface DurabilityStep
 
         @Override
         public String describe() {
-            return "Spread leaders: another preferred leader for " + reorders.size() + " partitions, election of "
+            return "Balance leaders: change the preferred leader of " + Text.count(reorders.size(), "partition") + ", run elections for "
                     + elections.size();
         }
 

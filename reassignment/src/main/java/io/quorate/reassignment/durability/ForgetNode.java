@@ -13,8 +13,8 @@ import org.apache.kafka.common.Uuid;
 public record ForgetNode(int nodeId, Optional<Uuid> voter) implements DurabilityStep {
     @Override
     public String describe() {
-        return "Forget node " + nodeId + ", which is gone: unregister it"
-                + (voter.isPresent() ? ", and take its vote in the quorum away" : "");
+        return "Unregister retired node " + nodeId
+                + (voter.isPresent() ? ", and remove it from the quorum's voters" : "");
     }
 
     @Override

@@ -32,6 +32,6 @@ public interface NodeStepHandler<R> {
      * @return the handler's result
      */
     default R forgetNode(ForgetNode step) {
-        throw new UnsupportedOperationException("This handler does not know how to do this: " + step.describe());
+        throw new UnsupportedOperationException("This handler does not support the step: " + step.describe());
     }
 }

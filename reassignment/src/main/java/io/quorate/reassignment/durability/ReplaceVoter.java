@@ -13,8 +13,7 @@ import org.apache.kafka.common.Uuid;
 public record ReplaceVoter(DurabilityStep.AddVoter successor, Uuid replaced) implements DurabilityStep {
     @Override
     public String describe() {
-        return "Give the vote of controller " + successor.nodeId()
-                + " to its new disk, once caught up: metadata log directory " + successor.directoryId() + " instead of "
+        return "Replace the voter entry of controller " + successor.nodeId() + " once its new disk has caught up: metadata log directory " + successor.directoryId() + " instead of "
                 + replaced;
     }
 

@@ -73,13 +73,13 @@ public final class DurabilityExecution implements AutoCloseable {
     public void close() {
         if (!completion.isDone()) {
             LOGGER.warn(
-                    "Letting go of an unfinished durability run; plan and run again to finish it (progress: {})",
+                    "Detaching from an unfinished durability run; plan and run again to finish it (progress: {})",
                     text());
             run.stop(RunControl.Stop.DETACH);
         }
     }
 
     private String text() {
-        return progress().map(DurabilityEvent::describe).orElse("it has not begun");
+        return progress().map(DurabilityEvent::describe).orElse("not started");
     }
 }

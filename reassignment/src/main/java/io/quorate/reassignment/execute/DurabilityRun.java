@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.execute;
 
+import io.quorate.internal.Text;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.TopicVisibility;
@@ -91,7 +92,7 @@ final class DurabilityRun {
     DurabilityResult run() {
         long began = control.time().nanos();
         LOGGER.info(
-                "Making a cluster durable (clusterId: {}, steps: {})",
+                "Durability run started (clusterId: {}, steps: {})",
                 plan.clusterId(),
                 plan.steps().size());
         Outcome outcome;
@@ -100,10 +101,10 @@ final class DurabilityRun {
             outcome = runSteps();
         } catch (RuntimeException | AssertionError | LinkageError | VirtualMachineError e) {
             outcome = Outcome.FAILED;
-            failure = Optional.of(OperationHaltedException.translate("making a cluster durable", e));
+            failure = Optional.of(OperationHaltedException.translate("applying a durability plan", e));
         }
         Duration took = Duration.ofNanos(control.time().nanos() - began);
-        LOGGER.info("Ended making a cluster durable (clusterId: {}, outcome: {})", plan.clusterId(), outcome);
+        LOGGER.info("Durability run ended (clusterId: {}, outcome: {})", plan.clusterId(), outcome);
         try {
             Optional<ClusterState> state = readBack(outcome);
             Optional<DurabilityChecklist> checklist = state.map(seen -> DurabilityChecklist.of(plan.policy(), seen));
@@ -120,7 +121,7 @@ final class DurabilityRun {
             return new DurabilityResult(
                     Outcome.FAILED,
                     Optional.empty(),
-                    failure.or(() -> Optional.of(OperationHaltedException.translate("reading the result back", e))),
+                    failure.or(() -> Optional.of(OperationHaltedException.translate("reading the final state", e))),
                     took);
         }
     }
@@ -182,7 +183,7 @@ final class DurabilityRun {
         } catch (RuntimeException | AssertionError | LinkageError | VirtualMachineError e) {
             var failure = OperationHaltedException.translate(
                     first.step().describe()
-                            + (together.size() > 1 ? ", with the next " + (together.size() - 1) + " steps" : ""),
+                            + (together.size() > 1 ? ", with the next " + Text.count(together.size() - 1, "step") : ""),
                     e);
             tell(new DurabilityEvent.StepWaiting(first, List.of(String.valueOf(failure.getMessage()))));
             throw failure;
@@ -237,7 +238,7 @@ final class DurabilityRun {
         moving = Optional.of(run.context().reporter());
         ReassignmentResult result = run.run();
         // A run that continues restores these at its end. One that ends here must name them.
-        if (!result.owed().isEmpty()
+        if (!result.pendingCleanup().isEmpty()
                 && (result.outcome() != ReassignmentResult.Outcome.COMPLETED || control.requested() != null)) {
             throw new OperationHaltedException(
                     "moving replicas",

@@ -20,7 +20,7 @@ public final class OperationHaltedException extends KafkaOperationException {
 
     OperationHaltedException(String what, List<String> reasons, @Nullable Throwable cause) {
         super(
-                "Stopped at: " + what + ". " + String.join("; ", reasons)
+                "Stopped while " + what + ". " + String.join("; ", reasons)
                         + ". The cluster is consistent; fix the cause, plan again, and run the new plan.",
                 cause);
         this.reasons = new ArrayList<>(reasons);
@@ -39,7 +39,7 @@ public final class OperationHaltedException extends KafkaOperationException {
                     ? new StalePlanException(halt.reasons())
                     : new OperationHaltedException(halted, halt.reasons(), null);
         }
-        String reason = (error instanceof KafkaException ? "Kafka refused: " : "An unexpected error: ") + error;
+        String reason = (error instanceof KafkaException ? "Kafka returned an error: " : "Unexpected error: ") + error;
         return error instanceof KafkaOperationException known
                 ? known
                 : new OperationHaltedException(activity, List.of(reason), error);

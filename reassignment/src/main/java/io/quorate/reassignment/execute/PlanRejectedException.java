@@ -13,7 +13,7 @@ public final class PlanRejectedException extends KafkaOperationException {
     private final ArrayList<String> problems;
 
     PlanRejectedException(List<String> problems) {
-        super("Did not run the plan, nothing was changed. " + String.join(" ", problems), null);
+        super("The plan was rejected, and nothing was changed. " + String.join(" ", problems), null);
         this.problems = new ArrayList<>(problems);
     }
 

@@ -13,7 +13,7 @@ import java.util.concurrent.CompletionStage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A reassignment that is running: wait for it, pause it, change its throttle, cancel it. Thread-safe. */
+/** A handle to a running reassignment: await it, pause it, change its throttle or cancel it. Thread-safe. */
 public final class ReassignmentExecution implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(ReassignmentExecution.class);
 
@@ -25,38 +25,38 @@ public final class ReassignmentExecution implements AutoCloseable {
         this.completion = completion;
     }
 
-    /** {@return how far the run has come; as it was last seen; empty before the first look} */
+    /** {@return the progress at the last poll; empty before the first poll} */
     public Optional<ReassignmentProgress> progress() {
         return context.reporter().last();
     }
 
-    /** Starts nothing more until {@link #resume()}. What is in flight continues and is watched. */
+    /** Starts no new moves until {@link #resume()}. Moves in flight continue and are monitored. */
     public void pause() {
         context.control().setPaused(true);
     }
 
-    /** Ends a pause. Does nothing if there is none. */
+    /** Resumes a paused run. Does nothing if it is not paused. */
     public void resume() {
         context.control().setPaused(false);
     }
 
     /**
-     * Changes the throttle, or sets one. Brokers hear of it at the next look at the cluster.
+     * Changes the throttle, or sets one. It is applied to the brokers at the next poll.
      *
-     * @param rate how much each broker may send, and how much receive
-     * @throws IllegalArgumentException if it is below the lowest that the executor takes; nothing was changed
+     * @param rate how much each broker may send and receive
+     * @throws IllegalArgumentException if it is below the executor's minimum throttle; nothing was changed
      */
     public void throttle(DataRate rate) {
         context.throttle().want(rate);
     }
 
     /**
-     * Asks the run to take everything back: what is in flight is cancelled, then every partition that has been moved returns
-     * to the replicas of before, in their order, with the same care as on the way there. A partition whose originals are not
-     * enough in sync is not cancelled, because it would lose its leader; it continues, and returns when it can. Returns at
-     * once; {@link #await} tells when it is done. Does nothing after the end.
+     * Requests a rollback: moves in flight are cancelled, then every moved partition returns to its original replicas, in their
+     * original order, under the same limits and checks. A move is not cancelled while too few original replicas are in sync,
+     * because the partition would lose its leader; it continues, and is rolled back when that is safe. Returns immediately;
+     * use {@link #await} to wait for the rollback. Does nothing if the run has ended.
      *
-     * <p>If the process ends meanwhile, starting the same plan again continues going back. Outside a time window, what is in flight
+     * <p>If the process ends meanwhile, starting the same plan again continues the rollback. Outside a time window, what is in flight
      * is cancelled at once, and copying back waits for the window.
      *
      * <p>Only this plan is undone, with the copies that it adopted. What an earlier run of another plan finished stays, and so do finished
@@ -67,17 +67,17 @@ public final class ReassignmentExecution implements AutoCloseable {
     }
 
     /**
-     * Asks the run to start nothing more, to wait for what is in flight, and to end. What is done stays. Returns at once.
-     * Does nothing after the end.
+     * Asks the run to finish the moves in flight and then stop. Completed moves are kept. Returns immediately.
+     * Does nothing if the run has ended.
      */
     public void drainAndStop() {
         context.control().stop(RunControl.Stop.DRAIN);
     }
 
     /**
-     * Waits for the end.
+     * Waits for the run to end.
      *
-     * @param timeout for how long
+     * @param timeout the maximum time to wait
      * @return the result, whether the run succeeded or not
      * @throws StillRunningException if it has not ended yet; it continues
      * @throws OperationInterruptedException if the calling thread is interrupted; the run continues
@@ -92,21 +92,21 @@ public final class ReassignmentExecution implements AutoCloseable {
     }
 
     /**
-     * Lets go of a run that has not ended: what is in flight continues in Kafka, under the throttle, and nothing more is
+     * Detaches from an unfinished run: moves in flight continue in Kafka, under the throttle, and no new moves are
      * started. Starting the same plan again, with the same journal, finishes it and restores the throttle. Does nothing
-     * after the end.
+     * if the run has ended.
      */
     @Override
     public void close() {
         if (!completion.isDone()) {
             LOGGER.warn(
-                    "Letting go of an unfinished reassignment; start the same plan again to finish it (progress: {})",
+                    "Detaching from an unfinished reassignment; start the same plan again to finish it (progress: {})",
                     text());
             context.control().stop(RunControl.Stop.DETACH);
         }
     }
 
     private String text() {
-        return progress().map(ReassignmentProgress::describe).orElse("it has not begun");
+        return progress().map(ReassignmentProgress::describe).orElse("not started");
     }
 }

@@ -35,7 +35,7 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.KafkaException;
 
 /**
- * Moves replicas and leaders, by a plan.
+ * Executes reassignment plans.
  *
  * <pre>{@code
  * ReassignmentExecutor executor = ReassignmentExecutor.builder(quorate)
@@ -47,7 +47,7 @@ import org.apache.kafka.common.KafkaException;
  * }
  * }</pre>
  *
- * <p>A run reads the cluster before each step: what is done is skipped, and copies that are going on are adopted. If it is killed, start the
+ * <p>A run reads the cluster before each step: completed moves are skipped, and moves in progress are adopted. If it is killed, start the
  * same plan again with the same journal. One run at a time owns the journal of a cluster. Thread-safe; {@code Admin} must stay open until
  * the run has ended. Needs Kafka 2.4 (KIP-455).
  */
@@ -93,7 +93,7 @@ public final class ReassignmentExecutor {
     }
 
     /**
-     * {@return a builder with the client, the time-out and the clock of a {@link Quorate}}
+     * {@return a builder with the client, the timeout and the clock of a {@link Quorate}}
      *
      * @param quorate the cluster
      */
@@ -110,14 +110,14 @@ public final class ReassignmentExecutor {
     }
 
     /**
-     * Starts a plan in a thread of its own, or continues a run of the same plan that was interrupted. Changes the cluster: replicas, leaders,
+     * Starts a plan on a new thread, or resumes a run of the same plan that was interrupted. Changes the cluster: replicas, leaders,
      * throttle configs while it runs, and the cordon of brokers that are emptied. Copies of an unfinished run of another plan in the same
      * journal are adopted if this plan relies on them; the others are cancelled, and named in the result.
      *
      * @param plan what to do
      * @return the handle
-     * @throws PlanRejectedException if the plan has problems, wants replicas on brokers that are not online, or meets
-     *     reassignments of others that are not to be waited for, or if hidden topics put its goal in doubt
+     * @throws PlanRejectedException if the plan has problems, places replicas on offline brokers, or conflicts with
+     *     another client's reassignments and is not set to wait, or if hidden topics make its goal unverifiable
      * @throws StalePlanException if the plan is for another cluster
      * @throws io.quorate.reassignment.journal.JournalOwnershipException if another run owns the journal of this cluster
      * @throws io.quorate.observe.ClusterObservationException if the cluster cannot be reached
@@ -129,11 +129,11 @@ public final class ReassignmentExecutor {
     }
 
     /**
-     * Makes the cluster forget a broker that was emptied ({@link io.quorate.reassignment.plan.ReassignmentGoal.Decommission})
-     * and stopped. Does nothing if it is forgotten already. Needs KRaft.
+     * Unregisters a broker that was emptied ({@link io.quorate.reassignment.plan.ReassignmentGoal.Decommission})
+     * and stopped. Does nothing if it is already unregistered. Needs KRaft.
      *
      * @param broker its node id
-     * @throws OperationHaltedException if it runs or has replicas, topics may be hidden, or Kafka refused; nothing was changed
+     * @throws OperationHaltedException if it is running or hosts replicas, topics may be hidden, or Kafka refused; nothing was changed
      * @throws io.quorate.observe.ClusterObservationException if the cluster cannot be reached
      */
     public void unregister(int broker) {
@@ -287,7 +287,7 @@ public final class ReassignmentExecutor {
         /**
          * Sets how much each broker may send and receive for the moves. If not set, nothing is throttled.
          *
-         * @param rate the rate; what producers write to the same partitions meanwhile counts, so it must be above that
+         * @param rate the rate; it must exceed the producers' write rate to the moving partitions, which counts against it
          * @return this builder
          */
         public Builder throttle(DataRate rate) {
@@ -310,7 +310,7 @@ public final class ReassignmentExecutor {
          * Sets the lowest throttle that is accepted: a throttle below what producers write never lets a replica catch up. If
          * not set, 1 MB/s.
          *
-         * @param rate the lowest
+         * @param rate the minimum throttle
          * @return this builder
          */
         public Builder lowestThrottle(DataRate rate) {
@@ -319,12 +319,12 @@ public final class ReassignmentExecutor {
         }
 
         /**
-         * Sets how long to wait between looks at the cluster. If not set, 500 ms. Looks come sooner when moves end, and up to
+         * Sets the interval between polls of the cluster. If not set, 500 ms. Polls come sooner when moves finish, and up to
          * four times later when brokers answer slowly and nothing is left to start.
          *
-         * @param interval more than zero
+         * @param interval positive
          * @return this builder
-         * @throws IllegalArgumentException if it is not more than zero
+         * @throws IllegalArgumentException if it is not positive
          */
         public Builder pollInterval(Duration interval) {
             this.pollInterval = Durations.positive("pollInterval", interval);
@@ -332,12 +332,12 @@ public final class ReassignmentExecutor {
         }
 
         /**
-         * Sets how long nothing may move before a run gives up and cancels what hangs. Time in which it is paused, or waits
+         * Sets how long a run may make no progress before it fails and cancels the stalled moves. Time in which it is paused, or waits
          * for its window, a restart, the health of the cluster or other reassignments, does not count. If not set, 10 minutes.
          *
-         * @param timeout more than zero
+         * @param timeout positive
          * @return this builder
-         * @throws IllegalArgumentException if it is not more than zero
+         * @throws IllegalArgumentException if it is not positive
          */
         public Builder stallTimeout(Duration timeout) {
             this.stallTimeout = Durations.positive("stallTimeout", timeout);
@@ -345,24 +345,36 @@ public final class ReassignmentExecutor {
         }
 
         /**
-         * Sets how long a replica may not grow until listeners hear of it. If not set, 1 minute.
-         *
-         * @param time more than zero
-         * @return this builder
-         * @throws IllegalArgumentException if it is not more than zero
-         */
-        public Builder tellStalledAfter(Duration time) {
-            this.stalledAfter = Durations.positive("tellStalledAfter", time);
-            return this;
-        }
+         * Sets how long a replica may stop growing before listeners are notified. If not set, 1 minute.
+ *
+ * @param time positive
+ * @return this builder
+ * @throws IllegalArgumentException if it is not positive
+ */
+public Builder stallWarningAfter(Duration time) {
+this.stalledAfter = Durations.positive("stallWarningAfter", time);
+return this;
+}
+
+/**
+ * Sets how long a replica may stop growing before listeners are notified.
+ *
+ * @param time positive
+ * @return this builder
+ * @deprecated use {@link #stallWarningAfter}
+ */
+@Deprecated
+public Builder tellStalledAfter(Duration time) {
+return stallWarningAfter(time);
+}
 
         /**
-         * Sets how long a broker may be away until its copies are cancelled and go elsewhere. If not set, 30 s. A second is added for each MB
+         * Sets how long a broker may be offline before copies to it are cancelled and redirected. If not set, 30 s. A second is added for each MB
          * that it would have to copy again, up to 30 minutes, unless a partition at {@code min.insync.replicas} waits for it.
          *
-         * @param grace more than zero
+         * @param grace positive
          * @return this builder
-         * @throws IllegalArgumentException if it is not more than zero
+         * @throws IllegalArgumentException if it is not positive
          */
         public Builder brokerGrace(Duration grace) {
             this.brokerGrace = Durations.positive("brokerGrace", grace);
@@ -370,7 +382,7 @@ public final class ReassignmentExecutor {
         }
 
         /**
-         * Sets what to do when somebody else reassigns partitions of the plan. If not set, {@link ForeignReassignments#WAIT}.
+         * Sets what to do when another client reassigns partitions of the plan. If not set, {@link ForeignReassignments#WAIT}.
          *
          * @param policy what to do
          * @return this builder
@@ -384,7 +396,7 @@ public final class ReassignmentExecutor {
          * Returns the executor.
          *
          * @return the executor
-         * @throws IllegalArgumentException if the throttle is below the lowest
+         * @throws IllegalArgumentException if the throttle is below {@link #lowestThrottle}
          */
         public ReassignmentExecutor build() {
             throttle.ifPresent(rate -> ThrottleKeeper.check(rate, lowestThrottle));

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.execute;
 
+import io.quorate.internal.Text;
 import io.quorate.error.KafkaOperationException;
 import io.quorate.internal.JsonParts;
 import io.quorate.internal.JsonText;
@@ -13,17 +14,16 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.apache.kafka.common.TopicPartition;
 
-/**
- * How a run ended.
+/** The result of a reassignment run.
  *
  * @param outcome how it ended
- * @param progress how far it came
+ * @param progress the final progress
  * @param unfinished moves that are not done, at most 1,000 of them; {@link #progress()} has the numbers
  * @param facts what was read back from the cluster afterwards, a sentence each
- * @param owed what is not as it was before the run though it should be, such as a throttle on a broker that is down; running
- *     the same plan again, or another one, puts it right
- * @param failure why it failed, or did not come to its end
- * @param timeline how it went, in at most 500 points
+ * @param owed the cleanup that is pending, such as a throttle on a broker that is down; the next run, of this or another
+ *     plan, completes it
+ * @param failure why it failed, or did not finish
+ * @param timeline the progress over time, in at most 500 points
  * @param took how long it took
  */
 public record ReassignmentResult(
@@ -36,28 +36,28 @@ public record ReassignmentResult(
         List<ReassignmentProgress> timeline,
         Duration took)
         implements OperationResult {
-    /** How a run ended. */
+    /** The result of a reassignment run. */
     public enum Outcome {
         /** The goal holds on the cluster, as read back at the end. Topics that were deleted meanwhile do not count. */
         COMPLETED,
-        /** It came to its end, and the goal does not hold. Nothing of it is in flight. */
+        /** The run finished, but the goal does not hold. None of its moves is in flight. */
         INCOMPLETE,
-        /** It was cancelled: every partition that it touched has the replicas of before, in their order. Moves that a run of another plan finished stay. */
+        /** It was cancelled: every partition that it touched has its original replicas, in order. Moves that a run of another plan finished stay. */
         CANCELLED,
-        /** It was asked to drain: what was in flight was finished, and the rest was not begun. */
+        /** The run was drained: moves in flight were finished, and the rest were not started. */
         DRAINED,
-        /** The handle was closed: what was in flight continues in Kafka, under the throttle. The same plan resumes it. */
+        /** The handle was closed: moves in flight continue in Kafka, under the throttle. The same plan resumes it. */
         DETACHED,
-        /** It stopped at an error. The same plan resumes it. */
+        /** The run stopped because of an error. The same plan resumes it. */
         FAILED
     }
 
     /**
      * A move that is not done.
      *
-     * @param partition whose
-     * @param state what has become of it
-     * @param detail what was seen
+     * @param partition the partition
+     * @param state the state of the move
+     * @param detail what was observed; may be empty
      */
     public record Unfinished(TopicPartition partition, MoveState state, String detail) {
         @Override
@@ -70,12 +70,12 @@ public record ReassignmentResult(
      * Copies the lists.
      *
      * @param outcome how it ended
-     * @param progress how far it came
+     * @param progress the final progress
      * @param unfinished moves that are not done
      * @param facts what was read back
-     * @param owed what is not as it was before
+     * @param owed the cleanup that is pending
      * @param failure why it failed
-     * @param timeline how it went
+     * @param timeline the progress over time
      * @param took how long it took
      */
     public ReassignmentResult {
@@ -86,9 +86,18 @@ public record ReassignmentResult(
     }
 
     /**
-     * Tells whether everything was done and nothing is left behind.
+     * Returns the cleanup that is pending, such as a throttle on a broker that is down. The next run with the same journal completes it.
+ *
+ * @return the same as {@link #owed()}
+ */
+public List<String> pendingCleanup() {
+return owed;
+}
+
+/**
+ * Returns whether the run reached its goal and cleaned up.
      *
-     * @return {@code true} if it completed and nothing is owed
+     * @return {@code true} if it completed and no cleanup is pending
      */
     @Override
     public boolean isSuccess() {
@@ -97,7 +106,7 @@ public record ReassignmentResult(
 
     /**
      * Throws if the run failed or did not reach its goal. It does not throw for a run that the caller stopped, or for cleanup that is still
-     * {@linkplain #owed() pending}: use {@link #isSuccess()} to require that, too.
+     * {@linkplain #pendingCleanup() pending}: use {@link #isSuccess()} to require that, too.
      *
      * @return this result
      * @throws KafkaOperationException the {@link #failure()} of a {@code FAILED} run; otherwise one with {@link
@@ -114,7 +123,7 @@ public record ReassignmentResult(
         return this;
     }
 
-    /** {@return the result as text for people} */
+    /** {@return the result as human-readable text} */
     @Override
     public String describe() {
         StringBuilder text = new StringBuilder();
@@ -126,12 +135,8 @@ public record ReassignmentResult(
                         : progress.describe());
         failure.ifPresent(e -> text.append('\n').append(e.getMessage()));
         facts.forEach(fact -> text.append('\n').append(fact));
-        unfinished.stream().limit(10).forEach(move -> text.append("\nNot done: ")
-                .append(move));
-        if (unfinished.size() > 10) {
-            text.append("\nNot done: ").append(unfinished.size() - 10).append(" more");
-        }
-        owed.forEach(debt -> text.append("\nStill owed: ").append(debt));
+        Text.lines(unfinished, 10, "\nNot done: ").forEach(text::append);
+owed.forEach(item -> text.append("\nCleanup pending: ").append(item));
         return text.toString();
     }
 

@@ -110,7 +110,7 @@ final class ReassignmentRun {
     ReassignmentResult run() {
         long began = context.nanos();
         String clusterId = context.plan().clusterId();
-        LOGGER.info("Running a reassignment plan (clusterId: {}, moves: {})", clusterId, table.size());
+        LOGGER.info("Reassignment started (clusterId: {}, moves: {})", clusterId, table.size());
         Ending end = new Ending(Outcome.FAILED, List.of(), Optional.empty());
         ReassignmentProgress progress;
         Duration took;
@@ -128,7 +128,7 @@ final class ReassignmentRun {
                             table);
             context.reporter().tell(new ReassignmentEvent.Ended(end.outcome().name(), took));
         }
-        LOGGER.info("Ended running a reassignment plan (clusterId: {}, outcome: {})", clusterId, end.outcome());
+        LOGGER.info("Reassignment ended (clusterId: {}, outcome: {})", clusterId, end.outcome());
         return new ReassignmentResult(
                 end.outcome(),
                 progress,
@@ -151,7 +151,7 @@ final class ReassignmentRun {
             } catch (RuntimeException | AssertionError | LinkageError | VirtualMachineError e) {
                 boolean clean = takeBackWhatHangs();
                 outcome = clean && e instanceof HaltException ? Outcome.INCOMPLETE : Outcome.FAILED;
-                failure = Optional.of(OperationHaltedException.translate("a reassignment", e));
+                failure = Optional.of(OperationHaltedException.translate("running a reassignment", e));
             }
             return new Ending(outcome, cleanUp(outcome), failure);
         } catch (JournalOwnershipException e) {
@@ -290,7 +290,7 @@ final class ReassignmentRun {
         takeover.notUndone().ifPresent(facts::add);
         if (!arrived()) {
             facts.add(
-                    "The run was cancelled, and not every move could be rolled back. The moves counted as done were rolled back.");
+                    "The run was cancelled, but not every move could be rolled back. The moves counted as done were rolled back.");
             return Outcome.INCOMPLETE;
         }
         return Outcome.CANCELLED;
@@ -349,7 +349,7 @@ final class ReassignmentRun {
             if (!CallErrors.mayPass(e)) {
                 throw e;
             }
-            LOGGER.debug("It is not known which brokers are online", e);
+            LOGGER.debug("Could not determine which brokers are online", e);
             return brokers.online();
         }
     }

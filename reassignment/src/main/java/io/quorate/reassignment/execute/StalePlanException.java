@@ -14,8 +14,8 @@ public final class StalePlanException extends KafkaOperationException {
 
     StalePlanException(List<String> changes) {
         super(
-                "Stopped: the plan does not fit the cluster any more: " + String.join("; ", changes)
-                        + ". Plan again and look at the new plan.",
+                "Stopped because the plan no longer matches the cluster: " + String.join("; ", changes)
+                        + ". Plan again and review the new plan.",
                 null);
         this.changes = new ArrayList<>(changes);
     }

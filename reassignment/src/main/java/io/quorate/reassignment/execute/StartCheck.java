@@ -35,14 +35,14 @@ record StartCheck(Leftovers leftovers, ForeignReassignments foreign, boolean thr
     static void refuseOtherCluster(String clusterId, ClusterState state) {
         if (!state.clusterId().equals(clusterId)) {
             throw new StalePlanException(
-                    List.of("it is for cluster " + clusterId + ", and this is cluster " + state.clusterId()));
+                    List.of("expected cluster " + clusterId + ", found cluster " + state.clusterId()));
         }
     }
 
     Result run(ReassignmentPlan plan, ClusterState state, RunControl control) {
         List<String> problems =
                 new ArrayList<>(Preflight.problems(plan, state, foreign == ForeignReassignments.REFUSE));
-        if (plan.request().goal().isAboutWholeBrokers()) {
+        if (plan.request().goal().requiresAllTopicsVisible()) {
             plan.request()
                     .omittedTopics(control.retryOnce(leftovers.gateway()::topicVisibility))
                     .ifPresent(gap -> problems.add(gap.cause()));
@@ -57,7 +57,7 @@ record StartCheck(Leftovers leftovers, ForeignReassignments foreign, boolean thr
         if (throttled && !others.isEmpty()) {
             control.retryOnce(() ->
                             ThrottleConflict.find(leftovers.throttles(), plan.moves(), others, state.onlineBrokers()))
-                    .ifPresent(conflict -> problems.add(conflict + " Wait until it has ended, and plan again."));
+                    .ifPresent(conflict -> problems.add(conflict + " Wait for it to finish, and plan again."));
             refuseUnlessResumed(plan, problems);
         }
         return new Result(table, problems, unknownThrottles(plan, state, control));

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.execute;
 
+import io.quorate.internal.Text;
 import io.quorate.error.KafkaOperationException;
 import java.time.Duration;
 
@@ -10,8 +11,8 @@ public final class StillRunningException extends KafkaOperationException {
 
     StillRunningException(Duration waited, String progress) {
         super(
-                "Not done after " + waited + ": " + progress
-                        + ". It continues; await() again, or cancel() to go back to a consistent cluster.",
+                "Still running after " + Text.duration(waited) + ": " + progress
+                        + ". Call await() to keep waiting, or cancel() to stop in a consistent state.",
                 null);
     }
 }

@@ -55,11 +55,11 @@ public final class FileJournal implements ReassignmentJournal {
             return new FileSession(JournalFile.open(file, "plan " + planId, JournalException::new), clusterId, planId);
         } catch (FileLease.HeldException e) {
             throw new JournalOwnershipException(
-                    "Did not open the journal of cluster " + clusterId + " for plan " + planId + ": " + e.getMessage(),
+                    "Could not open the journal of cluster " + clusterId + " for plan " + planId + ": " + e.getMessage(),
                     e);
         } catch (IOException e) {
             throw new JournalException(
-                    "Did not open the journal in " + cluster + ": " + e + ". Nothing was changed on the cluster.", e);
+                    "Could not open the journal in " + cluster + ": " + e + ". Nothing was changed on the cluster.", e);
         }
     }
 
@@ -85,7 +85,7 @@ public final class FileJournal implements ReassignmentJournal {
         } catch (NoSuchFileException e) {
             return files;
         } catch (IOException e) {
-            throw new JournalException("Did not read the journal in " + cluster + ": " + e + ".", e);
+            throw new JournalException("Could not read the journal in " + cluster + ": " + e + ".", e);
         }
         files.sort(Comparator.naturalOrder());
         return files;

@@ -75,7 +75,7 @@ final class JournalJson {
         } else if (record instanceof JournalRecord.ThrottleRestored restored) {
             return config(THROTTLE_RESTORED, restored.resource(), restored.key());
         } else {
-            throw new IllegalStateException("A record without a JSON form: " + record);
+            throw new IllegalStateException("No JSON form for record: " + record);
         }
     }
 
@@ -109,8 +109,8 @@ final class JournalJson {
             return record(JsonTree.parse(json), where);
         } catch (IOException | IllegalArgumentException | DateTimeException | ArithmeticException e) {
             throw new JournalException(
-                    "Did not read the journal: " + where + " is damaged, " + e.getMessage()
-                            + ". Repair or remove it by hand; what it says about throttles is not restored until then.",
+                    "Could not read the journal: " + where + " is corrupt: " + e.getMessage()
+                            + ". Repair or remove it manually; the throttles that it records are not restored until then.",
                     e);
         }
     }
@@ -143,8 +143,8 @@ final class JournalJson {
             case ENDED -> new JournalRecord.Ended(JournalRecord.Ended.Outcome.valueOf(text(json, "outcome")), at(json));
             default ->
                 throw new JournalException(
-                        "Did not read the journal: " + where + " is of the kind \"" + type
-                                + "\", which this version of Quorate does not know. A newer one has written it; use that.",
+                        "Could not read the journal: " + where + " has the record type \"" + type
+                                + "\", which this version of Quorate does not know. Use the newer version that wrote it.",
                         null);
         };
     }
@@ -158,7 +158,7 @@ final class JournalJson {
     }
 
     private static Instant at(JsonTree json) {
-        return json.get("at").parse(Instant::parse, "a time");
+        return json.get("at").parse(Instant::parse, "a timestamp");
     }
 
     private static ConfigResource resource(JsonTree json) {

@@ -17,8 +17,8 @@ record JournalKey(String clusterId, String planId, long number) {
             // Said below.
         }
         throw new JournalException(
-                "Did not read the journal: the key \"" + text
-                        + "\" is not one of Quorate's. Is the topic used for something else? Name another one.",
+                "Could not read the journal: the key \"" + text
+                        + "\" was not written by Quorate. If the topic is used for something else, choose another topic.",
                 null);
     }
 

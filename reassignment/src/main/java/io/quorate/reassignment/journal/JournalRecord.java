@@ -165,7 +165,7 @@ public sealed interface JournalRecord {
     private static List<PartitionMove> checked(List<PartitionMove> moves) {
         if (moves.isEmpty() || moves.size() > MOST_MOVES) {
             throw new IllegalArgumentException(
-                    "A record names 1 to " + MOST_MOVES + " partitions, not " + moves.size() + ". Write several.");
+                    "Expected 1 to " + MOST_MOVES + " partitions in a record, found " + moves.size() + ". Split larger lists over several records.");
         }
         return List.copyOf(moves);
     }

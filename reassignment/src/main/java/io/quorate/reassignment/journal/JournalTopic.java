@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.journal;
 
+import io.quorate.internal.Text;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.AdminClients;
 import io.quorate.internal.admin.AdminErrors;
@@ -76,9 +77,9 @@ final class JournalTopic {
             String policy = cleanupPolicy(admin).orElseGet(() -> create(admin));
             if (!policy.equals(COMPACT)) {
                 throw new JournalException(
-                        "Did not use topic " + topic + " as a journal: its cleanup.policy is " + policy
+                        "Cannot use topic " + topic + " as a journal: its cleanup.policy is " + policy
                                 + ", so its records"
-                                + " would be deleted some day. Set cleanup.policy=compact, or name another topic.",
+                                + " would eventually be deleted. Set cleanup.policy=compact, or choose another topic.",
                         null);
             }
         } catch (KafkaException e) {
@@ -121,7 +122,7 @@ final class JournalTopic {
                 .until("topic " + topic, () -> cleanupPolicy(admin), Optional::isPresent)
                 .last()
                 .orElseThrow(() -> new JournalException(
-                        "Did not open the journal: topic " + topic + " was created and not seen within " + callTimeout
+                        "Could not open the journal: topic " + topic + " was created, but did not become visible within " + Text.duration(callTimeout)
                                 + ". Try again.",
                         null));
     }
@@ -151,9 +152,7 @@ final class JournalTopic {
                     deadline = time.nanos() + patience.toNanos();
                 } else if (time.nanos() > deadline) {
                     throw new JournalException(
-                            "Did not read the journal in topic " + topic + ": nothing came for " + patience
-                                    + ", and offset " + end + " is not reached. Is its leader up, and is no transaction"
-                                    + " left open (Quorate.transactions())?",
+                            "Could not read the journal in topic " + topic + ": no records arrived for " + Text.duration(patience) + " before end offset " + end + " was reached. Check that the partition has a leader and no open transaction (Quorate.transactions()).",
                             null);
                 }
             }
@@ -240,9 +239,9 @@ final class JournalTopic {
                     e);
         }
         return new JournalException(
-                "Did not reach the journal in topic " + topic + ": "
+                "Could not reach the journal in topic " + topic + ": "
                         + AdminErrors.reason(e)
-                        + ". No step is taken that is not in it; try again when the topic has a leader and enough replicas in sync.",
+                        + ". No step runs unless it is recorded there; try again when the topic has a leader and enough in-sync replicas.",
                 e);
     }
 }

@@ -25,8 +25,8 @@ public final class MemoryJournal implements ReassignmentJournal {
         Session owner = owners.get(clusterId);
         if (owner != null) {
             throw new JournalOwnershipException(
-                    "Did not open the journal of cluster " + clusterId + " for plan " + planId + ": plan "
-                            + owner.planId() + " is being run in this process. Wait for it, or close it.",
+                    "Could not open the journal of cluster " + clusterId + " for plan " + planId + ": plan "
+                            + owner.planId() + " is running in this process. Wait for it to finish, or close it.",
                     null);
         }
         Session session = new Session(clusterId, planId);

@@ -93,7 +93,7 @@ public final class TopicJournal implements ReassignmentJournal {
          */
         public Builder callTimeout(Duration callTimeout) {
             if (callTimeout.compareTo(Duration.ofSeconds(1)) < 0) {
-                throw new IllegalArgumentException("The time-out of a call is at least a second, not " + callTimeout);
+                throw new IllegalArgumentException("The call timeout must be at least 1 s, not " + callTimeout);
             }
             this.callTimeout = callTimeout;
             return this;

@@ -39,7 +39,7 @@ final class TopicSession implements JournalSession {
     static TopicSession open(JournalTopic topic, String clusterId, String planId) {
         if (clusterId.contains("/") || planId.contains("/")) {
             throw new IllegalArgumentException(
-                    "The ids of a cluster and of a plan have no slash: " + clusterId + ", " + planId);
+                    "Cluster ids and plan ids must not contain a slash: " + clusterId + ", " + planId);
         }
         Producer<String, String> producer = topic.producer("quorate-reassignment-" + clusterId);
         try {
@@ -112,8 +112,8 @@ final class TopicSession implements JournalSession {
         }
         if (broken) {
             throw new JournalException(
-                    "Did not write to the journal in " + topic.partition()
-                            + ": an earlier write failed, and what is in it is not known. Open it again.",
+                    "Could not write to the journal in " + topic.partition()
+                            + ": an earlier write failed, so its contents are unknown. Reopen it.",
                     null);
         }
         // Whatever goes wrong below, this producer is not used again.
@@ -134,10 +134,10 @@ final class TopicSession implements JournalSession {
 
     private JournalOwnershipException taken(@Nullable KafkaException cause) {
         return new JournalOwnershipException(
-                "Did not write to the journal of cluster " + clusterId + " for plan " + planId
-                        + ": another process has opened it since and owns it now, or this one was silent for longer than"
-                        + " transaction.timeout.ms in the middle of a record. This run must end without another change; the"
-                        + " other one continues from what is written.",
+                "Could not write to the journal of cluster " + clusterId + " for plan " + planId
+                        + ": another process has taken it over, or this process stalled for longer than"
+ + " transaction.timeout.ms during a write. This run must stop without further changes; the new owner"
+ + " resumes from the journal.",
                 cause);
     }
 

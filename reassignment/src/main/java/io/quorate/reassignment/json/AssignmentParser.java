@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.json;
 
+import io.quorate.internal.Text;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
@@ -40,7 +41,7 @@ final class AssignmentParser implements AutoCloseable {
         try {
             return document();
         } catch (JsonProcessingException e) {
-            throw wrong(e.getOriginalMessage() + ". It is not valid JSON", e);
+            throw wrong("invalid JSON: " + e.getOriginalMessage(), e);
         }
     }
 
@@ -54,10 +55,10 @@ final class AssignmentParser implements AutoCloseable {
     void requireEnd() throws IOException {
         try {
             if (json.nextToken() != null) {
-                throw wrong("there is more after the end of the JSON: keep one document in a file");
+                throw wrong("unexpected content after the JSON document; a file must contain only one");
             }
         } catch (JsonProcessingException e) {
-            throw wrong("there is more after the end of the JSON: keep one document in a file", e);
+            throw wrong("unexpected content after the JSON document; a file must contain only one", e);
         }
     }
 
@@ -80,7 +81,7 @@ final class AssignmentParser implements AutoCloseable {
             }
         }
         if (entries.count() == 0) {
-            problems.add("it names no partitions. Expected " + SHAPE);
+            problems.add("no partitions are listed. Expected " + SHAPE);
         }
         entries.sort(problems);
         problems.throwIfAny();
@@ -90,7 +91,7 @@ final class AssignmentParser implements AutoCloseable {
     private void version() throws IOException {
         int version = integer("version");
         if (version != 1) {
-            throw wrong("version is " + version + ", and only 1 is known");
+            throw wrong("expected version 1, found " + version);
         }
     }
 
@@ -136,7 +137,7 @@ final class AssignmentParser implements AutoCloseable {
             }
         }
         if ((fields & 7) != 7) {
-            throw wrong("a partition lacks "
+            throw wrong("a partition is missing "
                     + ((fields & 1) == 0 ? "topic" : (fields & 2) == 0 ? "partition" : "replicas")
                     + ". It needs topic, partition and replicas");
         }
@@ -161,21 +162,21 @@ final class AssignmentParser implements AutoCloseable {
 
     private String problem(int partition, boolean hasLogDirs) {
         if (partition < 0) {
-            return "is no partition: they are numbered from 0.";
+            return "is not a valid partition: partitions are numbered from 0.";
         }
         if (replicas.size() == 0) {
             return "has no replicas. Give at least one broker.";
         }
         if (replicas.hasNegative()) {
-            return "has replicas " + replicas + ": the ids of brokers are 0 or more.";
+            return "has replicas " + replicas + ": broker ids must not be negative.";
         }
         if (replicas.repeats()) {
-            return "names a broker twice: " + replicas + ". Name each broker once.";
+            return "lists a broker twice: " + replicas + ". List each broker once.";
         }
         if (hasLogDirs && logDirs.size() != replicas.size()) {
-            return "has " + replicas.size() + " replicas and " + logDirs.size()
+            return "has " + Text.count(replicas.size(), "replica") + " and " + logDirs.size()
                     + " log_dirs. Give one for each replica, \"" + TargetReplicas.ANY_LOG_DIR
-                    + "\" where it does not matter, or leave log_dirs out.";
+                    + "\" for no preference, or omit log_dirs.";
         }
         return "";
     }
@@ -207,16 +208,16 @@ final class AssignmentParser implements AutoCloseable {
     }
 
     private int integer(String what) throws IOException {
-        expect(JsonToken.VALUE_NUMBER_INT, what + " as a whole number");
+        expect(JsonToken.VALUE_NUMBER_INT, what + " as an integer");
         long value = json.getNumberType() == JsonParser.NumberType.INT ? json.getIntValue() : Long.MAX_VALUE;
         if (value == Long.MAX_VALUE) {
-            throw wrong(what + " is " + json.getText() + ", and can be " + Integer.MAX_VALUE + " at most");
+            throw wrong(what + " is " + json.getText() + ", but must be at most " + Integer.MAX_VALUE);
         }
         return (int) value;
     }
 
     private String text(String what) throws IOException {
-        expect(JsonToken.VALUE_STRING, what + " as a text");
+        expect(JsonToken.VALUE_STRING, what + " as a string");
         return json.getText();
     }
 

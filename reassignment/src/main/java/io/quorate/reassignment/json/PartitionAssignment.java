@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.json;
 
+import io.quorate.internal.Text;
 import io.quorate.internal.TextFile;
 import io.quorate.reassignment.plan.PlacementBroker;
 import io.quorate.reassignment.plan.ReplicaMap;
@@ -166,9 +167,9 @@ public final class PartitionAssignment {
             boolean first = index == 0 || topicOf[index] != topicOf[index - 1];
             int expected = first ? 0 : partitions[index - 1] + 1;
             if (partitions[index] != expected) {
-                problems.add(topics[topicOf[index]] + "-" + expected + " is missing, and "
+                problems.add(topics[topicOf[index]] + "-" + expected + " is missing, but "
                         + topics[topicOf[index]] + "-" + partitions[index]
-                        + " is there. To plan from it, a file must name every partition of its topics: write it with"
+                        + " is listed. To plan from a file, it must list every partition of its topics: write it with"
                         + " ReassignmentJson.writeAssignment.");
             }
         }
@@ -177,7 +178,6 @@ public final class PartitionAssignment {
 
     @Override
     public String toString() {
-        return "PartitionAssignment of " + topics.length + " topics, " + partitions.length + " partitions, "
-                + replicas.length + " replicas";
+        return "PartitionAssignment of " + Text.count(topics.length, "topic") + ", " + Text.count(partitions.length, "partition") + ", " + Text.count(replicas.length, "replica");
     }
 }

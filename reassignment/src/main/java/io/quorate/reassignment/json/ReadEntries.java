@@ -99,7 +99,7 @@ final class ReadEntries {
         for (int entry = 1; entry < count; entry++) {
             if (topicOf[entry] == topicOf[entry - 1] && partitions[entry] == partitions[entry - 1]) {
                 problems.add(names.get(topicOf[entry]) + "-" + partitions[entry]
-                        + " is there more than once. Name each partition once.");
+                        + " is listed more than once. List each partition once.");
             }
         }
     }

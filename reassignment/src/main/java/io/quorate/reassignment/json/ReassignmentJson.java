@@ -93,11 +93,11 @@ public final class ReassignmentJson {
             for (String topic :
                     document.get("topics").list(entry -> entry.get("topic").text())) {
                 if (!topics.add(topic)) {
-                    throw new IllegalArgumentException("topic " + topic + " is named twice");
+                    throw new IllegalArgumentException("topic " + topic + " is listed twice");
                 }
             }
             if (topics.isEmpty()) {
-                throw new IllegalArgumentException("no topic is named");
+                throw new IllegalArgumentException("no topics are listed");
             }
             return Collections.unmodifiableSet(topics);
         } catch (JsonProcessingException e) {

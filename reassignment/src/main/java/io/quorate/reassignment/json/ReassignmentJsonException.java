@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.json;
 
+import io.quorate.internal.Text;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -33,20 +34,13 @@ public final class ReassignmentJsonException extends IllegalArgumentException {
     }
 
     private static String message(List<String> problems, int count) {
-        StringBuilder text = new StringBuilder("Did not read the partition assignment: ");
+        StringBuilder text = new StringBuilder("Invalid partition assignment: ");
         if (count == 1) {
             return text.append(problems.get(0)).toString();
         }
         text.append(count).append(" problems");
-        problems.stream().limit(SHOWN).forEach(problem -> text.append(System.lineSeparator())
-                .append("  ")
-                .append(problem));
-        if (count > SHOWN) {
-            text.append(System.lineSeparator())
-                    .append("  and ")
-                    .append(count - SHOWN)
-                    .append(" more");
-        }
-        return text.toString();
+        String prefix = System.lineSeparator() + "  ";
+problems.stream().limit(SHOWN).forEach(problem -> text.append(prefix).append(problem));
+return text.append(Text.more(count - SHOWN, prefix)).toString();
     }
 }

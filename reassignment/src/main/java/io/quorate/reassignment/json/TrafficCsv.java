@@ -83,7 +83,7 @@ public final class TrafficCsv {
             var rate = new TrafficRates.Rate(
                     rows.decimal(fields[2], "bytes_in", MAX_RATE), rows.decimal(fields[3], "bytes_out", MAX_RATE));
             if (rates.put(partition, rate) != null) {
-                throw rows.wrong(partition + " is named twice");
+                throw rows.wrong(partition + " is listed twice");
             }
         });
         if (rates.isEmpty() && limitations.isEmpty()) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.observe;
 
+import io.quorate.internal.Text;
 import io.quorate.cluster.Gap;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -25,9 +26,9 @@ final class Limitations {
         UNMEASURED("Partitions without a rate, because their offsets or sizes could not be read at two polls"),
         PART_OF_SAMPLE("Partitions that were measured for less than half of the sample"),
         ROUGH("Partitions whose record size is a rough estimate, because the log never grew without deletions"),
-        RECOMPRESSED("Topics with a compression.type of their own, whose producers may send more or fewer bytes than"
+        RECOMPRESSED("Topics with their own compression.type, whose producers may send more or fewer bytes than"
                 + " the stored ones that were measured"),
-        JUMPED("Groups whose offsets jumped ahead, which was taken for a reset and not counted"),
+        JUMPED("Groups whose offsets jumped ahead, which was treated as a reset and not counted"),
         SILENT("Groups with members that were not counted, because no progress was committed during the sample");
 
         private final String text;
@@ -62,15 +63,12 @@ final class Limitations {
     List<String> sentences() {
         List<String> sentences = new ArrayList<>();
         failures.forEach((failure, gaps) -> sentences.add(failure.consequence() + ". Could not read "
-                + gaps.first().describe() + more(gaps.subjects().size() - 1) + "."));
+                + gaps.first().describe() + Text.more(gaps.subjects().size() - 1, " ") + "."));
         names.forEach((kind, all) -> sentences.add(kind.text + ": "
-                + all.stream().limit(MAX_NAMES).collect(Collectors.joining(", "))
-                + more(all.size() - MAX_NAMES) + "."));
+                + Text.list(all, MAX_NAMES) + "."));
         sentences.add(ALWAYS);
         return sentences;
     }
 
-    private static String more(int count) {
-        return count > 0 ? " and " + count + " more" : "";
-    }
+    
 }

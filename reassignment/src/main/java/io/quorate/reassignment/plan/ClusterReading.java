@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.plan;
 
+import io.quorate.internal.Text;
 import io.quorate.cluster.Broker;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Gap;
@@ -57,13 +58,13 @@ final class ClusterReading {
                     notSeen("the ongoing reassignments", state.reassignments().gaps()));
         }
         state.replicaGap().ifPresent(gap -> problems.add(new PlanProblem.NotSeen(gap.subject(), gap.cause())));
-        if (request.goal().isAboutWholeBrokers()) {
+        if (request.goal().requiresAllTopicsVisible()) {
             request.omittedTopics(state.topicVisibility())
                     .ifPresent(gap -> problems.add(new PlanProblem.NotSeen("all topics", gap.cause())));
         }
         if (copies(request) && lacksLogDirs(state)) {
             problems.add(notSeen(
-                    "the log dirs, which say who is cordoned and what is free",
+                    "the log dirs (needed for cordons and free space)",
                     state.logDirs().gaps()));
         }
         if (request.goal() instanceof ReassignmentGoal.ChangeReplicationFactor change) {
@@ -73,8 +74,8 @@ final class ClusterReading {
                     .toList();
             if (!unread.isEmpty()) {
                 problems.add(new PlanProblem.NotSeen(
-                        "min.insync.replicas of " + some(unread),
-                        "a replication factor below it would stop producers. "
+                        "min.insync.replicas of " + Text.list(unread, 3),
+                        "a replication factor below it would block producers. "
                                 + advice(state.topicConfigs().gaps())));
             }
         }
@@ -97,7 +98,7 @@ final class ClusterReading {
         }
         if (copies(request) && !state.logDirs().isComplete()) {
             PlanProblem unread = notSeen(
-                    "the log dirs of some brokers, which therefore receive nothing",
+                    "the log dirs of some brokers, which therefore receive no replicas",
                     state.logDirs().gaps());
             // Neither "nothing to do" nor "no disk is too full" can be said of such brokers.
             if (request.goal().relieves() || (plan.isEmpty() && request.movement() != MovementPolicy.FORCED_ONLY)) {
@@ -111,7 +112,7 @@ final class ClusterReading {
             warnings.add(new PlanWarning(
                     PlanWarning.Kind.IN_FLIGHT,
                     "Reassignments in flight: " + moving
-                            + ". The plan counts their partitions as if they had arrived."));
+                            + ". The plan assumes that they complete."));
         }
         if (problems.isEmpty()) {
             return plan.withWarnings(warnings);
@@ -135,16 +136,13 @@ final class ClusterReading {
     }
 
     private static String advice(List<Gap> gaps) {
-        return (gaps.isEmpty() ? "" : some(gaps.stream().map(Gap::describe).toList()) + ". ")
+        return (gaps.isEmpty() ? "" : Text.list(gaps.stream().map(Gap::describe).toList(), 3) + ". ")
                 + (gaps.stream().anyMatch(gap -> gap.kind() == Gap.Kind.UNSUPPORTED)
-                        ? "The cluster does not offer this, so the goal cannot be planned there."
-                        : "Observe the cluster again, with a client that may see it.");
+                        ? "The cluster does not support this, so the goal cannot be planned."
+                        : "Observe the cluster again, with a principal that is allowed to read it.");
     }
 
-    private static String some(List<String> all) {
-        return String.join(", ", all.subList(0, Math.min(3, all.size())))
-                + (all.size() > 3 ? " and " + (all.size() - 3) + " more" : "");
-    }
+    
 
     private ReplicaMap map() {
         List<Broker> brokers = state.brokers().value().orElseThrow(() -> refused("brokers", state.brokers()));
@@ -220,7 +218,7 @@ final class ClusterReading {
     }
 
     private static IllegalArgumentException refused(String section, Observed<?> seen) {
-        return new IllegalArgumentException("Did not make a replica map: the " + section + " were not seen ("
-                + seen.gaps().get(0).describe() + "). Observe the cluster again, with this section.");
+        return new IllegalArgumentException("Cannot build a replica map: the " + section + " were not observed ("
+                + seen.gaps().get(0).describe() + "). Observe the cluster again, including this section.");
     }
 }

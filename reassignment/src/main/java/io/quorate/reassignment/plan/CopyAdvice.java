@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.plan;
 
-import io.quorate.cluster.Bytes;
+import io.quorate.internal.Text;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
@@ -74,9 +74,9 @@ final class CopyAdvice {
         String amount = String.format(
                 Locale.ROOT,
                 "The plan copies %s between brokers, %.0f %% of the %s that they store.",
-                Bytes.describe(copied),
+                Text.bytes(copied),
                 100.0 * copied / stored,
-                Bytes.describe(stored));
+                Text.bytes(stored));
         return copied < SMALL ? List.of(amount) : List.of(amount, advice.throttle(plan), advice.topics(copied));
     }
 
@@ -92,10 +92,10 @@ final class CopyAdvice {
         long minutes = (long) Math.ceil((double) most / (megabytes * MEGABYTE) / 60);
         return "Set a throttle. At " + megabytes + " MB/s, the busiest broker needs at least "
                 + (minutes < 60 ? minutes + " min" : minutes / 60 + " h " + minutes % 60 + " min") + " for its "
-                + Bytes.describe(most)
+                + Text.bytes(most)
                 + ". Stay below the brokers' spare network and disk bandwidth, and above what producers write to the moving partitions"
                 + (plan.request().traffic().isPresent()
-                        ? " (up to " + Bytes.describe((long) growth) + "/s on one broker)."
+                        ? " (up to " + Text.bytes((long) growth) + "/s on one broker)."
                         : ".");
     }
 
@@ -109,11 +109,11 @@ final class CopyAdvice {
                         Locale.ROOT,
                         "%s (%s, %.0f %%)",
                         before.topics().get(topic).name(),
-                        Bytes.describe(byTopic[topic]),
+                        Text.bytes(byTopic[topic]),
                         100.0 * byTopic[topic] / copied))
                 .collect(Collectors.joining(
                         ", ",
-                        "Retention costs most in ",
-                        ". If consumers do not need the old records, shorten it first and plan again."));
+                        "Most data is copied for ",
+                        ". If consumers do not need the old records, reduce retention first and plan again."));
     }
 }

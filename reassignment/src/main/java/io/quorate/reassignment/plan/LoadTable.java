@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.plan;
 
-import io.quorate.cluster.Bytes;
+import io.quorate.internal.Text;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -28,13 +28,13 @@ final class LoadTable {
         columns.put("replicas", change(before, after, load -> String.valueOf(load.replicas())));
         columns.put("leaders", change(before, after, load -> String.valueOf(load.leaders())));
         if (before.stream().anyMatch(load -> load.bytes() > 0)) {
-            columns.put("disk", change(before, after, load -> Bytes.describe(load.bytes())));
+            columns.put("disk", change(before, after, load -> Text.bytes(load.bytes())));
         }
         plan.request().traffic().ifPresent(rates -> {
             var from = rates.byBroker(plan.before());
             var to = rates.byBroker(plan.after());
-            columns.put("bytes in/s", change(from, to, traffic -> Bytes.describe(Math.round(traffic.bytesIn()))));
-            columns.put("bytes out/s", change(from, to, traffic -> Bytes.describe(Math.round(traffic.bytesOut()))));
+            columns.put("bytes in/s", change(from, to, traffic -> Text.bytes(Math.round(traffic.bytesIn()))));
+            columns.put("bytes out/s", change(from, to, traffic -> Text.bytes(Math.round(traffic.bytesOut()))));
         });
         int[] shown = IntStream.range(0, before.size())
                 .boxed()
@@ -59,8 +59,7 @@ final class LoadTable {
             }
         });
         if (shown.length < before.size()) {
-            lines.add("  and " + (before.size() - shown.length)
-                    + " more that change less; ReassignmentReport shows all brokers");
+            lines.add(Text.more(before.size() - shown.length, "  ") + " with smaller changes; ReassignmentReport shows all brokers");
         }
         return lines;
     }

@@ -26,8 +26,8 @@ public record PartitionMove(TopicPartition partition, List<Integer> from, List<I
         from = List.copyOf(from);
         to = List.copyOf(to);
         if (from.isEmpty() || to.isEmpty() || repeats(from) || repeats(to)) {
-            throw new IllegalArgumentException("Not a move of " + partition + ": " + from + " -> " + to
-                    + ". Both sides need at least one replica and no node twice.");
+            throw new IllegalArgumentException("Invalid move of " + partition + ": " + from + " -> " + to
+                    + ". Each replica list must have at least one broker and no duplicates.");
         }
     }
 

@@ -39,8 +39,8 @@ public record PlacementBroker(int id, @Nullable String rack, Status status, doub
         Objects.requireNonNull(status, "status");
         logDirs = List.copyOf(logDirs);
         if (id < 0 || !(capacity > 0) || Double.isInfinite(capacity)) {
-            throw new IllegalArgumentException("Not a broker: id " + id + ", capacity " + capacity
-                    + ". The id must be 0 or more, and the capacity a number above 0 (1 for a usual broker).");
+            throw new IllegalArgumentException("Invalid broker: id " + id + ", capacity " + capacity
+                    + ". The id must be 0 or more, and the capacity a number above 0 (1 for a standard broker).");
         }
     }
 

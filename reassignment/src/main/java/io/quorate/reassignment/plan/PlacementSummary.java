@@ -46,13 +46,13 @@ final class PlacementSummary {
         }
         ReassignmentGoal goal = request.goal();
         if (goal instanceof ReassignmentGoal.ExplicitTarget) {
-            return "Every partition that the target names has these replicas in this order already.";
+            return "Every partition in the target already has these replicas in this order.";
         } else if (goal instanceof ReassignmentGoal.ChangeReplicationFactor) {
-            return "Every partition in scope has the replication factor that is asked for already.";
+            return "Every partition in scope already has the requested replication factor.";
         } else if (goal instanceof ReassignmentGoal.RepairRacks) {
             return "No partition in scope can be spread better over racks.";
         } else if (goal instanceof ReassignmentGoal.EvacuateLeadership) {
-            return "No partition in scope is led by these brokers that another replica could lead.";
+            return "These brokers lead no partition in scope that another replica could lead.";
         } else if (goal instanceof ReassignmentGoal.BalanceLeaders) {
             return "No other order of replicas makes preferred leaders noticeably more even.";
         } else if (goal instanceof ReassignmentGoal.EvenLogDirs) {
@@ -60,9 +60,9 @@ final class PlacementSummary {
         } else if (goal.relieves()) {
             return "No broker and no disk is above the limit.";
         } else if (goal instanceof ReassignmentGoal.MoveTopics) {
-            return "The topics are on these brokers already, and no move spreads them better.";
+            return "The topics are already on these brokers, and no move spreads them better.";
         } else if (!BrokerRoles.leaving(cluster, goal).isEmpty()) {
-            return "The brokers that go hold no replicas in scope, and nothing else has to move.";
+            return "The brokers being removed host no replicas in scope, and nothing else has to move.";
         }
         return "No move that the request allows brings the brokers noticeably closer to their shares.";
     }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.plan;
 
+import io.quorate.internal.Text;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -45,8 +46,8 @@ final class PlanNotes {
                 if (factor > 1 && factor == topic.minInSyncReplicas() && request.inScope(topic.name())) {
                     warn(
                             PlanWarning.Kind.MIN_ISR,
-                            topic.name() + " will have " + factor + " replicas, as many as its min.insync.replicas: one"
-                                    + " broker that is down stops producers with acks=all. Lower min.insync.replicas, or"
+                            topic.name() + " will have " + factor + " replicas, equal to its min.insync.replicas: the loss of one broker blocks producers with"
+ + " acks=all. Lower min.insync.replicas, or"
                                     + " add a replica.");
                 }
             }
@@ -58,8 +59,7 @@ final class PlanNotes {
         if (!without.isEmpty() && request.racks() != RackRule.IGNORE && changed.length > 0) {
             warn(
                     PlanWarning.Kind.RACKS,
-                    "Brokers " + without + " have no rack, and others have: they count as one more rack together. Set"
-                            + " broker.rack on them.");
+                    "broker.rack is not set on " + Text.plural(without.size(), "broker", "brokers") + " " + Text.and(without) + ", but is set on others. Brokers without a rack count as one extra rack. Set broker.rack on every broker.");
         }
     }
 
@@ -77,15 +77,13 @@ final class PlanNotes {
         if (missing > 0) {
             warn(
                     PlanWarning.Kind.TRAFFIC,
-                    "The rates lack " + missing + " of " + before.partitionCount()
-                            + " partitions, which count as idle. Topics: " + some(unrated) + ".");
+                    "No traffic rate for " + missing + " of " + Text.count(before.partitionCount(), "partition") + "; partitions without a rate count as idle. Topics: " + Text.list(unrated) + ".");
         }
         int unknown = rates.rates().size() - (before.partitionCount() - missing);
         if (unknown > 0) {
             warn(
                     PlanWarning.Kind.TRAFFIC,
-                    "The cluster lacks " + unknown + " of the " + rates.rates().size()
-                            + " partitions that have rates. Check their names, and the age of the rates.");
+                    "No matching partition for " + unknown + " of " + Text.count(rates.rates().size(), "traffic rate") + ". Check the topic names, and the age of the rates.");
         }
         ReassignmentGoal goal = request.goal();
         if (request.strategy() == PlacementStrategy.TOTALS_ONLY
@@ -95,10 +93,7 @@ final class PlanNotes {
         }
     }
 
-    private static String some(Set<String> topics) {
-        return topics.stream().limit(5).collect(Collectors.joining(", "))
-                + (topics.size() > 5 ? " and " + (topics.size() - 5) + " more" : "");
-    }
+    
 
     private void full() {
         if (request.limits().replicasPerBroker().isPresent()) {
@@ -118,7 +113,7 @@ final class PlanNotes {
         if (full > 0) {
             warn(
                     PlanWarning.Kind.REPLICAS_PER_BROKER,
-                    full + " brokers get more than " + ADVISABLE_REPLICAS + " replicas (up to " + most
+                    Text.count(full, "broker") + " will host more than " + ADVISABLE_REPLICAS + " replicas (up to " + most
                             + "), which makes failover and restarts slow. Add brokers.");
         }
     }
@@ -132,7 +127,7 @@ final class PlanNotes {
         if (stays > 0) {
             warn(
                     PlanWarning.Kind.OFFLINE,
-                    stays + " replicas stay on brokers that are offline. Start these, or decommission them.");
+                    Text.count(stays, "replica stays", "replicas stay") + " on offline brokers. Start those brokers, or decommission them.");
         }
     }
 
@@ -156,21 +151,17 @@ final class PlanNotes {
         if (alone > 0) {
             warn(
                     PlanWarning.Kind.SINGLE_REPLICA,
-                    alone
-                            + " partitions have one replica, and it moves: if its broker fails meanwhile, they are offline.");
+                    "The plan moves the only replica of " + Text.count(alone, "partition") + ": such a partition goes offline if its broker fails during the move.");
         }
         if (outOfSync > 0) {
             warn(
                     PlanWarning.Kind.OFFLINE,
-                    outOfSync
-                            + " replicas of partitions that move are not in sync. Let them catch up first if you can.");
+                    "The partitions to move have " + Text.count(outOfSync, "out-of-sync replica") + ". If possible, let replicas catch up first.");
         }
         if (unknown > 0) {
             warn(
                     PlanWarning.Kind.SIZES,
-                    "The sizes of " + unknown
-                            + " partitions that move are not known: bytes are counted without them, and"
-                            + " free disk space is not checked for them.");
+                    "The size of " + Text.count(unknown, "partition") + " to move is unknown, and is not included in the byte totals or the disk space check.");
         }
     }
 
@@ -186,9 +177,7 @@ final class PlanNotes {
         if (stays > 0) {
             warn(
                     PlanWarning.Kind.SINGLE_REPLICA,
-                    stays
-                            + " partitions keep these brokers as leaders: no other replica of theirs may lead, or they are"
-                            + " pinned or out of scope. Give them more replicas, or move them.");
+                    "These brokers remain the preferred leader of " + Text.count(stays, "partition") + ": no other replica can lead, or the partition is pinned or out of scope. Add or move replicas.");
         }
     }
 

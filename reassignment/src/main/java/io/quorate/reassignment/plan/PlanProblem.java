@@ -1,16 +1,35 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.plan;
 
+import io.quorate.result.Finding;
+import io.quorate.internal.Text;
 import java.util.List;
 
 /** A reason why there is no valid plan. */
-public sealed interface PlanProblem {
+public sealed interface PlanProblem extends Finding {
     /**
      * Returns what stands in the way and what to do about it.
      *
      * @return one or two sentences
      */
     String describe();
+
+/** {@return {@code ERROR}: a plan with a problem is rejected} */
+@Override
+default Level level() {
+return Level.ERROR;
+}
+
+@Override
+default String message() {
+return describe();
+}
+
+/** {@return an empty string, because the message includes the remedy} */
+@Override
+default String remedy() {
+return "";
+}
 
     /**
      * The request names a broker that the cluster does not have, or that cannot do what is asked of it.
@@ -48,8 +67,7 @@ public sealed interface PlanProblem {
     record TooFewBrokers(String topic, int replicationFactor, int brokers) implements PlanProblem {
         @Override
         public String describe() {
-            return "Partitions of " + topic + " should have " + replicationFactor + " replicas, and only " + brokers
-                    + " brokers may hold them. Start offline brokers, add or name more, exclude fewer, or ask for fewer replicas.";
+            return "Topic " + topic + " needs " + Text.count(replicationFactor, "replica") + " per partition, but only " + Text.count(brokers, "broker is", "brokers are") + " eligible. Start offline brokers, add or name more brokers, exclude fewer, or lower the replication factor.";
         }
     }
 
@@ -74,10 +92,10 @@ public sealed interface PlanProblem {
 
         @Override
         public String describe() {
-            return count + " partitions cannot be spread over racks (" + String.join(", ", partitions)
+            return Text.count(count, "partition") + " cannot be spread over racks (" + String.join(", ", partitions)
                     + (count > partitions.size() ? ", ..." : "") + "): " + reason
-                    + " Add brokers in the racks that lack them, or run a plan with the goal RepairRacks first if there are"
-                    + " enough, or ask for BEST_EFFORT.";
+                    + " Add brokers to the racks that have too few, run a plan with the goal RepairRacks first if there"
+ + " are enough, or use RackRule.BEST_EFFORT.";
         }
     }
 
@@ -90,7 +108,7 @@ public sealed interface PlanProblem {
     record NoRoom(int broker, String reason) implements PlanProblem {
         @Override
         public String describe() {
-            return (broker < 0 ? "No broker has room: " : "Broker " + broker + " has no room: ") + reason;
+            return (broker < 0 ? "No broker has enough capacity: " : "Broker " + broker + " does not have enough capacity: ") + reason;
         }
     }
 
@@ -104,8 +122,7 @@ public sealed interface PlanProblem {
     record BelowMinIsr(String topic, int replicationFactor, int minInSyncReplicas) implements PlanProblem {
         @Override
         public String describe() {
-            return "Partitions of " + topic + " should have " + replicationFactor + " replicas, and its"
-                    + " min.insync.replicas is " + minInSyncReplicas + ": no producer with acks=all could write."
+            return "Topic " + topic + " would have " + Text.count(replicationFactor, "replica") + " per partition, but its min.insync.replicas is " + minInSyncReplicas + ": producers with acks=all could not write."
                     + " Lower min.insync.replicas first.";
         }
     }
@@ -119,7 +136,7 @@ public sealed interface PlanProblem {
     record NotSeen(String section, String reason) implements PlanProblem {
         @Override
         public String describe() {
-            return "Could not see " + section + ": " + reason;
+            return "Could not read " + section + ": " + reason;
         }
     }
 }

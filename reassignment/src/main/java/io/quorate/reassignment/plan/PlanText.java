@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.plan;
 
-import io.quorate.cluster.Bytes;
+import io.quorate.internal.Text;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -18,23 +18,23 @@ final class PlanText {
         List<String> lines = new ArrayList<>();
         if (!plan.problems().isEmpty()) {
             lines.add("There is no valid plan:");
-            some(lines, plan.problems(), PlanProblem::describe);
+            lines.addAll(Text.lines(plan.problems().stream().map(PlanProblem::describe).toList(), SHOWN, "  "));
             return String.join("\n", lines);
         }
         lines.add(plan.whyEmpty()
                 .map(why -> "Nothing to do. " + why)
-                .orElseGet(() -> plan.moves().size() + " of " + plan.before().partitionCount() + " partitions change. "
+                .orElseGet(() -> "The plan changes " + plan.moves().size() + " of " + Text.count(plan.before().partitionCount(), "partition") + ". "
                         + plan.bound().describe()));
         List<String> moves = new ArrayList<>();
         for (int i = 0; i < Math.min(plan.moves().size(), SHOWN); i++) {
             moves.add(plan.moves().get(i) + " ("
                     + plan.reasons().get(i).name().toLowerCase(Locale.ROOT).replace('_', ' ') + ")");
         }
-        some(lines, moves, move -> move);
+        lines.addAll(Text.lines(moves, SHOWN, "  "));
         if (plan.moves().size() > SHOWN) {
-            lines.add("  and " + (plan.moves().size() - SHOWN) + " more");
+            lines.add(Text.more(plan.moves().size() - SHOWN, "  "));
         }
-        some(lines, plan.logDirMoves(), LogDirMove::toString);
+        lines.addAll(Text.lines(plan.logDirMoves(), SHOWN, "  "));
         if (!plan.isEmpty()) {
             balance(plan.request()).ifPresent(lines::add);
             lines.add("Load before and after:");
@@ -43,7 +43,7 @@ final class PlanText {
         }
         plan.warnings().stream().limit(SHOWN).forEach(warning -> lines.add("Warning: " + warning.text()));
         if (plan.warnings().size() > SHOWN) {
-            lines.add("and " + (plan.warnings().size() - SHOWN) + " more warnings");
+            lines.add("and " + Text.count(plan.warnings().size() - SHOWN, "more warning"));
         }
         return String.join("\n", lines);
     }
@@ -69,20 +69,15 @@ final class PlanText {
                 };
         boolean isForced = !onlyLeaders && request.movement() == MovementPolicy.FORCED_ONLY;
         return Optional.of(
-                "The plan balances " + balance + (isForced ? ", as far as the replicas that must move can." : "."));
+                "The plan balances " + balance + (isForced ? ", as far as the required moves allow." : "."));
     }
 
-    private static <T> void some(List<String> lines, List<T> all, Function<T, String> words) {
-        all.stream().limit(SHOWN).forEach(one -> lines.add("  " + words.apply(one)));
-        if (all.size() > SHOWN) {
-            lines.add("  and " + (all.size() - SHOWN) + " more");
-        }
-    }
+    
 
     static String of(MovementBound bound) {
         String copied =
-                bound.moves() + " replicas to copy" + (bound.bytes() > 0 ? ", " + Bytes.describe(bound.bytes()) : "");
-        String least = bound.bytesLowerBound() > 0 ? " and " + Bytes.describe(bound.bytesLowerBound()) : "";
-        return copied + "; no plan for the same balance copies fewer than " + bound.movesLowerBound() + least + ".";
+                Text.count(bound.moves(), "replica") + " to copy" + (bound.bytes() > 0 ? ", " + Text.bytes(bound.bytes()) : "");
+        String least = bound.bytesLowerBound() > 0 ? " and " + Text.bytes(bound.bytesLowerBound()) : "";
+        return copied + "; the lower bound for this balance is " + Text.count(bound.movesLowerBound(), "replica") + least + ".";
     }
 }

@@ -41,9 +41,9 @@ public record PlanVerification(List<String> findings, List<String> drift, Moveme
      */
     public String describe() {
         return holds()
-                ? "The plan holds."
+                ? "The plan is valid."
                 : Stream.concat(findings.stream(), drift.stream())
                         .map(found -> "- " + found)
-                        .collect(Collectors.joining("\n", "The plan does not hold:\n", ""));
+                        .collect(Collectors.joining("\n", "The plan failed verification:\n", ""));
     }
 }

@@ -1,13 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.plan;
 
+import io.quorate.result.Finding;
 /**
  * Something in a plan that its reader should know.
  *
  * @param kind what it is about
  * @param text one or two sentences, with values and what to do
  */
-public record PlanWarning(Kind kind, String text) {
+public record PlanWarning(Kind kind, String text) implements Finding {
     /**
      * What a warning is about.
      *
@@ -36,8 +37,25 @@ public record PlanWarning(Kind kind, String text) {
         IN_FLIGHT
     }
 
-    @Override
-    public String toString() {
+    /** {@return {@code WARNING}: it does not block the plan} */
+@Override
+public Level level() {
+return Level.WARNING;
+}
+
+@Override
+public String message() {
+return text;
+}
+
+/** {@return an empty string, because the message includes the remedy} */
+@Override
+public String remedy() {
+return "";
+}
+
+@Override
+public String toString() {
         return text;
     }
 }

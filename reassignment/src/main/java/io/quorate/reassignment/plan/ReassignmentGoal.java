@@ -11,18 +11,18 @@ import java.util.TreeSet;
 import java.util.stream.IntStream;
 
 /**
- * What a reassignment is to achieve.
+ * The goal of a reassignment.
  *
  * <pre>{@code
- * ReassignmentPlan plan = Reassignments.of(quorate).plan(new ReassignmentGoal.Decommission(Set.of(3)));
+ * ReassignmentPlan plan = Reassignments.of(quorate).plan(ReassignmentGoal.decommission(3));
  * }</pre>
  */
 public sealed interface ReassignmentGoal {
-    /** Gives every broker its share. Moves with {@link MovementPolicy#FULL_BALANCE} if nothing else is asked for. */
+    /** Gives every broker its share. Uses {@link MovementPolicy#FULL_BALANCE} by default. */
     record Rebalance() implements ReassignmentGoal {}
 
     /**
-     * Gives new brokers their share. Moves with {@link MovementPolicy#NEW_BROKERS_ONLY} if nothing else is asked for.
+     * Gives new brokers their share. Uses {@link MovementPolicy#NEW_BROKERS_ONLY} by default.
      *
      * @param brokers the node ids of the new brokers
      */
@@ -39,15 +39,15 @@ public sealed interface ReassignmentGoal {
     }
 
     /**
-     * Takes every replica off brokers. Moves with {@link MovementPolicy#FORCED_ONLY} if nothing else is asked for.
+     * Moves all replicas off brokers. Uses {@link MovementPolicy#FORCED_ONLY} by default.
      *
-     * @param brokers the node ids of the brokers that go
+     * @param brokers the node ids of the brokers to remove
      */
     record Decommission(Set<Integer> brokers) implements ReassignmentGoal {
         /**
          * Copies the brokers.
          *
-         * @param brokers the node ids of the brokers that go
+         * @param brokers the node ids of the brokers to remove
          * @throws IllegalArgumentException if there are none
          */
         public Decommission {
@@ -56,43 +56,43 @@ public sealed interface ReassignmentGoal {
     }
 
     /**
-     * Puts one broker in the place of another: each replica of the old one goes to the new one, which leads what the old
-     * one led. Where the new one cannot take a replica (it holds one already, or the racks forbid it), another broker does.
+     * Replaces a broker: each of its replicas moves to the replacement, which also takes over its preferred
+     * leadership. If the replacement cannot take a replica (it already hosts one, or the rack rule forbids it), another broker does.
      *
-     * @param broker the node id of the broker that goes
-     * @param replacement the node id of the broker that comes
+     * @param broker the node id of the broker to remove
+     * @param replacement the node id of the new broker
      */
     record ReplaceBroker(int broker, int replacement) implements ReassignmentGoal {
         /**
          * Checks the brokers.
          *
-         * @param broker the node id of the broker that goes
-         * @param replacement the node id of the broker that comes
+         * @param broker the node id of the broker to remove
+         * @param replacement the node id of the new broker
          * @throws IllegalArgumentException if they are the same
          */
         public ReplaceBroker {
             if (broker == replacement) {
                 throw new IllegalArgumentException(
-                        "Broker " + broker + " cannot replace itself. Name another broker to take its place.");
+                        "Broker " + broker + " cannot replace itself. Choose a different replacement.");
             }
         }
     }
 
     /**
-     * Gives every partition in scope a number of replicas. More: only adds. Fewer: only drops, in this order: replicas
+     * Sets the replication factor of every partition in scope. An increase only adds replicas. A decrease only removes, in this order: replicas
      * that are offline, out of sync, in a rack that holds another one, on the fullest broker; never the preferred leader
-     * while it is live. Moves with {@link MovementPolicy#FORCED_ONLY} if nothing else is asked for.
+     * while it is live. Uses {@link MovementPolicy#FORCED_ONLY} by default.
      *
-     * @param replicationFactor for topics that {@code byTopic} does not name; 0 leaves those alone
-     * @param byTopic for single topics
+     * @param replicationFactor for topics that {@code byTopic} does not name; 0 leaves them unchanged
+     * @param byTopic the replication factors of individual topics
      */
     record ChangeReplicationFactor(int replicationFactor, Map<String, Integer> byTopic) implements ReassignmentGoal {
         /**
          * Copies the map and checks the numbers.
          *
-         * @param replicationFactor for topics that {@code byTopic} does not name; 0 leaves those alone
-         * @param byTopic for single topics
-         * @throws IllegalArgumentException if a number is below 1 (or 0 for the first), or nothing is asked for
+         * @param replicationFactor for topics that {@code byTopic} does not name; 0 leaves them unchanged
+         * @param byTopic the replication factors of individual topics
+         * @throws IllegalArgumentException if a number is below 1 (or 0 for the first), or no change is requested
          */
         public ChangeReplicationFactor {
             byTopic = Map.copyOf(new TreeMap<>(byTopic));
@@ -100,16 +100,16 @@ public sealed interface ReassignmentGoal {
                     || byTopic.values().stream().anyMatch(factor -> factor < 1)
                     || (replicationFactor == 0 && byTopic.isEmpty())) {
                 throw new IllegalArgumentException(
-                        "Not replication factors: " + replicationFactor + ", by topic " + byTopic
-                                + ". Each must be 1 or more; 0 as the first leaves the topics alone that are not named.");
+                        "Invalid replication factors: " + replicationFactor + ", by topic " + byTopic
+                                + ". Each must be 1 or more; a default of 0 leaves unlisted topics unchanged.");
             }
         }
 
         /**
-         * Returns what a topic should have.
+         * Returns the target replication factor of a topic.
          *
          * @param topic its name
-         * @return the replication factor, or 0 if it is left alone
+         * @return the replication factor, or 0 if it is left unchanged
          */
         public int factorOf(String topic) {
             return byTopic.getOrDefault(topic, replicationFactor);
@@ -117,10 +117,10 @@ public sealed interface ReassignmentGoal {
     }
 
     /**
-     * Takes replicas off the fullest brokers until none holds more than a multiple of its share of bytes. Nothing else moves, and as
-     * few bytes as that takes.
+     * Moves replicas off the fullest brokers until none holds more than a multiple of its share of bytes. It moves nothing else, and
+     * copies as few bytes as possible.
      *
-     * @param mostOfShare how many times its share a broker may hold, for example 1.2; a share goes by the brokers' capacity
+     * @param mostOfShare how many times its share a broker may hold, for example 1.2; shares are proportional to broker capacity
      */
     record RelieveBrokers(double mostOfShare) implements ReassignmentGoal {
         /**
@@ -132,36 +132,46 @@ public sealed interface ReassignmentGoal {
         public RelieveBrokers {
             if (!(mostOfShare >= 1) || Double.isInfinite(mostOfShare)) {
                 throw new IllegalArgumentException(
-                        "mostOfShare must be 1 or more (1.2 for a fifth above the share), not " + mostOfShare);
-            }
-        }
+                        "maxShare must be at least 1 (1.2 for 20 % above the share), not " + mostOfShare);
+}
+}
+
+/** {@return how many times its share a broker may hold; the same as {@link #mostOfShare()}} */
+public double maxShare() {
+return mostOfShare;
+}
     }
 
     /**
-     * Takes replicas off the fullest disks until none is used above a level. Nothing else moves, and as few bytes as that takes. Other
-     * brokers get what goes, as far as they stay below the level. Needs Kafka 3.3, which tells the size of disks (KIP-827).
+     * Moves replicas off the fullest disks until none exceeds a usage limit. It moves nothing else, and
+     * copies as few bytes as possible. Receiving brokers stay below the limit. Needs Kafka 3.3, which reports disk sizes (KIP-827).
      *
-     * @param mostUsed how much of a disk may be used, for example 0.8
+     * @param mostUsed the highest allowed disk usage as a fraction, for example 0.8
      */
     record RelieveDisks(double mostUsed) implements ReassignmentGoal {
         /**
-         * Checks the level.
+         * Checks the limit.
          *
-         * @param mostUsed how much of a disk may be used
+         * @param mostUsed the highest allowed disk usage
          * @throws IllegalArgumentException if it is not above 0 and below 1
          */
         public RelieveDisks {
             if (!(mostUsed > 0 && mostUsed < 1)) {
                 throw new IllegalArgumentException(
-                        "mostUsed must be above 0 and below 1 (0.8 for 80 % of a disk), not " + mostUsed);
-            }
-        }
+                        "maxDiskUsage must be above 0 and below 1 (0.8 for 80 % of a disk), not " + mostUsed);
+}
+}
+
+/** {@return the highest allowed disk usage as a fraction; the same as {@link #mostUsed()}} */
+public double maxDiskUsage() {
+return mostUsed;
+}
     }
 
     /**
-     * Moves replicas between the log dirs of a broker until none holds more than its share of the broker's bytes, give or take the
-     * tolerance of the request. A share goes by the size of the disks, if that is known. Nothing crosses the network, and as few bytes
-     * are copied as that takes.
+     * Moves replicas between the log dirs of a broker until none holds more than its share of the broker's bytes, within the
+     * request's tolerance. Shares are proportional to disk size, if known. Nothing crosses the network, and as few bytes as possible
+     * are copied.
      *
      * @param brokers the node ids of the brokers; empty for all
      */
@@ -176,14 +186,14 @@ public sealed interface ReassignmentGoal {
         }
     }
 
-    /** Spreads replicas over racks where they are not. Moves with {@link MovementPolicy#FORCED_ONLY} by default. */
+    /** Repairs partitions that are not spread over racks. Uses {@link MovementPolicy#FORCED_ONLY} by default. */
     record RepairRacks() implements ReassignmentGoal {}
 
     /** Makes every broker the preferred leader of its share of partitions, by reordering only. Copies no data. */
     record BalanceLeaders() implements ReassignmentGoal {}
 
     /**
-     * Takes preferred leadership away from brokers that keep their replicas, by reordering only. Copies no data.
+     * Moves preferred leadership off brokers that keep their replicas, by reordering only. Copies no data.
      *
      * @param brokers the node ids of the brokers that should not lead
      */
@@ -200,7 +210,7 @@ public sealed interface ReassignmentGoal {
     }
 
     /**
-     * Exactly this placement, for the partitions that it names. It is checked like any other plan.
+     * Applies exactly this placement to the listed partitions. It is checked like any other plan.
      *
      * @param placements the replicas that partitions should have
      */
@@ -346,7 +356,7 @@ public sealed interface ReassignmentGoal {
         return new ExplicitTarget(List.of(placements));
     }
 
-    /** {@return how much moves for this goal if the request does not say so} */
+    /** {@return the movement policy that applies if the request sets none} */
     default MovementPolicy defaultMovement() {
         if (this instanceof Rebalance || this instanceof MoveTopics) {
             return MovementPolicy.FULL_BALANCE;
@@ -355,16 +365,26 @@ public sealed interface ReassignmentGoal {
     }
 
     /**
-     * Tells whether it is about bytes by its nature, and leaves alone whatever is not too full.
+     * Returns whether the goal balances bytes, and only on brokers or disks that are too full.
      *
-     * @return {@code true} for the goals that relieve
+     * @return {@code true} for {@link RelieveBrokers}, {@link RelieveDisks} and {@link EvenLogDirs}
      */
     default boolean relieves() {
         return this instanceof RelieveBrokers || this instanceof RelieveDisks || this instanceof EvenLogDirs;
     }
 
-    /** {@return whether success says something about all that a broker hosts, so that the goal is refused if topics are hidden} */
-    default boolean isAboutWholeBrokers() {
+    /**
+ * {@return whether the goal is refused if topics are hidden}
+ *
+ * @deprecated use {@link #requiresAllTopicsVisible()}
+ */
+@Deprecated
+default boolean isAboutWholeBrokers() {
+return requiresAllTopicsVisible();
+}
+
+/** {@return whether the goal covers everything that a broker hosts, and is therefore refused if topics are hidden} */
+default boolean requiresAllTopicsVisible() {
         return this instanceof Decommission
                 || this instanceof ReplaceBroker
                 || this instanceof EvacuateLeadership
@@ -377,7 +397,7 @@ public sealed interface ReassignmentGoal {
 
     private static Set<Integer> some(String goal, Collection<Integer> brokers) {
         if (brokers.isEmpty()) {
-            throw new IllegalArgumentException(goal + " needs at least one broker. Name the node ids.");
+            throw new IllegalArgumentException(goal + " needs at least one broker id.");
         }
         return Collections.unmodifiableSet(new TreeSet<>(brokers));
     }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.plan;
 
+import io.quorate.internal.Text;
 import io.quorate.internal.JsonObject;
 import io.quorate.internal.JsonParts;
 import io.quorate.internal.JsonText;
@@ -11,9 +12,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * What to move, why, and how close it is to the least that must move; or why there is no valid plan.
+ * The moves that reach a goal, with their reasons and a lower bound; or the problems that prevent a valid plan.
  *
- * <p>Immutable. Big plans are kept in arrays: the lists make their elements when they are asked for.
+ * <p>Immutable. Plans are stored in arrays, and the lists create their elements on access.
  */
 public final class ReassignmentPlan {
     private final String clusterId;
@@ -58,20 +59,19 @@ public final class ReassignmentPlan {
     /**
      * Returns the cluster that the plan is for.
      *
-     * @return its id; empty if the plan was made from files that do not say
+     * @return its id; empty if the plan was made from files without a cluster id
      */
     public String clusterId() {
         return clusterId;
     }
 
-    /** {@return what was asked for} */
+    /** {@return the request that was planned} */
     public ReassignmentRequest request() {
         return request;
     }
 
     /**
-     * Returns the cluster that the plan was made from. What its partitions have here, order included, is what a rollback
-     * restores.
+     * Returns the placement that the plan was made from. A rollback restores these replicas, in this order.
      *
      * @return the replicas before
      */
@@ -80,7 +80,7 @@ public final class ReassignmentPlan {
     }
 
     /**
-     * Returns the cluster as it is when the plan has been carried out.
+     * Returns the placement after the plan has been executed.
      *
      * @return the replicas after; the same as before if there are problems
      */
@@ -91,7 +91,7 @@ public final class ReassignmentPlan {
     /**
      * Returns the partitions that change, in the order of topics and partitions.
      *
-     * @return a view that makes each move when it is asked for; empty if there is nothing to do, or there are problems
+     * @return a view that creates each move on access; empty if there is nothing to do, or there are problems
      */
     public List<PartitionMove> moves() {
         return moves;
@@ -112,7 +112,7 @@ public final class ReassignmentPlan {
     }
 
     /**
-     * Returns what is moved, and the least that could be.
+     * Returns how much the plan copies, and the lower bound.
      *
      * @return the bound, with its proof
      */
@@ -120,7 +120,7 @@ public final class ReassignmentPlan {
         return explanation.bound();
     }
 
-    /** {@return what a reader should know before it is carried out} */
+    /** {@return the warnings to review before executing the plan} */
     public List<PlanWarning> warnings() {
         return explanation.warnings();
     }
@@ -131,7 +131,7 @@ public final class ReassignmentPlan {
     }
 
     /**
-     * Tells whether nothing is to be done.
+     * Returns whether there is nothing to do.
      *
      * @return {@code true} if there are no moves
      */
@@ -140,17 +140,17 @@ public final class ReassignmentPlan {
     }
 
     /**
-     * Returns why nothing is to be done.
+     * Returns why there is nothing to do.
      *
-     * @return one sentence; empty if something is to be done, or there are problems
+     * @return one sentence; empty if the plan has moves or problems
      */
     public Optional<String> whyEmpty() {
         return explanation.whyEmpty();
     }
 
     /**
-     * Checks the plan by other code than made it: every rule of the request, every figure, and whether the cluster still is
-     * what the plan was made from.
+     * Verifies the plan with code that is independent of the planner: every rule of the request, every figure, and whether the
+     * cluster has changed since the plan was made.
      *
      * @param state the cluster as it is now; {@link #before()} to check the plan alone
      * @return what was found
@@ -160,10 +160,10 @@ public final class ReassignmentPlan {
     }
 
     /**
-     * Returns the plan as text for people: how much moves and how little could, each move with its reason, each broker's load, warnings, problems. Of long
-     * lists the first twenty; {@code ReassignmentReport} has figures of each broker and a page with pictures.
+     * Returns the plan as human-readable text: totals and lower bound, each move with its reason, broker load, warnings and problems.
+     * Long lists are cut off after 20 entries; {@code ReassignmentReport} has figures for every broker and an HTML page with charts.
      *
-     * @return some lines
+     * @return multi-line text
      */
     public String describe() {
         return PlanText.of(this);
@@ -193,7 +193,7 @@ public final class ReassignmentPlan {
     }
 
     /**
-     * Returns advice on the data that the plan copies: how much it is, a throttle for it, and the topics whose retention costs most.
+     * Returns advice on the data that the plan copies: how much it is, a throttle for it, and the topics that account for most of it.
      *
      * @return sentences; none if the plan copies no data
      */
@@ -203,7 +203,7 @@ public final class ReassignmentPlan {
 
     @Override
     public String toString() {
-        return "ReassignmentPlan of " + moves.size() + " partitions, " + bound().moves() + " replicas to copy";
+        return "ReassignmentPlan of " + Text.count(moves.size(), "partition") + ", " + Text.count(bound().moves(), "replica") + " to copy";
     }
 
     ReassignmentPlan withWarnings(List<PlanWarning> first) {

@@ -14,7 +14,8 @@ import io.quorate.reassignment.plan.internal.totals.CountPlacement;
 import java.util.List;
 
 /**
- * Plans how to reach a goal, and says how few moves could reach the same balance. By default it spreads each topic's replicas and leaders over the brokers: see {@link PlacementStrategy}.
+ * Plans the moves that reach a goal, with a lower bound on the moves needed for the same balance. By default it
+ * spreads each topic's replicas and leaders over the brokers: see {@link PlacementStrategy}.
  *
  * <p>A pure function: the same cluster and the same request give the same plan. Thread-safe. Changes nothing in the
  * cluster.
@@ -23,12 +24,12 @@ public final class ReassignmentPlanner {
     private ReassignmentPlanner() {}
 
     /**
-     * Plans for a cluster as it was seen. What was not seen and is needed is a problem of the plan, never a guess.
+     * Plans from an observed cluster state. Required data that could not be read is reported as a problem of the plan, never guessed.
      *
-     * @param state what was seen: brokers, topics and ongoing reassignments; log dirs unless only leaders change; topic
+     * @param state the observed brokers, topics and ongoing reassignments; log dirs unless only leaders change; topic
      *     configs where the replication factor changes
      * @param request what to plan
-     * @return the plan, or what stands in its way
+     * @return the plan, which has problems if the goal cannot be reached
      */
     public static ReassignmentPlan plan(ClusterState state, ReassignmentRequest request) {
         List<PlanProblem> unseen = ClusterReading.unseen(state, request);
@@ -40,13 +41,12 @@ public final class ReassignmentPlanner {
         return PlacementSummary.plan(state.clusterId(), nothing, request, none);
     }
 
-    /**
-     * Plans.
+    /** Plans from a replica map, for example one that was read from files.
      *
-     * @param clusterId the cluster's id; empty if it is not known
-     * @param cluster which broker holds which replica
+     * @param clusterId the cluster's id; empty if unknown
+     * @param cluster the current replica placement
      * @param request what to plan
-     * @return the plan, or what stands in its way
+     * @return the plan, which has problems if the goal cannot be reached
      */
     public static ReassignmentPlan plan(String clusterId, ReplicaMap cluster, ReassignmentRequest request) {
         List<PlanProblem> problems = RequestCheck.of(cluster, request);

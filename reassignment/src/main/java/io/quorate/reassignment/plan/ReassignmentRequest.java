@@ -311,7 +311,7 @@ public final class ReassignmentRequest {
             byBroker.forEach((broker, capacity) -> {
                 if (!(capacity > 0) || capacity.isInfinite()) {
                     throw new IllegalArgumentException("The capacity of broker " + broker
-                            + " must be a number above 0 (1 for a usual broker), not " + capacity);
+                            + " must be a number above 0 (1 for a standard broker), not " + capacity);
                 }
             });
             this.capacities = Map.copyOf(byBroker);

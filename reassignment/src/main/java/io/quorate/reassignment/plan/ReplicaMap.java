@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.plan;
 
+import io.quorate.internal.Text;
 import io.quorate.cluster.ClusterState;
 import java.util.AbstractList;
 import java.util.ArrayList;
@@ -321,7 +322,6 @@ public final class ReplicaMap {
 
     @Override
     public String toString() {
-        return "ReplicaMap of " + brokers.size() + " brokers, " + topics.size() + " topics, " + partitionCount()
-                + " partitions, " + slotCount() + " replicas";
+        return "ReplicaMap of " + Text.count(brokers.size(), "broker") + ", " + Text.count(topics.size(), "topic") + ", " + Text.count(partitionCount(), "partition") + ", " + Text.count(slotCount(), "replica");
     }
 }

@@ -29,7 +29,7 @@ public final class ReplicaMapBuilder {
     ReplicaMapBuilder(List<PlacementBroker> brokers) {
         for (PlacementBroker broker : brokers) {
             if (this.brokers.put(broker.id(), broker) != null) {
-                throw new IllegalArgumentException("Broker " + broker.id() + " is named twice. Name each broker once.");
+                throw new IllegalArgumentException("Broker " + broker.id() + " is listed twice. List each broker once.");
             }
         }
     }
@@ -45,8 +45,8 @@ public final class ReplicaMapBuilder {
      */
     public ReplicaMapBuilder topic(String name, Uuid id, int minInSyncReplicas) {
         if (!topics.isEmpty() && topics.get(topics.size() - 1).name().compareTo(name) >= 0) {
-            throw new IllegalArgumentException("Topic " + name + " came after "
-                    + topics.get(topics.size() - 1).name() + ". Give each topic once, in alphabetical order.");
+            throw new IllegalArgumentException("Topic " + name + " was added after "
+                    + topics.get(topics.size() - 1).name() + ". Add each topic once, in alphabetical order.");
         }
         topics.add(new ReplicaMap.Topic(name, id, partitions, 0, minInSyncReplicas));
         return this;
@@ -63,7 +63,7 @@ public final class ReplicaMapBuilder {
      */
     public ReplicaMapBuilder partition(long size, int... replicas) {
         if (topics.isEmpty()) {
-            throw new IllegalStateException("Begin a topic before its partitions.");
+            throw new IllegalStateException("Add a topic before its partitions.");
         }
         ReplicaMap.Topic topic = topics.remove(topics.size() - 1);
         topics.add(new ReplicaMap.Topic(
@@ -125,7 +125,7 @@ public final class ReplicaMapBuilder {
                 || place < 0
                 || place >= Math.min(Byte.MAX_VALUE, broker.logDirs().size())) {
             throw new IllegalArgumentException("Broker " + slots[slot] + " has no log dir " + place
-                    + ". Name its log dirs when you name the broker.");
+                    + ". List its log dirs in its PlacementBroker.");
         }
         if (logDirs.length <= slot) {
             logDirs = Arrays.copyOf(logDirs, slots.length);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.plan;
 
+import io.quorate.internal.Text;
 import io.quorate.reassignment.plan.internal.placement.BrokerRoles;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -23,8 +24,8 @@ final class RequestCheck {
 
     static List<PlanProblem> of(ReplicaMap cluster, ReassignmentRequest request) {
         RequestCheck check = new RequestCheck(cluster, request);
-        check.known(request.excluded(), "is excluded");
-        check.known(request.capacities().keySet(), "has a capacity");
+        check.known(request.excluded(), "excludes it");
+        check.known(request.capacities().keySet(), "sets its capacity");
         check.goal();
         check.newBrokers();
         check.racks();
@@ -37,13 +38,13 @@ final class RequestCheck {
         if (goal instanceof ReassignmentGoal.AddBrokers add) {
             add.brokers().stream().sorted().forEach(this::receives);
         } else if (goal instanceof ReassignmentGoal.Decommission decommission) {
-            known(decommission.brokers(), "is to be decommissioned");
+            known(decommission.brokers(), "decommissions it");
         } else if (goal instanceof ReassignmentGoal.EvacuateLeadership evacuate) {
-            known(evacuate.brokers(), "is to give its leadership away");
+            known(evacuate.brokers(), "evacuates its leadership");
         } else if (goal instanceof ReassignmentGoal.EvenLogDirs even) {
-            known(even.brokers(), "is to even out its log dirs");
+            known(even.brokers(), "balances its log dirs");
         } else if (goal instanceof ReassignmentGoal.ReplaceBroker replace) {
-            known(Set.of(replace.broker()), "is to be replaced");
+            known(Set.of(replace.broker()), "replaces it");
             receives(replace.replacement());
         } else if (goal instanceof ReassignmentGoal.ChangeReplicationFactor change) {
             factors(change);
@@ -52,7 +53,7 @@ final class RequestCheck {
             Set<String> unknown = new TreeSet<>(move.topics());
             cluster.topics().forEach(topic -> unknown.remove(topic.name()));
             unknown.forEach(topic -> problems.add(new PlanProblem.UnknownPartition(
-                    topic, "it is meant to move, and the cluster has no such topic.")));
+                    topic, "cannot move the topic, because it does not exist.")));
         }
     }
 
@@ -61,8 +62,7 @@ final class RequestCheck {
             if (cluster.brokerIndex(broker) < 0) {
                 unusable(
                         broker,
-                        "it " + role + ", and the cluster has no such broker. Name one of its "
-                                + cluster.brokers().size() + " brokers.");
+                        "the request " + role + ", but the cluster has no such broker (it has " + Text.count(cluster.brokers().size(), "broker") + "). Check the broker id.");
             }
         }
     }
@@ -70,16 +70,16 @@ final class RequestCheck {
     private void receives(int broker) {
         int index = cluster.brokerIndex(broker);
         if (index < 0) {
-            unusable(broker, "it is meant to receive replicas, and is not registered. Start it and let it join first.");
+            unusable(broker, "cannot receive replicas, because it is not registered. Start it and let it join first.");
             return;
         }
         PlacementBroker.Status status = cluster.brokers().get(index).status();
         if (status == PlacementBroker.Status.OFFLINE) {
-            unusable(broker, "it is meant to receive replicas, and is offline. Start it first.");
+            unusable(broker, "cannot receive replicas, because it is offline. Start it first.");
         } else if (status == PlacementBroker.Status.NOT_RECEIVING) {
-            unusable(broker, "it is meant to receive replicas, and takes none. Uncordon its log dirs first.");
+            unusable(broker, "cannot receive replicas, because no log dir accepts them. Uncordon its log dirs first.");
         } else if (request.excluded().contains(broker)) {
-            unusable(broker, "it is meant to receive replicas, and is excluded. Drop one of the two.");
+            unusable(broker, "cannot receive replicas, because the request excludes it. Remove it from the goal or from the exclusions.");
         }
     }
 
@@ -88,8 +88,8 @@ final class RequestCheck {
                 && BrokerRoles.arriving(cluster, request.goal()).isEmpty()) {
             problems.add(new PlanProblem.NoRoom(
                     -1,
-                    "replicas may move onto new brokers only, and there is no broker without replicas."
-                            + " Add brokers, or ask for FORCED_ONLY or FULL_BALANCE."));
+                    "replicas may move onto new brokers only, but every broker already hosts replicas. Add brokers, or"
+ + " use FORCED_ONLY or FULL_BALANCE."));
         }
     }
 
@@ -106,8 +106,7 @@ final class RequestCheck {
                         .noneMatch(rates.get().rates()::containsKey)) {
             problems.add(new PlanProblem.NotSeen(
                     "the traffic",
-                    "none of the " + rates.get().rates().size()
-                            + " rates is for a partition of this cluster. Check where they come from."));
+                    "no rate matches a partition of this cluster (" + Text.count(rates.get().rates().size(), "rate") + " given). Check their source."));
         }
     }
 
@@ -117,7 +116,7 @@ final class RequestCheck {
                     .forEach(
                             broker -> unusable(
                                     broker,
-                                    "it has no rack, and others have. Set broker.rack and restart it, or ask for BEST_EFFORT."));
+                                    "has no rack, but other brokers do. Set broker.rack and restart it, or use RackRule.BEST_EFFORT."));
         }
     }
 
@@ -149,7 +148,7 @@ final class RequestCheck {
         }
         for (String topic : unknown) {
             problems.add(new PlanProblem.UnknownPartition(
-                    topic, "it is meant to get another replication factor, and the cluster has no such topic."));
+                    topic, "cannot change the replication factor, because the topic does not exist."));
         }
     }
 

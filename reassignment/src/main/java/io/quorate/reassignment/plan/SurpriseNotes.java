@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.plan;
 
+import io.quorate.internal.Text;
 import io.quorate.reassignment.plan.internal.placement.BrokerRoles;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -59,8 +60,7 @@ final class SurpriseNotes {
         if (!drained.isEmpty()) {
             warn(
                     PlanWarning.Kind.OFFLINE,
-                    "Brokers " + drained
-                            + " are offline or not listed, so the plan takes replicas off them. If they will come back, start them and plan again.");
+                    "The plan moves replicas off brokers that are offline or not listed: " + drained + ". If they will come back, start them and plan again.");
         }
     }
 
@@ -74,7 +74,7 @@ final class SurpriseNotes {
             warn(
                     PlanWarning.Kind.OFFLINE,
                     "All replicas of " + before.name(offline[0])
-                            + (offline.length > 1 ? " and " + (offline.length - 1) + " more" : "")
+                            + Text.more(offline.length - 1, " ")
                             + " are offline, so there is nothing to copy from. Start one of their brokers first.");
         }
     }
@@ -98,7 +98,7 @@ final class SurpriseNotes {
                     && replicas > FAR_ABOVE_SHARE * Math.ceil(share)) {
                 warn(
                         PlanWarning.Kind.RACKS,
-                        "Broker " + node + " gets " + replicas + " replicas, and its share is " + Math.round(share)
+                        "Broker " + node + " gets " + Text.count(replicas, "replica") + ", but its share is " + Math.round(share)
                                 + ": partitions are spread over racks first, and rack " + rack
                                 + " has few brokers. Check its broker.rack, add brokers to that rack, or set racks(IGNORE).");
             }
@@ -118,7 +118,7 @@ final class SurpriseNotes {
         if (staying > 0) {
             warn(
                     PlanWarning.Kind.BALANCE,
-                    "Pinned partitions that stay on brokers which the goal would have them leave: " + staying + ".");
+                    "Pinned partitions that stay on brokers that the goal moves replicas off: " + staying + ".");
         }
     }
 
@@ -130,7 +130,7 @@ final class SurpriseNotes {
             warn(
                     PlanWarning.Kind.BALANCE,
                     "Capacities range from " + range.getMin() + " to " + range.getMax()
-                            + ". They are relative, and a broker that is not named has 1.");
+                            + ". They are relative, and the default is 1.");
         }
     }
 

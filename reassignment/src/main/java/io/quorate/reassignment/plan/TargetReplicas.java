@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.plan;
 
+import io.quorate.internal.Text;
 import java.util.HashSet;
 import java.util.List;
 
@@ -29,17 +30,16 @@ public record TargetReplicas(String topic, int partition, List<Integer> replicas
         replicas = List.copyOf(replicas);
         logDirs = List.copyOf(logDirs);
         if (topic.isEmpty() || partition < 0 || replicas.isEmpty()) {
-            throw new IllegalArgumentException("Not a target: " + topic + "-" + partition + " " + replicas
+            throw new IllegalArgumentException("Invalid target: " + topic + "-" + partition + " " + replicas
                     + ". It needs a topic, a partition of 0 or more, and at least one replica.");
         }
         if (new HashSet<>(replicas).size() < replicas.size()) {
             throw new IllegalArgumentException(
-                    topic + "-" + partition + " names a broker twice: " + replicas + ". Name each broker once.");
+                    topic + "-" + partition + " lists a broker twice: " + replicas + ". List each broker once.");
         }
         if (!logDirs.isEmpty() && logDirs.size() != replicas.size()) {
-            throw new IllegalArgumentException(topic + "-" + partition + " has " + replicas.size() + " replicas and "
-                    + logDirs.size() + " log_dirs. Give one for each replica, \"" + ANY_LOG_DIR + "\" where it does not"
-                    + " matter, or none at all.");
+            throw new IllegalArgumentException(topic + "-" + partition + " has " + Text.count(replicas.size(), "replica") + " and "
+                    + logDirs.size() + " log_dirs. Give one for each replica, \"" + ANY_LOG_DIR + "\" for no preference, or none at all.");
         }
     }
 

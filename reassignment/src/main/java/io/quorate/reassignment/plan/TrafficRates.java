@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.plan;
 
+import io.quorate.internal.Text;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -128,6 +129,6 @@ public final class TrafficRates {
 
     @Override
     public String toString() {
-        return "TrafficRates of " + rates.size() + " partitions";
+        return "TrafficRates of " + Text.count(rates.size(), "partition");
     }
 }

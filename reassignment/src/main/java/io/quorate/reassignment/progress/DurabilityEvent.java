@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.progress;
 
+import io.quorate.internal.Text;
 import io.quorate.reassignment.durability.DurabilityStep;
 import java.time.Duration;
 import java.util.List;
@@ -69,7 +70,7 @@ public sealed interface DurabilityEvent {
         @Override
         public String describe() {
             return position.label() + ": waiting: " + missing.get(0)
-                    + (missing.size() > 1 ? " (and " + (missing.size() - 1) + " more)" : "");
+                    + (missing.size() > 1 ? Text.more(missing.size() - 1, " (") + ")" : "");
         }
     }
 

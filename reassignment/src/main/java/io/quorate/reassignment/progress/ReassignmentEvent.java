@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.progress;
 
+import io.quorate.internal.Text;
 import io.quorate.reassignment.plan.PartitionMove;
 import io.quorate.reassignment.throttle.ThrottleEvent;
 import java.time.Duration;
@@ -21,7 +22,7 @@ public sealed interface ReassignmentEvent {
     record Started(int moves, boolean resumed) implements ReassignmentEvent {
         @Override
         public String describe() {
-            return (resumed ? "Taking up the run of " : "Beginning with ") + moves + " moves";
+            return (resumed ? "Resuming a run of " : "Starting a run of ") + Text.count(moves, "move");
         }
     }
 
@@ -33,7 +34,7 @@ public sealed interface ReassignmentEvent {
     record PhaseChanged(ReassignmentPhase phase) implements ReassignmentEvent {
         @Override
         public String describe() {
-            return "Now " + phase;
+            return "Phase: " + phase;
         }
     }
 
@@ -66,7 +67,7 @@ public sealed interface ReassignmentEvent {
 
         @Override
         public String describe() {
-            return "Started " + moves.size() + ", the first " + moves.get(0);
+            return "Started " + Text.count(moves.size(), "move") + ", first: " + moves.get(0);
         }
     }
 
@@ -128,7 +129,7 @@ public sealed interface ReassignmentEvent {
 
         @Override
         public String describe() {
-            return "Broker " + broker + " is gone; cancelled " + cancelled.size() + " copies to it";
+            return "Broker " + broker + " is offline; cancelled " + Text.count(cancelled.size(), "copy", "copies") + " to it";
         }
     }
 
@@ -164,7 +165,7 @@ public sealed interface ReassignmentEvent {
         @Override
         public String describe() {
             return partition.partition() + " to " + partition.adding() + " has not grown for "
-                    + partition.sinceGrowth().toSeconds() + " s; is the throttle below what producers write?";
+                    + partition.sinceGrowth().toSeconds() + " s; check that the throttle is above the producers' write rate";
         }
     }
 
@@ -178,8 +179,8 @@ public sealed interface ReassignmentEvent {
     record WedgeFound(TopicPartition partition, boolean mine) implements ReassignmentEvent {
         @Override
         public String describe() {
-            return "The reassignment of " + partition + " can never end: a broker is being added and removed at once. "
-                    + (mine ? "It is cancelled and begun again." : "Cancel it; only that helps.");
+            return "The reassignment of " + partition + " can never complete: a broker is being added and removed at the same time. "
+                    + (mine ? "Cancelling and restarting it." : "It must be cancelled.");
         }
     }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.report;
 
+import io.quorate.internal.Text;
 import static j2html.TagCreator.tag;
 
 import j2html.tags.ContainerTag;
@@ -25,7 +26,7 @@ final class FlowChart {
         double cell = Math.max(16, Math.min(64, MOST / count));
         double height = Math.min(cell, 40);
         long most = flow.most();
-        ContainerTag<?> svg = Svg.picture(LEFT + count * cell + 12, TOP + count * height + 8, "Where copies go");
+        ContainerTag<?> svg = Svg.picture(LEFT + count * cell + 12, TOP + count * height + 8, "Copies by source and destination");
         svg.with(Svg.text("tick end", LEFT - 8, TOP - 30, "from ↓"), Svg.text("tick", LEFT, TOP - 52, "to →"));
         for (int i = 0; i < count; i++) {
             svg.with(Svg.text(
@@ -64,7 +65,7 @@ final class FlowChart {
             square.attr("fill-opacity", Svg.number(0.12 + 0.83 * Math.sqrt((double) copies / most)));
             square.with(Svg.hint(flow.names().get(from) + " → " + flow.names().get(to) + ": "
                     + Numbers.counted(copies, "replica")
-                    + (sizesKnown ? ", " + Numbers.bytes(flow.bytes(from, to)) : "")));
+                    + (sizesKnown ? ", " + Text.bytes(flow.bytes(from, to)) : "")));
         }
         group.with(square);
         if (copies > 0 && flow.names().size() <= MOST_NUMBERED) {

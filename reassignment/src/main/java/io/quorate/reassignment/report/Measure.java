@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.report;
 
+import io.quorate.internal.Text;
 import io.quorate.reassignment.report.PlanFigures.Load;
 
 /** One aspect of a broker's load. Tables and charts show those that are known, in this order. */
@@ -38,7 +39,7 @@ enum Measure {
     }
 
     String format(long value) {
-        return inBytes() ? Numbers.bytes(value) + (isRate() ? "/s" : "") : Numbers.count(value);
+        return inBytes() ? Text.bytes(value) + (isRate() ? "/s" : "") : Numbers.count(value);
     }
 
     /** With its sign. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.report;
 
+import io.quorate.internal.Text;
 import io.quorate.reassignment.plan.BalanceWeight;
 import io.quorate.reassignment.plan.MovementBound;
 import io.quorate.reassignment.plan.PlacementStrategy;
@@ -51,7 +52,7 @@ record Optimum(boolean inBytes, long moved, long least, PlacementStrategy strate
     }
 
     String words(long amount) {
-        return inBytes ? Numbers.bytes(amount) : Numbers.count(amount);
+        return inBytes ? Text.bytes(amount) : Numbers.count(amount);
     }
 
     /** How little the plan copies, in a sentence. */
@@ -64,7 +65,7 @@ record Optimum(boolean inBytes, long moved, long least, PlacementStrategy strate
                     case TRAFFIC_ONLY -> "balance of traffic, replica counts and disks";
                 };
         if (isReached()) {
-            return "Proven to be the least" + (gap() == 0 ? "" : ", but for less than 0.01 %") + ": no plan " + under
+            return "Proven minimal" + (gap() == 0 ? "" : " to within 0.01 %") + ": no plan " + under
                     + " moves fewer " + thing + ".";
         }
         return least == 0

@@ -100,7 +100,7 @@ final class PlanFigures {
     private static String status(ReassignmentPlan plan, int index) {
         return switch (plan.before().brokers().get(index).status()) {
             case AVAILABLE -> "";
-            case NOT_RECEIVING -> "does not receive";
+            case NOT_RECEIVING -> "not receiving";
             case OFFLINE -> OFFLINE;
         };
     }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.report;
 
+import io.quorate.internal.Text;
 import static j2html.TagCreator.b;
 import static j2html.TagCreator.body;
 import static j2html.TagCreator.details;
@@ -93,7 +94,7 @@ final class PlanPage {
             parts.add(moves());
         }
         parts.add(footer(
-                "Quorate. This page needs no other file. Sizes are those of one replica each, as far as known."));
+                "Quorate. This page is self-contained. Sizes are per replica, where known."));
         return document(html(
                         head(
                                 meta().withCharset("utf-8"),
@@ -124,13 +125,13 @@ final class PlanPage {
         tiles.add(tile(
                 optimum.words(optimum.least()),
                 optimum.isReached()
-                        ? "is the least possible"
+                        ? "is the minimum"
                         : "is a lower bound, gap " + optimum.words(optimum.gap())));
         if (figures.sizesKnown()) {
             tiles.add(tile(
-                    Numbers.bytes(bound.bytes()),
+                    Text.bytes(bound.bytes()),
                     bound.bytesLowerBound() > 0
-                            ? "to copy, at least " + Numbers.bytes(bound.bytesLowerBound())
+                            ? "to copy, at least " + Text.bytes(bound.bytesLowerBound())
                             : "to copy"));
         }
         tiles.add(tile(
@@ -173,14 +174,14 @@ final class PlanPage {
     }
 
     private DomContent chart(Measure measure) {
-        String name = measure.title + " per broker" + (measure.isRate() ? " and second, with replication" : "");
+        String name = measure.title + " per broker" + (measure.isRate() ? " per second, including replication" : "");
         DomContent legend = p(
                 span().withClasses("key", "b"),
                 span("before"),
                 span().withClasses("key", "a"),
                 span("after"),
                 span().withClasses("key", "m"),
-                span("mean of the brokers that stay"));
+                span("mean of the remaining brokers"));
         return section(h2(name), legend, new BrokerChart(figures, name, measure).draw())
                 .withClass("card");
     }
@@ -197,7 +198,7 @@ final class PlanPage {
                 });
         return section(
                         h2("Why partitions change"),
-                        p("Each partition once, by the first reason that applies."),
+                        p("Each partition is counted once, under the first reason that applies."),
                         div(lines.toArray(DomContent[]::new)).withClass("why"),
                         p(rawHtml("<br>"), span("Proof of the bound. "), span(Verdict.proof(plan.bound()))))
                 .withClass("card");
@@ -212,8 +213,8 @@ final class PlanPage {
                         iffElse(
                                 drawn,
                                 p(
-                                        "From where a replica leaves (for one more replica: from the preferred leader) to where"
-                                                + " it comes."),
+                                        "From the broker that loses a replica (for an added replica, the preferred leader) to the broker"
+ + " that receives it."),
                                 p(flow.names().isEmpty() ? "Too many racks to draw." : "No data is copied.")),
                         iffElse(drawn, drawn ? new FlowChart(flow, figures.sizesKnown()).draw() : span(), span()))
                 .withClass("card");

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.report;
 
+import io.quorate.internal.Text;
 import io.quorate.reassignment.plan.MovementBound;
 import io.quorate.reassignment.plan.ReassignmentPlan;
 import io.quorate.reassignment.report.PlanFigures.Row;
@@ -58,15 +59,15 @@ final class PlanText {
                 plan.before().partitionCount());
         figure("replicas to copy", "%s", bound.moves());
         Optimum optimum = Optimum.of(figures.plan());
-        line("  %-20s %s", "at least (bound)", optimum.words(optimum.least()));
+        line("  %-20s %s", "lower bound", optimum.words(optimum.least()));
         line("  %-20s %s", "gap", optimum.words(optimum.gap()));
         line("  %-20s %s", "proof", Verdict.proof(bound));
         if (figures.sizesKnown()) {
             line(
                     "  %-20s %s%s",
                     "data to copy",
-                    Numbers.bytes(bound.bytes()),
-                    bound.bytesLowerBound() > 0 ? ", at least " + Numbers.bytes(bound.bytesLowerBound()) : "");
+                    Text.bytes(bound.bytes()),
+                    bound.bytesLowerBound() > 0 ? ", at least " + Text.bytes(bound.bytesLowerBound()) : "");
         }
         figure("leaders changed", "%s", figures.leadersChanged());
         line(
@@ -107,7 +108,7 @@ final class PlanText {
             line("  Traffic is computed from the given rates, and includes replication.");
         }
         if (shown.size() < figures.rows().size()) {
-            line("  and %d more, which change less", figures.rows().size() - shown.size());
+            line("  and %d more with smaller changes", figures.rows().size() - shown.size());
         }
     }
 

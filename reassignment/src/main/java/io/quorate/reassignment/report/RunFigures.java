@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.report;
 
+import io.quorate.internal.Text;
 import io.quorate.reassignment.execute.ReassignmentResult;
 import io.quorate.reassignment.execute.ReassignmentResult.Unfinished;
 import io.quorate.reassignment.progress.MoveState;
@@ -35,11 +36,11 @@ final class RunFigures {
         return switch (result.outcome()) {
             case COMPLETED ->
                 "Done in " + time(result.took()) + ", "
-                        + Numbers.bytes(end.copied().bytes()) + " copied";
+                        + Text.bytes(end.copied().bytes()) + " copied";
             case INCOMPLETE -> "Ended after " + time(result.took()) + " with " + moves + " done";
-            case CANCELLED -> "Cancelled after " + time(result.took()) + ", back to where it began";
+            case CANCELLED -> "Cancelled after " + time(result.took()) + " and rolled back";
             case DRAINED -> "Stopped after " + time(result.took()) + " with " + moves + " done";
-            case DETACHED -> "Let go of after " + time(result.took()) + " with " + moves + " done";
+            case DETACHED -> "Detached after " + time(result.took()) + " with " + moves + " done";
             case FAILED -> "Failed after " + time(result.took()) + " with " + moves + " done";
         };
     }
@@ -62,16 +63,16 @@ final class RunFigures {
     String advice() {
         if (result.isSuccess()) {
             return result.facts().isEmpty()
-                    ? "Every partition has its replicas, in their order."
+                    ? "Every partition has its target replicas, in order."
                     : String.join(" ", result.facts());
         }
-        if (!result.owed().isEmpty()) {
-            return "Something still has to be restored, see below.";
+        if (!result.pendingCleanup().isEmpty()) {
+            return "Cleanup is pending; see below.";
         }
         return result.failure()
                 .map(failure -> String.valueOf(failure.getMessage()))
                 .orElseGet(() -> switch (result.outcome()) {
-                    case CANCELLED -> "The replicas of before are there again, in their order.";
+                    case CANCELLED -> "The original replicas are restored, in their original order.";
                     case DRAINED, DETACHED, INCOMPLETE -> "Start the same plan again to finish it.";
                     default -> "See below.";
                 });
@@ -93,19 +94,19 @@ final class RunFigures {
     }
 
     String rate() {
-        return Numbers.bytes(Math.round(meanRate())) + "/s";
+        return Text.bytes(Math.round(meanRate())) + "/s";
     }
 
     /** What is not as it should be, each with what was seen. */
     List<String> troubles() {
         List<String> troubles = new ArrayList<>();
-        result.owed().forEach(debt -> troubles.add("Still owed: " + debt));
+        result.pendingCleanup().forEach(item -> troubles.add("Cleanup pending: " + item));
         result.unfinished().stream()
                 .limit(MOST_UNFINISHED)
                 .map(Unfinished::toString)
                 .forEach(move -> troubles.add("Not done: " + move));
         if (result.unfinished().size() > MOST_UNFINISHED) {
-            troubles.add("Not done: " + (result.unfinished().size() - MOST_UNFINISHED) + " more");
+            troubles.add(Text.more(result.unfinished().size() - MOST_UNFINISHED, "Not done: "));
         }
         return troubles;
     }

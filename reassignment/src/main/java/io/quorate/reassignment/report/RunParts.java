@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.report;
 
+import io.quorate.internal.Text;
 import static j2html.TagCreator.div;
 import static j2html.TagCreator.h1;
 import static j2html.TagCreator.h2;
@@ -22,7 +23,7 @@ final class RunParts {
     static List<DomContent> of(PlanFigures figures, RunFigures run) {
         ReassignmentResult result = run.result();
         boolean failed = result.outcome() == ReassignmentResult.Outcome.FAILED
-                || !result.owed().isEmpty();
+                || !result.pendingCleanup().isEmpty();
         String tone = run.isSuccess() ? "good" : failed ? "bad" : "warn";
         List<DomContent> parts = new ArrayList<>();
         parts.add(header(
@@ -30,8 +31,8 @@ final class RunParts {
                 h1(run.outcome()),
                 span(run.advice()).withClasses("badge", tone)));
         parts.add(div(
-                        PlanPage.tile(RunFigures.time(result.took()), "from start to end"),
-                        PlanPage.tile(Numbers.bytes(result.progress().copied().bytes()), "copied"),
+                        PlanPage.tile(RunFigures.time(result.took()), "total duration"),
+                        PlanPage.tile(Text.bytes(result.progress().copied().bytes()), "copied"),
                         PlanPage.tile(run.rate(), "on average"),
                         PlanPage.tile(
                                 Numbers.count(result.progress().count(MoveState.DONE)),
@@ -45,9 +46,9 @@ final class RunParts {
                             h2("The run"),
                             p(
                                     span().withClasses("key", "a"),
-                                    span("copied, and at which rate"),
+                                    span("data copied, and copy rate"),
                                     span().withClasses("key", "m"),
-                                    span("all there was to copy")),
+                                    span("total to copy")),
                             new RunChart(result.timeline()).draw())
                     .withClass("card"));
         }

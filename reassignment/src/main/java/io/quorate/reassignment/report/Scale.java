@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.report;
 
+import io.quorate.internal.Text;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongFunction;
@@ -17,7 +18,7 @@ record Scale(double top, List<Double> marks, LongFunction<String> words) {
         for (double mark = 0; mark <= reach * 1.0001; mark += step) {
             marks.add(mark);
         }
-        return new Scale(reach * 1.06, marks, bytes ? Numbers::bytes : Numbers::count);
+        return new Scale(reach * 1.06, marks, bytes ? Text::bytes : Numbers::count);
     }
 
     /** 1, 2 or 5 times a power of ten, and never a part of a replica. */

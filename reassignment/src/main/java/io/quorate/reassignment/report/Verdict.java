@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.report;
 
+import io.quorate.internal.Text;
 import io.quorate.reassignment.plan.MovementBound;
 import io.quorate.reassignment.plan.MovementPolicy;
 import io.quorate.reassignment.plan.ReassignmentGoal;
@@ -19,46 +20,46 @@ final class Verdict {
     static String goal(ReassignmentPlan plan) {
         ReassignmentGoal goal = plan.request().goal();
         if (goal instanceof ReassignmentGoal.Rebalance) {
-            return "Give every broker its share";
+            return "Rebalance all brokers";
         }
         if (goal instanceof ReassignmentGoal.AddBrokers add) {
-            return "Give new " + brokers(add.brokers()) + " a share";
+            return "Move replicas to new " + brokers(add.brokers());
         }
         if (goal instanceof ReassignmentGoal.Decommission gone) {
-            return "Take every replica off " + brokers(gone.brokers());
+            return "Move all replicas off " + brokers(gone.brokers());
         }
         if (goal instanceof ReassignmentGoal.ReplaceBroker replace) {
-            return "Put broker " + replace.replacement() + " in the place of broker " + replace.broker();
+            return "Replace broker " + replace.broker() + " with broker " + replace.replacement();
         }
         if (goal instanceof ReassignmentGoal.MoveTopics move) {
-            return "Put " + Numbers.counted(move.topics().size(), "topic") + " on " + brokers(move.brokers());
+            return "Move " + Numbers.counted(move.topics().size(), "topic") + " to " + brokers(move.brokers());
         }
         if (goal instanceof ReassignmentGoal.ChangeReplicationFactor change) {
             return change.byTopic().isEmpty()
-                    ? "Give partitions " + change.replicationFactor() + " replicas"
+                    ? "Change the replication factor to " + change.replicationFactor()
                     : "Change replication factors";
         }
         if (goal instanceof ReassignmentGoal.RelieveBrokers relieve) {
-            return "Leave no broker with more than " + Numbers.percent(relieve.mostOfShare())
+            return "Leave no broker with more than " + Numbers.percent(relieve.maxShare())
                     + " of its share of bytes";
         }
         if (goal instanceof ReassignmentGoal.RelieveDisks relieve) {
-            return "Leave no disk more than " + Numbers.percent(relieve.mostUsed()) + " full";
+            return "Leave no disk more than " + Numbers.percent(relieve.maxDiskUsage()) + " full";
         }
         if (goal instanceof ReassignmentGoal.EvenLogDirs even) {
-            return "Even out the log dirs inside "
+            return "Balance the log dirs of "
                     + (even.brokers().isEmpty() ? "each broker" : brokers(even.brokers()));
         }
         if (goal instanceof ReassignmentGoal.RepairRacks) {
             return "Spread replicas over racks";
         }
         if (goal instanceof ReassignmentGoal.BalanceLeaders) {
-            return "Make every broker lead its share";
+            return "Balance preferred leaders";
         }
         if (goal instanceof ReassignmentGoal.EvacuateLeadership evacuate) {
-            return "Take leadership away from " + brokers(evacuate.brokers());
+            return "Move leadership off " + brokers(evacuate.brokers());
         }
-        return "Move partitions to where the request says";
+        return "Move partitions to the requested replicas";
     }
 
     /** What carrying it out copies, in a sentence. */
@@ -74,10 +75,10 @@ final class Verdict {
         if (moves == 0) {
             return figures.dropped() > 0
                     ? Numbers.counted(figures.dropped(), "replica") + " dropped, no data copied"
-                    : "Only orders change, no data is copied";
+                    : "Only the replica order changes, no data is copied";
         }
         return Numbers.counted(moves, "replica") + " to copy"
-                + (figures.sizesKnown() ? ", " + Numbers.bytes(plan.bound().bytes()) : "");
+                + (figures.sizesKnown() ? ", " + Text.bytes(plan.bound().bytes()) : "");
     }
 
     /** How little that is, in a sentence. */
@@ -87,7 +88,7 @@ final class Verdict {
             return "Nothing is moved. See the problems below.";
         }
         if (plan.isEmpty()) {
-            return plan.whyEmpty().orElse("Nothing would get better.");
+            return plan.whyEmpty().orElse("No move would improve the balance.");
         }
         return Optimum.of(plan).describe();
     }
@@ -97,9 +98,9 @@ final class Verdict {
         String words =
                 switch (bound.proof()) {
                     case FORCED -> "replicas that cannot stay where they are, and new ones";
-                    case OVERFLOW -> "what brokers hold above what the balance allows must go";
-                    case UNDERFLOW -> "what brokers lack of what the balance asks for must come";
-                    case POOLS -> "what brokers lack or hold too much, counted for each rack or topic";
+                    case OVERFLOW -> "brokers must shed what they host above their share";
+                    case UNDERFLOW -> "brokers must receive what they lack of their share";
+                    case POOLS -> "the brokers' deficit or surplus, counted for each rack or topic";
                     case FLOW_DUAL -> "the exact optimum of a flow problem, with its dual as the proof";
                 };
         return bound.proof() + ": " + words + (bound.cut().isEmpty() ? "" : " (" + brokers(bound.cut()) + ")");
@@ -107,7 +108,7 @@ final class Verdict {
 
     static String movement(MovementPolicy policy) {
         return switch (policy) {
-            case FORCED_ONLY -> "only what must move";
+            case FORCED_ONLY -> "required moves only";
             case NEW_BROKERS_ONLY -> "onto new brokers only";
             case FULL_BALANCE -> "until every broker has its share";
         };
@@ -130,6 +131,6 @@ final class Verdict {
         int rest = ids.size() - next;
         return (ids.size() == 1 ? "broker " : "brokers ")
                 + String.join(", ", named)
-                + (rest > 0 ? " and " + rest + " more" : "");
+                + Text.more(rest, " ");
     }
 }

@@ -90,8 +90,8 @@ final class AdminThrottleGateway implements ThrottleGateway {
         values.forEach((key, value) -> {
             int length = value.length();
             if (length > LONGEST_VALUE) {
-                throw new IllegalArgumentException("Did not change any config: " + key + " of " + Texts.name(resource)
-                        + " would have " + length + " bytes, and a request carries " + LONGEST_VALUE
+                throw new IllegalArgumentException("No config was changed: " + key + " of " + Texts.name(resource)
+                        + " would be " + length + " bytes long, but a request allows at most " + LONGEST_VALUE
                         + ". List fewer replicas, or all of them as *.");
             }
         });

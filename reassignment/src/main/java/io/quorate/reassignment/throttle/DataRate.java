@@ -25,7 +25,7 @@ public record DataRate(long bytesPerSecond) implements Comparable<DataRate> {
      */
     public DataRate {
         if (bytesPerSecond < 1) {
-            throw new IllegalArgumentException("A rate is at least 1 byte per second, not " + bytesPerSecond
+            throw new IllegalArgumentException("A rate must be at least 1 byte per second, not " + bytesPerSecond
                     + ". To copy nothing, pause the run.");
         }
     }
@@ -62,15 +62,15 @@ public record DataRate(long bytesPerSecond) implements Comparable<DataRate> {
         Matcher matcher = TEXT.matcher(text.strip());
         Optional<Long> unit = matcher.matches() ? ByteUnits.bytes(matcher.group(2)) : Optional.empty();
         if (unit.isEmpty()) {
-            throw new IllegalArgumentException("Not a rate: \"" + text
-                    + "\". Write a number and a unit of B/s, kB/s, MB/s, GB/s, KiB/s, MiB/s or GiB/s, like 50MB/s.");
+            throw new IllegalArgumentException("Invalid rate: \"" + text
+                    + "\". Expected a number and one of the units B/s, kB/s, MB/s, GB/s, KiB/s, MiB/s or GiB/s, for example 50MB/s.");
         }
         try {
             BigDecimal bytes = new BigDecimal(matcher.group(1)).multiply(BigDecimal.valueOf(unit.get()));
             return new DataRate(bytes.stripTrailingZeros().longValueExact());
         } catch (ArithmeticException e) {
             throw new IllegalArgumentException(
-                    "Not a rate: \"" + text + "\" is not a whole number of bytes per second, or too many.", e);
+                    "Invalid rate: \"" + text + "\" is not an integer number of bytes per second, or is too large.", e);
         }
     }
 

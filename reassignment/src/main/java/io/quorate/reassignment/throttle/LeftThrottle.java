@@ -18,9 +18,8 @@ public record LeftThrottle(ConfigResource resource, String key, String value, Op
     public String describe() {
         String what = Texts.name(resource) + " has " + key + "=" + Texts.shortened(value);
         if (keep.isPresent()) {
-            return what + ", and only " + Texts.shortened(keep.get()) + " is being reassigned.";
+            return what + ", but only " + Texts.shortened(keep.get()) + " is being reassigned.";
         }
-        return what + ", and nothing is being reassigned "
-                + (resource.type() == ConfigResource.Type.TOPIC ? "of it." : "that would need it.");
+        return what + (resource.type() == ConfigResource.Type.TOPIC ? ", but none of its partitions is being reassigned." : ", but no reassignment needs it.");
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.throttle;
 
+import io.quorate.internal.Text;
 import java.util.Optional;
 import org.apache.kafka.common.config.ConfigResource;
 
@@ -37,11 +38,11 @@ public sealed interface ThrottleEvent {
 
         @Override
         public String describe() {
-            return "Set " + key + " of " + Texts.name(resource) + " again: somebody had "
+            return "Set " + key + " of " + Texts.name(resource) + " again: another client had "
                     + found.map(value -> "changed it to " + Texts.shortened(value))
                             .orElse("deleted it")
                     + (isWarning()
-                            ? ", for the " + times + ". time. Stop whoever does that, or run without a throttle."
+                            ? " (" + Text.count(times, "time") + " so far). Stop that client, or run without a throttle."
                             : "");
         }
     }
@@ -56,8 +57,7 @@ public sealed interface ThrottleEvent {
     record Widened(ConfigResource resource, String key, int replicas) implements ThrottleEvent {
         @Override
         public String describe() {
-            return "Throttled all replicas of " + Texts.name(resource) + " (" + key + "=*): a list of " + replicas
-                    + " would be too long for a config.";
+            return "Throttled all replicas of " + Texts.name(resource) + " (" + key + "=*): a list of " + Text.count(replicas, "replica") + " would be too long for a config value.";
         }
     }
 
@@ -75,7 +75,7 @@ public sealed interface ThrottleEvent {
 
         @Override
         public String describe() {
-            return "Could not reach the throttle of " + Texts.name(resource) + ", will try again: " + cause;
+            return "Could not read or update the throttle of " + Texts.name(resource) + ", will retry: " + cause;
         }
     }
 
@@ -87,7 +87,7 @@ public sealed interface ThrottleEvent {
     record Recovered(ConfigResource resource) implements ThrottleEvent {
         @Override
         public String describe() {
-            return "The throttle of " + Texts.name(resource) + " is as it should be now.";
+            return "The throttle of " + Texts.name(resource) + " now has its expected value.";
         }
     }
 
@@ -101,8 +101,7 @@ public sealed interface ThrottleEvent {
     record LeftToOthers(ConfigResource resource, String key, Optional<String> found) implements ThrottleEvent {
         @Override
         public String describe() {
-            return "Left " + key + " of " + Texts.name(resource) + " at "
-                    + found.map(Texts::shortened).orElse("nothing") + ", which somebody else has made of it.";
+            return "Did not restore " + key + " of " + Texts.name(resource) + ": another client has " + found.map(value -> "changed it to " + Texts.shortened(value)).orElse("deleted it") + ".";
         }
     }
 }

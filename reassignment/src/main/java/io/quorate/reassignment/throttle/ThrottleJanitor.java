@@ -170,7 +170,7 @@ public final class ThrottleJanitor {
                 removed.add(left);
                 changes.computeIfAbsent(left.resource(), any -> new HashMap<>()).put(left.key(), change(left));
             } else {
-                kept.put(left, "it is not as it was reported any more, or could not be seen again" + gaps);
+                kept.put(left, "it has changed since it was reported, or could not be read again" + gaps);
             }
         }
         Map<ConfigResource, KafkaException> failed = AdminCalls.writeAndRecheck(

@@ -268,9 +268,8 @@ public final class ThrottleLease {
 
     private static DataRate atLeast(DataRate lowest, DataRate rate) {
         if (rate.compareTo(lowest) < 0) {
-            throw new IllegalArgumentException("Did not set a throttle of " + rate + ": it is lower than " + lowest
-                    + ", and replicas that are written to faster than that never catch up. Take a higher rate, or set"
-                    + " lowestRate if you know how much is written.");
+            throw new IllegalArgumentException("Throttle " + rate + " is below the minimum of " + lowest + ": a replica never catches up if producers write faster than the throttle. Use a higher rate, or"
+ + " lower the minimum with lowestRate if you know the write rate.");
         }
         return rate;
     }

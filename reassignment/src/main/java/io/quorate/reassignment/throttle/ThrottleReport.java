@@ -44,7 +44,7 @@ public record ThrottleReport(List<LeftThrottle> left, List<Gap> gaps) {
         }
         List<String> lines = new ArrayList<>();
         left.forEach(found -> lines.add(found.describe()));
-        gaps.forEach(gap -> lines.add("Could not see " + gap.describe()));
+        gaps.forEach(gap -> lines.add("Could not read " + gap.describe()));
         return String.join("\n", lines);
     }
 

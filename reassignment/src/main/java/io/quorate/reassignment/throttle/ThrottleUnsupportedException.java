@@ -15,8 +15,8 @@ public final class ThrottleUnsupportedException extends KafkaOperationException 
      */
     public ThrottleUnsupportedException(@Nullable Throwable cause) {
         super(
-                "Did not set a replication throttle: the brokers do not know incremental changes of configs (KIP-339,"
-                        + " Kafka 2.3), and a full replacement could lose what others set meanwhile. Upgrade the brokers,"
+                "Cannot set a replication throttle: the brokers do not support incremental config changes (KIP-339,"
+                        + " Kafka 2.3), and a full replacement could overwrite changes by other clients. Upgrade the brokers,"
                         + " or run without a throttle.",
                 cause);
     }

@@ -54,7 +54,7 @@ class DurabilityChecklistTest {
                         .build();
 
         assertFails(moving, "replication factor 3 everywhere");
-        assertFails(moving, "every ISR full");
+        assertFails(moving, "all replicas in sync");
     }
 
     @Test
@@ -63,9 +63,9 @@ class DurabilityChecklistTest {
         assertFails(withTopic(met(), "orders", List.of(1, 2)), "replication factor 3 everywhere");
         assertFails(withMinIsr(met(), "orders", 1, ConfigValue.Source.DYNAMIC_TOPIC), "min.insync.replicas 2");
         assertFails(withBrokerConfig(met(), 3, States.MIN_ISR, "1"), "min.insync.replicas 2");
-        assertFails(edit(met(), ORDERS_0, found -> found.isr(List.of(1, 2))), "every ISR full");
-        assertFails(edit(met(), ORDERS_0, found -> found.leader(Partition.NO_LEADER)), "every ISR full");
-        assertFails(edit(met(), ORDERS_0, found -> found.leader(2)), "preferred leaders lead");
+        assertFails(edit(met(), ORDERS_0, found -> found.isr(List.of(1, 2))), "all replicas in sync");
+        assertFails(edit(met(), ORDERS_0, found -> found.leader(Partition.NO_LEADER)), "all replicas in sync");
+        assertFails(edit(met(), ORDERS_0, found -> found.leader(2)), "leaders are preferred replicas");
         assertFails(withQuorum(met(), States.quorum(List.of(1, 2), List.of(3))), "quorum 3 of 3");
         MetadataQuorum leaderless = met().quorum().value().orElseThrow();
         leaderless = new MetadataQuorum(
@@ -102,7 +102,7 @@ class DurabilityChecklistTest {
         DurabilityChecklist list =
                 DurabilityChecklist.of(POLICY, edit(met(), ORDERS_0, found -> found.isr(List.of(1))));
 
-        assertThat(list.describe()).contains("[FAIL] every ISR full: 0 of 1 partitions", "orders-0");
+        assertThat(list.describe()).contains("[FAIL] all replicas in sync: 0 of 1 partitions", "orders-0");
     }
 
     private static ClusterState met() {

@@ -59,7 +59,7 @@ class DurabilityPlannerTest {
         DurabilityPlan plan = plan(AppliedPlan.to(state, plan(state)));
 
         assertThat(plan.isEmpty()).isTrue();
-        assertThat(plan.describe()).contains("Nothing to do: the cluster meets the policy already.");
+        assertThat(plan.describe()).contains("Nothing to do: the cluster already meets the policy.");
         assertThat(plan.toJson()).contains("\"steps\": []", "\"problems\": []");
     }
 
@@ -77,7 +77,7 @@ class DurabilityPlannerTest {
         assertThat(plan.describe())
                 .contains("Refused, nothing will be changed:")
                 .contains("! Broker 5 is not online and holds 1 replicas. Start it and wait")
-                .contains("! moving-0 is being reassigned to [1, 2] by somebody else. Wait until it is done")
+                .contains("! moving-0 is being reassigned to [1, 2] by another client. Wait for the reassignment to finish")
                 .contains("would receive up to 3.3 GiB in /data, where 1.0 GiB are free. Make room");
     }
 
@@ -88,7 +88,7 @@ class DurabilityPlannerTest {
         assertThat(plan.steps()).isEmpty();
         assertThat(plan.problems()).hasSize(1);
         assertThat(plan.isEmpty()).isFalse();
-        assertThat(plan.describe()).contains("Start 1 more and plan again").doesNotContain("In all");
+        assertThat(plan.describe()).contains("Start 1 more broker and plan again").doesNotContain("Total to copy");
     }
 
     @Test
@@ -99,7 +99,7 @@ class DurabilityPlannerTest {
         assertThat(plan.steps())
                 .hasAtLeastOneElementOfType(DurabilityStep.GrowReplicas.class)
                 .noneMatch(DurabilityStep.AddVoter.class::isInstance);
-        assertThat(plan.describe()).contains("  * By hand: The quorum is static");
+        assertThat(plan.describe()).contains("  * Manual action: The quorum is static");
         ClusterState after =
                 AppliedPlan.to(withKraftVersion(withTopic(cluster(1, 2, 3), "orders", List.of(1)), 0), plan);
         assertThat(plan(after).isEmpty()).isTrue();

@@ -42,7 +42,7 @@ class PreconditionsTest {
                 check(ClusterState.builder("cluster", NOW).build());
 
         assertThat(problems).filteredOn(NotObserved.class::isInstance).hasSize(9);
-        assertThat(problems.get(0).describe()).isEqualTo("Could not see brokers: NOT_ASKED (it was not requested).");
+        assertThat(problems.get(0).describe()).isEqualTo("Could not read brokers: NOT_ASKED (it was not requested).");
         assertThat(problems.get(0).remedy()).contains("does not count as good");
     }
 

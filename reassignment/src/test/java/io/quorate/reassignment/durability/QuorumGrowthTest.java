@@ -40,7 +40,7 @@ class QuorumGrowthTest {
                 .containsExactly(new AddVoter(2, new Uuid(9, 2), at(2)), new AddVoter(3, new Uuid(9, 3), at(3)));
         assertThat(growth.advice()).isEmpty();
         assertThat(growth.steps().get(0).describe())
-                .isEqualTo("Add controller 2 (host2:9093) to the quorum, once caught up");
+                .isEqualTo("Add controller 2 (host2:9093) to the quorum once it has caught up");
     }
 
     @Test

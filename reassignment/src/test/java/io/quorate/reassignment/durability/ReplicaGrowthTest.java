@@ -91,7 +91,7 @@ class ReplicaGrowthTest {
 
         assertThat(growth.problems()).containsExactly(new ForeignReassignment(ORDERS_0, List.of(2, 3, 4)));
         assertThat(growth.problems().get(0).describe())
-                .isEqualTo("orders-0 is being reassigned to [2, 3, 4] by somebody else.");
+                .isEqualTo("orders-0 is being reassigned to [2, 3, 4] by another client.");
         assertThat(growth.problems().get(0).remedy()).contains("Reassignments.cancel");
         assertThat(growth.steps().get(0).moves())
                 .extracting(PartitionMove::partition)

@@ -55,7 +55,7 @@ class DurabilityExecutorIT {
                     .get();
             Numbers.createInternalTopics(cluster.clientConfig(), "orders");
             Numbers.fill(cluster.clientConfig(), "payments", 3, 6);
-            assertThat(plan(cluster, POLICY).describe()).contains("Start 2 more and plan again");
+            assertThat(plan(cluster, POLICY).describe()).contains("Start 2 more brokers and plan again");
             cluster.addNode(NodeSpec.combined(2));
             cluster.addNode(NodeSpec.combined(3));
             Everywhere.await(cluster.admin(), ClusterConditions.brokersOnline(Set.of(1, 2, 3)));

@@ -126,7 +126,7 @@ public abstract class DurabilityRefusalCases {
             assertThat(plan.problems())
                     .contains(new DurabilityProblem.ForeignReassignment(partition, List.of(1, 3)))
                     .hasAtLeastOneElementOfType(DurabilityProblem.DeadBroker.class);
-            assertThat(plan.describe()).contains("Refused", "Broker 3 is not online", "by somebody else");
+            assertThat(plan.describe()).contains("Refused", "Broker 3 is offline", "by another client");
         } finally {
             cluster().start(3);
         }

@@ -70,7 +70,7 @@ class DurabilityRefusalTest {
                                         .leader(1)
                                         .build())
                                 .build()),
-                "deleted and created again");
+                "deleted and recreated");
         assertThat(cluster.truth().minInSyncReplicas("orders")).hasValue(1);
     }
 
@@ -80,7 +80,7 @@ class DurabilityRefusalTest {
                 DurabilityStep.GrowReplicas.class::isInstance,
                 state -> edit(
                         state, ORDERS_0, found -> found.replicas(List.of(1, 4)).isr(List.of(1, 4))),
-                "orders-0: it has replicas [1, 4], and the plan is for [1] -> [1, 2, 3]");
+                "orders-0: found replicas [1, 4], but the plan expects [1] -> [1, 2, 3]");
     }
 
     @Test
@@ -141,7 +141,7 @@ class DurabilityRefusalTest {
         assertThat(result.failure().orElseThrow())
                 .isInstanceOf(OperationHaltedException.class)
                 .hasMessageContaining("Nothing moved for PT1M")
-                .hasMessageContaining("orders-0 waits for broker 2, which is not online");
+                .hasMessageContaining("orders-0 is waiting for broker 2, which is offline");
         assertThat(((OperationHaltedException) result.failure().orElseThrow()).reasons())
                 .hasSizeGreaterThan(1);
         assertThat(result.isSuccess()).isFalse();
@@ -230,7 +230,7 @@ class DurabilityRefusalTest {
                 .hasMessageContaining("Start 1 more");
         assertThatThrownBy(() -> executor.start(foreign))
                 .isInstanceOf(StalePlanException.class)
-                .hasMessageContaining("it is for cluster elsewhere, and this is cluster cluster");
+                .hasMessageContaining("expected cluster elsewhere, found cluster cluster");
         assertThat(cluster.writes()).isZero();
     }
 

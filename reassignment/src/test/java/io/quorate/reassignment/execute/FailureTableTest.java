@@ -44,7 +44,7 @@ class FailureTableTest {
         assertThat(result.outcome()).as(result.describe()).isEqualTo(Outcome.COMPLETED);
         assertThat(result.throwIfFailed().isSuccess()).isFalse();
         // What a broker that is down has as a throttle cannot be restored, and is not forgotten.
-        assertThat(result.owed()).singleElement().asString().contains("name='4'");
+        assertThat(result.pendingCleanup()).singleElement().asString().startsWith("the throttle of broker 4: ");
         assertThat(rig.journal.unfinished(ControllerModel.CLUSTER)).hasSize(1);
         assertThat(cluster.partition("orders", 0).replicas).containsExactly(1, 2, 5);
         assertThat(rig.events).hasAtLeastOneElementOfType(ReassignmentEvent.DestinationLost.class);
@@ -61,7 +61,7 @@ class FailureTableTest {
         ReassignmentResult result = rig.run(cluster, plan(Map.of(ORDERS_0, List.of(1, 2, 4))));
 
         assertThat(result.outcome()).isEqualTo(Outcome.INCOMPLETE);
-        assertThat(result.describe()).contains("waits for broker 4, which is not online");
+        assertThat(result.describe()).contains("waits for broker 4, which is offline");
         assertThat(cluster.ongoing()).isEmpty();
         assertThat(cluster.partition("orders", 0).replicas).containsExactlyInAnyOrder(1, 2, 3);
     }
@@ -104,7 +104,7 @@ class FailureTableTest {
         cluster.meddle("orders", 0, List.of(1, 2, 5));
         rig.on(event -> {
             if (event instanceof ReassignmentEvent.Holding holding
-                    && holding.reasons().toString().contains("by somebody else")) {
+                    && holding.reasons().toString().contains("by another client")) {
                 assertThat(cluster.partition("orders", 0).adding).containsExactly(5);
                 cluster.meddleByCancelling("orders", 0);
                 cluster.copying(40);

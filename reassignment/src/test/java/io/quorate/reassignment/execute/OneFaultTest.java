@@ -90,7 +90,7 @@ class OneFaultTest {
                 assertThat(result.outcome())
                         .as("call %s: %s", call, result.describe())
                         .isEqualTo(outcome);
-                assertThat(result.owed()).isEmpty();
+                assertThat(result.pendingCleanup()).isEmpty();
                 assertThat(run.state()).as("call %s", call).isEqualTo(expected.state());
             }
         }

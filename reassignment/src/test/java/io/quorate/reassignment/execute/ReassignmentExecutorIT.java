@@ -253,7 +253,7 @@ class ReassignmentExecutorIT extends LiveReassignments {
             AtomicBoolean waited = new AtomicBoolean();
             ReassignmentResult result = run(builder(), target.plan(admin()), (run, event) -> {
                 if (event instanceof ReassignmentEvent.Holding holding
-                        && holding.reasons().toString().contains("by somebody else")
+                        && holding.reasons().toString().contains("by another client")
                         && waited.compareAndSet(false, true)) {
                     reassign(new TopicPartition("foreign", 0), List.of());
                 }
@@ -292,7 +292,7 @@ class ReassignmentExecutorIT extends LiveReassignments {
         assertThat(result.facts()).contains("broker 4 hosts 0 replicas");
         set(ConfigResource.Type.BROKER, "4", "cordoned.log.dirs", "");
         ReassignmentExecutor executor = builder().build();
-        assertThatThrownBy(() -> executor.unregister(4)).hasMessageContaining("It runs; stop it first");
+        assertThatThrownBy(() -> executor.unregister(4)).hasMessageContaining("The broker is running; stop it first");
         cluster().stop(4);
         try {
             Everywhere.await(

@@ -55,9 +55,9 @@ class UnevenBrokersIT extends LiveReassignments {
 
         assertThat(plan(request.racks(RackRule.STRICT)).problems())
                 .extracting(PlanProblem::describe)
-                .anySatisfy(text -> assertThat(text).contains("Broker 3: it has no rack"));
+                .anySatisfy(text -> assertThat(text).contains("Broker 3: has no rack"));
         ReassignmentPlan lenient = plan(request.racks(RackRule.BEST_EFFORT));
-        assertThat(lenient.describe()).contains("Brokers [3] have no rack");
+        assertThat(lenient.describe()).contains("broker.rack is not set on broker 3,");
         assertThat(lenient.moves()).hasSize(1);
     }
 
@@ -69,7 +69,7 @@ class UnevenBrokersIT extends LiveReassignments {
         // All brokers are on one disk here, so none has room for what another should give up.
         assertThat(plan(ReassignmentRequest.builder(new ReassignmentGoal.RelieveDisks(1e-6)))
                         .describe())
-                .contains("stay above");
+                .contains("stays above the limit");
 
         // Its share is two partitions, so it may keep four.
         var request = ReassignmentRequest.builder(new ReassignmentGoal.RelieveBrokers(2.2));

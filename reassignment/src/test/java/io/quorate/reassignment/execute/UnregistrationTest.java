@@ -28,7 +28,7 @@ class UnregistrationTest {
     void keepsABrokerThatRunsOrHasReplicas() {
         assertThatThrownBy(() -> executor.unregister(4))
                 .isInstanceOf(OperationHaltedException.class)
-                .hasMessageContaining("unregistering broker 4. It runs; stop it first");
+                .hasMessageContaining("unregistering broker 4. The broker is running; stop it first");
         cluster.online.remove(2);
         assertThatThrownBy(() -> executor.unregister(2)).hasMessageContaining("It has replicas of 2 partitions");
         assertThat(cluster.brokers).containsExactly(1, 2, 3, 4);

@@ -52,7 +52,7 @@ class WindowRunTest {
     private final Rig rig = new Rig().with(builder -> builder.window(NOON)
             .pollInterval(Duration.ofMinutes(1))
             .stallTimeout(Duration.ofMinutes(20))
-            .tellStalledAfter(Duration.ofMinutes(5))
+            .stallWarningAfter(Duration.ofMinutes(5))
             .limits(AdmissionLimits.builder().replicasIntoBroker(1).build()));
 
     @ParameterizedTest

@@ -132,7 +132,7 @@ public abstract class KafkaReassignPartitionsCases {
                 PartitionAssignment.read(file);
                 accepted.add(entry.getKey());
             } catch (ReassignmentJsonException e) {
-                assertThat(e).as(entry.getKey()).hasMessageContaining("Did not read");
+                assertThat(e).as(entry.getKey()).hasMessageContaining("Invalid partition assignment");
             }
         }
         assertThat(accepted).isEmpty();

@@ -85,29 +85,29 @@ class PartitionAssignmentTest {
             quoteCharacter = '#',
             value = {
                 "{`version`:2,`partitions`:[]} | version is 2, and only 1 is known",
-                "{`version`:`1`,`partitions`:[]} | expected version as a whole number",
-                "{`version`:1.0,`partitions`:[]} | expected version as a whole number",
+                "{`version`:`1`,`partitions`:[]} | expected version as an integer",
+                "{`version`:1.0,`partitions`:[]} | expected version as an integer",
                 "{`version`:1,`version`:1,`partitions`:[]} | version is given twice",
                 "{`version`:1,`partitions`:{}} | expected a list of partitions",
                 "{`version`:1,`partitions`:null} | expected a list of partitions, found null",
-                "{`version`:1,`partitions`:[]} | it names no partitions",
-                "{`version`:1} | it names no partitions",
+                "{`version`:1,`partitions`:[]} | no partitions are listed",
+                "{`version`:1} | no partitions are listed",
                 "[] | expected an object, found [",
                 "{`partitions`:[7]} | expected an object with topic, partition and replicas, found 7",
-                "{`partitions`:[{`partition`:0,`replicas`:[1]}]} | a partition lacks topic",
-                "{`partitions`:[{`topic`:`a`,`replicas`:[1]}]} | a partition lacks partition",
-                "{`partitions`:[{`topic`:`a`,`partition`:0}]} | a partition lacks replicas",
+                "{`partitions`:[{`partition`:0,`replicas`:[1]}]} | a partition is missing topic",
+                "{`partitions`:[{`topic`:`a`,`replicas`:[1]}]} | a partition is missing partition",
+                "{`partitions`:[{`topic`:`a`,`partition`:0}]} | a partition is missing replicas",
                 "{`partitions`:[{`topic`:7,`partition`:0,`replicas`:[1]}]} | expected topic as a text, found 7",
                 "{`partitions`:[{`topic`:``,`partition`:0,`replicas`:[1]}]} | topic is empty",
                 "{`partitions`:[{`topic`:`a`,`topic`:`b`,`partition`:0,`replicas`:[1]}]} | topic is given twice",
-                "{`partitions`:[{`topic`:`a`,`partition`:`0`,`replicas`:[1]}]} | expected partition as a whole number",
-                "{`partitions`:[{`topic`:`a`,`partition`:-1,`replicas`:[1]}]} | is no partition: they are numbered from 0",
+                "{`partitions`:[{`topic`:`a`,`partition`:`0`,`replicas`:[1]}]} | expected partition as an integer",
+                "{`partitions`:[{`topic`:`a`,`partition`:-1,`replicas`:[1]}]} | is not a valid partition: partitions are numbered from 0",
                 "{`partitions`:[{`topic`:`a`,`partition`:0,`replicas`:1}]} | expected replicas as a list",
                 "{`partitions`:[{`topic`:`a`,`partition`:0,`replicas`:[]}]} | a-0 has no replicas",
-                "{`partitions`:[{`topic`:`a`,`partition`:0,`replicas`:[1,1]}]} | a-0 names a broker twice: [1, 1]",
+                "{`partitions`:[{`topic`:`a`,`partition`:0,`replicas`:[1,1]}]} | a-0 lists a broker twice: [1, 1]",
                 "{`partitions`:[{`topic`:`a`,`partition`:0,`replicas`:[-1]}]} | ids of brokers are 0 or more",
-                "{`partitions`:[{`topic`:`a`,`partition`:0,`replicas`:[1.5]}]} | expected a replica as a whole number",
-                "{`partitions`:[{`topic`:`a`,`partition`:0,`replicas`:[3000000000]}]} | 3000000000, and can be 2147483647",
+                "{`partitions`:[{`topic`:`a`,`partition`:0,`replicas`:[1.5]}]} | expected a replica as an integer",
+                "{`partitions`:[{`topic`:`a`,`partition`:0,`replicas`:[3000000000]}]} | 3000000000, but must be at most 2147483647",
                 "{`partitions`:[{`topic`:`a`,`partition`:0,`replicas`:[1],`log_dirs`:[]}]} | 1 replicas and 0 log_dirs",
                 "{`partitions`:[{`topic`:`a`,`partition`:0,`replicas`:[1],`log_dirs`:[`/a`,`/b`]}]} | 2 log_dirs",
                 "{`partitions`:[{`topic`:`a`,`partition`:0,`replicas`:[1],`log_dirs`:null}]} | log_dirs as a list",
@@ -120,7 +120,7 @@ class PartitionAssignmentTest {
     void whatIsNotSuchJsonIsRejectedWithItsPlaceAndWhatBelongsThere(String text, String problem) {
         assertThatThrownBy(() -> read(text.replace('`', '"')))
                 .isInstanceOf(ReassignmentJsonException.class)
-                .hasMessageContaining("Did not read the partition assignment: ")
+                .hasMessageContaining("Invalid partition assignment: ")
                 .hasMessageContaining(problem);
     }
 
@@ -134,7 +134,7 @@ class PartitionAssignmentTest {
     @Test
     void aPlaceIsALineAndAColumn() {
         assertThatThrownBy(() -> read("{\"version\":1,\n \"partitions\":[\n  {\"topic\":\"a\",\"partition\":true}]}"))
-                .hasMessageContaining("line 3, column 28: expected partition as a whole number, found true");
+                .hasMessageContaining("line 3, column 28: expected partition as an integer, found true");
     }
 
     @Test
@@ -187,7 +187,7 @@ class PartitionAssignmentTest {
 
         assertThatThrownBy(() -> assignment.toReplicaMap(List.of(), PartitionAssignment.Sizes.UNKNOWN))
                 .isInstanceOf(ReassignmentJsonException.class)
-                .hasMessageContaining("a-1 is missing, and a-2 is there")
+                .hasMessageContaining("a-1 is missing, but a-2 is there")
                 .hasMessageContaining("b-0 is missing");
     }
 

@@ -87,13 +87,13 @@ class TrafficCsvTest {
 
     @Test
     void invalidRowsAreRefusedWithTheirLine() {
-        refused("a,0,1,1\n\na,0,2,2\n", ", line 3: a-0 is named twice");
+        refused("a,0,1,1\n\na,0,2,2\n", ", line 3: a-0 is listed twice");
         refused("a,99999999999,1,1\n", ", line 1: partition is \"99999999999\"");
         refused("a b,0,1,1\n", ", line 1: \"a b\" is not a valid topic name");
         refused("a,0,1,5,2,5\n", ", line 1: \"a,0,1,5,2,5\" has 6 fields");
         refused("a;0;1.234;0\n", ", line 1: bytes_in is \"1.234\", which is ambiguous");
         refused("a,0,\"1,234\",0\n", ", line 1: bytes_in is \"1,234\", which is ambiguous");
-        refused("topic,partition,bytes_in,bytes_out,bytes_in\n", ", line 1: the header has two columns bytes_in");
+        refused("topic,partition,bytes_in,bytes_out,bytes_in\n", ", line 1: the header has a duplicate column bytes_in");
         refused("x".repeat(1_000_000), ", line 1: \"" + "x".repeat(80) + "...\" has 1 fields");
         refused("topic,partition,bytes_in,bytes_out\n", " has no rates");
     }
@@ -102,7 +102,7 @@ class TrafficCsvTest {
     void aHeaderWithOtherNamesIsRefusedWithTheExpectedOne() {
         refused(
                 "topic,partition,out,in\na,0,1,2\n",
-                ", line 1: the header \"topic,partition,out,in\" has other column names."
+                ", line 1: the header \"topic,partition,out,in\" does not have the expected column names."
                         + " Expected topic,partition,bytes_in,bytes_out");
     }
 

@@ -129,10 +129,10 @@ class ClusterReadingTest {
         assertThat(plan.problems())
                 .extracting(PlanProblem::describe)
                 .satisfiesExactly(
-                        brokers -> assertThat(brokers).startsWith("Could not see the brokers: "),
-                        topics -> assertThat(topics).startsWith("Could not see all topics: "),
-                        moving -> assertThat(moving).startsWith("Could not see the ongoing reassignments: "),
-                        dirs -> assertThat(dirs).startsWith("Could not see the log dirs"));
+                        brokers -> assertThat(brokers).startsWith("Could not read the brokers: "),
+                        topics -> assertThat(topics).startsWith("Could not read all topics: "),
+                        moving -> assertThat(moving).startsWith("Could not read the ongoing reassignments: "),
+                        dirs -> assertThat(dirs).startsWith("Could not read the log dirs"));
         assertThat(plan.moves()).isEmpty();
         assertThat(plan.clusterId()).isEqualTo("cluster");
     }

@@ -38,7 +38,7 @@ class PartitionMoveTest {
 
         assertThatThrownBy(() -> new PartitionMove(ORDERS_0, nodes(both[0]), nodes(both[1])))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("Not a move of orders-0")
+                .hasMessageContaining("Invalid move of orders-0")
                 .hasMessageContaining(nodes(both[0]) + " -> " + nodes(both[1]));
     }
 

@@ -21,8 +21,8 @@ class PlanTextTest {
                         "1 of 3 partitions change. 1 replicas to copy, 1 B; no plan for the same balance copies fewer than 1"
                                 + " and 1 B.\n  t-")
                 .contains("[0] -> [2] (new broker)");
-        assertThat(plan.verify(map).describe()).isEqualTo("The plan holds.");
-        assertThat(plan.verify(plan.after()).describe()).startsWith("The plan does not hold:\n- t-");
+        assertThat(plan.verify(map).describe()).isEqualTo("The plan is valid.");
+        assertThat(plan.verify(plan.after()).describe()).startsWith("The plan failed verification:\n- t-");
     }
 
     @Test
@@ -55,7 +55,7 @@ class PlanTextTest {
                         "each topic's leaders, and the brokers' leader counts.",
                 ReassignmentRequest.builder(ReassignmentGoal.evacuateLeadership(0)), "each topic's leaders",
                 ReassignmentRequest.builder(ReassignmentGoal.decommission(0)),
-                        "as far as the replicas that must move can.");
+                        "as far as the required moves allow.");
 
         balances.forEach((request, text) ->
                 assertThat(Clusters.plan(map, request.build()).describe()).contains(text));

@@ -32,7 +32,7 @@ class SurprisesTest {
                 .partition(20 * GIB, 0)
                 .build();
         assertThat(Clusters.plan(one, ReassignmentGoal.decommission(0)).describe())
-                .contains("[0] -> [1]", "may fill disks of brokers [1] beyond 85 %");
+                .contains("[0] -> [1]", "may fill disks on brokers [1] beyond 85 %");
     }
 
     @Test
@@ -65,7 +65,7 @@ class SurprisesTest {
         assertThat(Clusters.plan(map, ReassignmentGoal.rebalance()).describe())
                 .contains("Brokers [2] are offline", "All replicas of t-2 are offline");
         assertThat(Clusters.plan(map, ReassignmentGoal.decommission(2)).describe())
-                .doesNotContain("Brokers [2] are offline");
+                .doesNotContain("offline or not listed");
     }
 
     @Test

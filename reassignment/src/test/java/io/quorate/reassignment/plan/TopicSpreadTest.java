@@ -38,7 +38,7 @@ class TopicSpreadTest {
                         "       3    0 -> 6   0 -> 2       0 B -> 30.0 GiB",
                         "The plan copies 30.0 GiB between brokers, 25 % of the 120.0 GiB that they store.",
                         "At 50 MB/s, the busiest broker needs at least 11 min for its 30.0 GiB.",
-                        "Retention costs most in t0 (30.0 GiB, 100 %).");
+                        "Most data is copied for t0 (30.0 GiB, 100 %).");
     }
 
     @ParameterizedTest

@@ -14,11 +14,6 @@ class NumbersTest {
         assertThat(Numbers.count(1234567)).isEqualTo("1,234,567");
         assertThat(Numbers.counted(1, "replica")).isEqualTo("1 replica");
         assertThat(Numbers.counted(0, "replica")).isEqualTo("0 replicas");
-        assertThat(Numbers.bytes(1023)).isEqualTo("1023 B");
-        assertThat(Numbers.bytes(1536)).isEqualTo("1.50 KiB");
-        assertThat(Numbers.bytes(20L << 30)).isEqualTo("20.0 GiB");
-        assertThat(Numbers.bytes(-(200L << 40))).isEqualTo("-200 TiB");
-        assertThat(Numbers.bytes(Long.MAX_VALUE)).isEqualTo("8192 PiB");
         assertThat(Measure.REPLICAS.formatChange(3)).isEqualTo("+3");
         assertThat(Measure.REPLICAS.formatChange(-3)).isEqualTo("-3");
         assertThat(Measure.DISK.formatChange(2048)).isEqualTo("+2.00 KiB");
@@ -56,11 +51,11 @@ class NumbersTest {
     @Test
     void theBoundThatCountsIsThatOfWhatIsMadeEven() {
         assertThat(new Optimum(false, 7, 7, TOTALS_ONLY).describe())
-                .isEqualTo("Proven to be the least: no plan with the same rules and the same balance of replicas moves"
+                .isEqualTo("Proven minimal: no plan with the same rules and the same balance of replicas moves"
                         + " fewer replicas.");
         assertThat(new Optimum(true, 7, 7, TOTALS_ONLY).describe()).contains("balance of bytes moves fewer bytes.");
         assertThat(new Optimum(true, 1_000_001, 1_000_000, TOTALS_ONLY).describe())
-                .startsWith("Proven to be the least, but for less than 0.01 %: no plan");
+                .startsWith("Proven minimal to within 0.01 %: no plan");
         assertThat(new Optimum(true, 3 << 20, 2 << 20, TOTALS_ONLY).describe())
                 .contains("moves fewer than 2.00 MiB; this one moves 1.00 MiB more (50 %).");
         assertThat(new Optimum(false, 1_000_001, 1_000_000, TOTALS_ONLY).isReached())

@@ -30,8 +30,8 @@ class ReassignmentReportTest {
 
         assertThat(text.lines().limit(2))
                 .containsExactly(
-                        "Give every broker its share: 2 replicas to copy, 2.00 GiB",
-                        "  Proven to be the least: no plan with the same rules and the same spread of topics and load moves"
+                        "Rebalance all brokers: 2 replicas to copy, 2.00 GiB",
+                        "  Proven minimal: no plan with the same rules and the same spread of topics and load moves"
                                 + " fewer replicas.");
         assertThat(text)
                 .containsPattern("partitions changed +3 of 4")
@@ -75,7 +75,7 @@ class ReassignmentReportTest {
                 .doesNotContain("<only>");
         assertThat(report(refused).describe())
                 .containsSubsequence(
-                        "There is no valid plan", "- Broker 3 has no room: its disk is full.", "- Could not")
+                        "There is no valid plan", "- Broker 3 does not have enough capacity: its disk is full.", "- Could not")
                 .doesNotContain("bound");
         assertThat(report(refused).html()).contains("There is no valid plan", "its disk is full.");
     }
@@ -85,7 +85,7 @@ class ReassignmentReportTest {
         ReassignmentPlan nothing = Plans.of(new Rebalance(), before(), before(), 0);
 
         assertThat(report(nothing).describe())
-                .startsWith("Give every broker its share: Nothing to do")
+                .startsWith("Rebalance all brokers: Nothing to do")
                 .contains("Every broker has its share already.")
                 .doesNotContain("Why partitions change");
         assertThat(report(nothing).html()).contains("Nothing to do", "Every broker has its share already.");
@@ -104,7 +104,7 @@ class ReassignmentReportTest {
                 Plans.map(2, 0, new int[][] {{0}}),
                 0);
 
-        assertThat(report(reorder).describe()).contains("Only orders change, no data is copied", "no rack");
+        assertThat(report(reorder).describe()).contains("Only the replica order changes, no data is copied", "no rack");
         assertThat(report(reorder).html()).contains("No data is copied.");
         assertThat(report(drop).describe()).contains("1 replica dropped, no data copied");
     }
@@ -130,19 +130,19 @@ class ReassignmentReportTest {
                         .map(goal -> Verdict.goal(Plans.of(goal, before(), before(), 0))))
                 .containsExactly(
                         "Give new brokers 1, 3 a share",
-                        "Take every replica off broker 2",
+                        "Move all replicas off broker 2",
                         "Put broker 2 in the place of broker 1",
-                        "Give partitions 3 replicas",
+                        "Change the replication factor to 3 replicas",
                         "Change replication factors",
                         "Put 2 topics on brokers 1, 2",
                         "Spread replicas over racks",
-                        "Make every broker lead its share",
-                        "Take leadership away from broker 1",
+                        "Balance preferred leaders",
+                        "Move leadership off broker 1",
                         "Leave no broker with more than 110 % of its share of bytes",
                         "Leave no disk more than 80 % full",
-                        "Even out the log dirs inside each broker",
-                        "Even out the log dirs inside broker 2",
-                        "Move partitions to where the request says");
+                        "Balance the log dirs of each broker",
+                        "Balance the log dirs of broker 2",
+                        "Move partitions to the requested replicas");
     }
 
     @Test
@@ -192,7 +192,7 @@ class ReassignmentReportTest {
 
         String text = report(Plans.of(new Rebalance(), before, before, 0)).describe();
 
-        assertThat(text).contains("offline", "does not receive").containsPattern("replicas +1 to 2 -> 1 to 2");
+        assertThat(text).contains("offline", "not receiving").containsPattern("replicas +1 to 2 -> 1 to 2");
     }
 
     @Test

@@ -43,7 +43,7 @@ class RunReportTest {
         assertThat(text().lines())
                 .containsExactly(
                         "Done in 4.0 s, 40.0 MiB copied",
-                        "  Every partition has its replicas, in their order.",
+                        "  Every partition has its target replicas, in order.",
                         "  Copied at 10.0 MiB/s on average");
         assertThat(html())
                 .contains("Done in 4.0 s, 40.0 MiB copied", "badge good", "The run over time", "The plan")
@@ -56,11 +56,11 @@ class RunReportTest {
         assertThat(told(Outcome.INCOMPLETE))
                 .contains("Ended after 4.0 s with 1 of 4 partitions done", "Start the same plan again to finish it.");
         assertThat(told(Outcome.CANCELLED))
-                .contains("Cancelled after 4.0 s", "The replicas of before are there again, in their order.");
+                .contains("Cancelled after 4.0 s", "The original replicas are restored, in their original order.");
         assertThat(told(Outcome.DRAINED))
                 .contains("Stopped after 4.0 s with 1 of 4 partitions done", "Start the same plan again");
         assertThat(told(Outcome.DETACHED))
-                .contains("Let go of after 4.0 s with 1 of 4 partitions done", "Start the same plan again");
+                .contains("Detached after 4.0 s with 1 of 4 partitions done", "Start the same plan again");
         assertThat(told(Outcome.FAILED)).contains("Failed after 4.0 s with 1 of 4 partitions done", "See below.");
         failure = Optional.of(new KafkaOperationException("topic t was deleted", null) {});
         assertThat(told(Outcome.FAILED)).contains("topic t was deleted");
@@ -73,7 +73,7 @@ class RunReportTest {
     void whatWasReadBackIsToldInPlaceOfTheUsualWords() {
         facts = List.of("Broker 1 hosts 0 replicas.");
 
-        assertThat(text()).contains("Broker 1 hosts 0 replicas.").doesNotContain("in their order");
+        assertThat(text()).contains("Broker 1 hosts 0 replicas.").doesNotContain("target replicas, in order");
     }
 
     @Test
@@ -81,8 +81,8 @@ class RunReportTest {
         owed = List.of("broker 3 keeps a throttle of 10 MB/s");
 
         assertThat(text())
-                .contains("Something still has to be restored", "- Still owed: broker 3 keeps a throttle of 10 MB/s");
-        assertThat(html()).contains("badge bad", "To do", "Still owed: broker 3 keeps a throttle");
+                .contains("Something still has to be restored", "- Cleanup pending: broker 3 keeps a throttle of 10 MB/s");
+        assertThat(html()).contains("badge bad", "To do", "Cleanup pending: broker 3 keeps a throttle");
     }
 
     @Test
@@ -94,9 +94,9 @@ class RunReportTest {
         outcome = Outcome.INCOMPLETE;
 
         assertThat(text())
-                .contains("Not done: t-0 REFUSED: why <not>", "Not done: t-19 REFUSED", "Not done: 5 more")
+                .contains("Not done: t-0 REFUSED: why <not>", "Not done: t-19 REFUSED", "Not done: and 5 more")
                 .doesNotContain("t-20");
-        assertThat(html()).contains("why &lt;not&gt;", "Not done: 5 more").doesNotContain("<not>");
+        assertThat(html()).contains("why &lt;not&gt;", "Not done: and 5 more").doesNotContain("<not>");
     }
 
     @Test

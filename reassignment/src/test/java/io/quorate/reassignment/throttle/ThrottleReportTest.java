@@ -94,7 +94,7 @@ class ThrottleReportTest {
                 List.of(), List.of(new Gap("throttle of broker 3", Gap.Kind.UNREACHABLE, "the broker is offline")));
 
         assertThat(blind.describe())
-                .isEqualTo("Could not see throttle of broker 3: UNREACHABLE (the broker is offline)");
+                .isEqualTo("Could not read throttle of broker 3: UNREACHABLE (the broker is offline)");
         assertThat(new ThrottleReport(List.of(), List.of()).describe()).isEqualTo("No throttle was left behind.");
     }
 }

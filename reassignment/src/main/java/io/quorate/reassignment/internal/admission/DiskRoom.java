@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.internal.admission;
 
+import io.quorate.internal.Text;
 import io.quorate.cluster.LogDir;
 import java.util.List;
 import java.util.Map;
@@ -27,7 +28,7 @@ public final class DiskRoom {
     static Optional<String> refusal(int node, long bytes, long onTheWay, Map<Integer, List<LogDir>> dirs) {
         List<LogDir> own = dirs.get(node);
         if (own == null) {
-            return Optional.of("broker " + node + " has not reported how much room its log dirs have");
+            return Optional.of("broker " + node + " has not reported the free space of its log dirs");
         }
         boolean allCordoned = own.stream().allMatch(LogDir::cordoned);
         OptionalLong usable = own.stream()
@@ -39,12 +40,10 @@ public final class DiskRoom {
         long needed = onTheWay + bytes;
         needed += Math.max(bytes, needed / 10);
         if (usable.isPresent() && usable.getAsLong() < needed) {
-            return Optional.of("broker " + node + " has a log dir with " + usable.getAsLong()
-                    + " bytes of room, and a replica of " + bytes + " bytes beside " + onTheWay
-                    + " on the way wants " + needed);
+            return Optional.of("broker " + node + " has a log dir with " + Text.bytes(usable.getAsLong()) + " free, but needs " + Text.bytes(needed) + " for a replica of " + Text.bytes(bytes) + " and " + Text.bytes(onTheWay) + " in flight");
         }
         if (!own.isEmpty() && own.stream().allMatch(dir -> dir.problem().isPresent())) {
-            return Optional.of("broker " + node + " has no log dir that works");
+            return Optional.of("broker " + node + " has no working log dir");
         }
         return Optional.empty();
     }

@@ -55,9 +55,9 @@ public record HealthGate(Opening opening, OptionalLong betterSince, List<String>
 
     private static List<String> reasons(Set<TopicPartition> underMinIsr, Set<TopicPartition> atMinIsr) {
         if (!underMinIsr.isEmpty()) {
-            return List.of(count(underMinIsr) + " under min.insync.replicas; nothing more is started");
+            return List.of(count(underMinIsr) + " under min.insync.replicas; no new moves are started");
         }
-        String half = " at min.insync.replicas with replicas out of sync; half as much is started";
+        String half = " at min.insync.replicas with replicas out of sync; the admission limits are halved";
         return atMinIsr.isEmpty() ? List.of() : List.of(count(atMinIsr) + half);
     }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.internal.admission;
 
+import io.quorate.internal.Text;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.LogDir;
 import io.quorate.cluster.OngoingReassignment;
@@ -156,11 +157,10 @@ public record StartDecision(
     private Optional<String> impossible(Partition partition, List<Integer> adding) {
         Set<Integer> lost = replacements.isPresent() ? Set.of() : brokers.lost(adding);
         if (!lost.isEmpty()) {
-            return Optional.of("it had replicas on brokers " + lost + ", which are gone");
+            return Optional.of("the target needs offline " + Text.named("broker", lost));
         }
         return partition.isOffline() && brokers.wereGoneBefore(partition.replicas())
-                ? Optional.of("there is nothing to copy it from: its replicas are on brokers " + partition.replicas()
-                        + ", which are gone")
+                ? Optional.of("no replica to copy from: all are on offline " + Text.named("broker", partition.replicas()))
                 : Optional.empty();
     }
 
@@ -169,14 +169,14 @@ public record StartDecision(
         Partition partition = observed.partition();
         for (int node : adding) {
             if (!brokers.online().contains(node)) {
-                return Optional.of(name + " waits for broker " + node + ", which is not online");
+                return Optional.of(name + " is waiting for broker " + node + ", which is offline");
             }
         }
         if (partition.isOffline()) {
             return Optional.of(name + " has no leader to copy from");
         }
         return isDelicate(observed.number()) && !brokers.isSteady(partition.leader(), STEADY)
-                ? Optional.of(name + " has one replica, and its broker " + partition.leader() + " has just come")
+                ? Optional.of(name + " has one replica, and its broker " + partition.leader() + " has only just come online")
                 : Optional.empty();
     }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.internal.csv;
 
+import io.quorate.internal.Text;
 import io.quorate.internal.TextFile;
 import io.quorate.reassignment.internal.csv.CsvScanner.Line;
 import java.io.BufferedReader;
@@ -59,7 +60,7 @@ public final class CsvRows {
     /** Passes on the fields of each row, in the order of the columns. */
     public void forEach(Consumer<String[]> row) throws IOException {
         if (Files.size(file) > MOST_BYTES) {
-            throw new IllegalArgumentException(file + " has more than " + MOST_BYTES + " bytes");
+            throw new IllegalArgumentException(file + " is larger than " + MOST_BYTES + " bytes");
         }
         // The decoder replaces what is not UTF-8, so that the row can be named.
         try (Reader text = new BufferedReader(new InputStreamReader(TextFile.open(file), StandardCharsets.UTF_8))) {
@@ -93,7 +94,7 @@ public final class CsvRows {
                 throw wrong("the row has more than " + CsvScanner.LONGEST + " characters, or a quote is not closed");
             } else if (found.fields().stream().anyMatch(field -> field.indexOf('\uFFFD') >= 0)) {
                 throw new IllegalArgumentException(file + ", line " + line
-                        + " is not in UTF-8, but perhaps in Windows-1252 or ISO-8859-1. Save the file as UTF-8");
+                        + " is not valid UTF-8 (it may be Windows-1252 or ISO-8859-1). Save the file as UTF-8");
             } else if (found.unclosed()) {
                 throw wrong("a quote is not closed");
             } else if (comments != null && isComment(found)) {
@@ -132,7 +133,7 @@ public final class CsvRows {
                 line = found.number();
                 for (String column : columns) {
                     if (names.indexOf(column) != names.lastIndexOf(column)) {
-                        throw wrong("the header has two columns " + column);
+                        throw wrong("the header has a duplicate column " + column);
                     }
                 }
                 return new Layout(
@@ -153,14 +154,14 @@ public final class CsvRows {
         if (fields.size() > 2
                 && fields.stream().noneMatch(field -> DECIMAL.matcher(field).lookingAt())) {
             line = first.number();
-            throw wrong("the header " + quoted(String.join(",", fields)) + " has other column names");
+            throw wrong("the header " + quoted(String.join(",", fields)) + " does not have the expected column names");
         }
     }
 
     private String[] fields(List<String> fields, Layout layout) {
         boolean isTooLong = fields.stream().skip(layout.width()).anyMatch(field -> !field.isEmpty());
         if (isTooLong || fields.size() <= Collections.max(layout.places())) {
-            throw wrong(quoted(String.join(String.valueOf(separator), fields)) + " has " + fields.size() + " fields"
+            throw wrong(quoted(String.join(String.valueOf(separator), fields)) + " has " + Text.count(fields.size(), "field")
                     + (layout.headerLine() > 0 && isTooLong ? ", more than the header" : ""));
         }
         return layout.places().stream().map(fields::get).toArray(String[]::new);
@@ -202,7 +203,7 @@ public final class CsvRows {
         } catch (NumberFormatException e) {
             // reported below, like a number out of range
         }
-        throw wrong(name + " is " + quoted(field) + ", and must be an integer from 0 to " + max);
+        throw wrong(name + " is " + quoted(field) + ", but must be an integer from 0 to " + max);
     }
 
     /** Parses a number from 0 to {@code max}, with a decimal point or comma, and refuses to guess at thousands separators. */
@@ -214,7 +215,7 @@ public final class CsvRows {
         }
         double value = DECIMAL.matcher(field).matches() ? Double.parseDouble(field.replace(',', '.')) : -1;
         if (value < 0 || value > (double) max) {
-            throw wrong(name + " is " + quoted(field) + ", and must be a number from 0 to " + max
+            throw wrong(name + " is " + quoted(field) + ", but must be a number from 0 to " + max
                     + " without a unit or thousands separators");
         }
         return value;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.internal.ending;
 
+import io.quorate.internal.Text;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Partition;
 import io.quorate.cluster.Topic;
@@ -136,7 +137,7 @@ public record BrokerDrain(RunContext context, Set<Integer> leaving) {
     public void awaitOtherReassignments() {
         new OtherReassignments(context, found -> !misplaced(found.partition(), found.replicas())
                         .isEmpty())
-                .await("checking where the replicas are");
+                .await("checking the replica placement");
     }
 
     /** Reads the whole cluster. Moves of the plan that failed are not tried again. */
@@ -160,7 +161,7 @@ public record BrokerDrain(RunContext context, Set<Integer> leaving) {
                 if (!misplaced.isEmpty()) {
                     isEmpty = false;
                     if (leaving.isEmpty() && facts.size() < MAX_FACTS) {
-                        facts.add(name + " still has replicas on brokers " + misplaced);
+                        facts.add(name + " still has replicas on " + Text.named("broker", misplaced));
                     }
                     if (planned.find(name) < 0
                             || !planned.topic(topic.name()).id().equals(topic.id())) {
@@ -172,7 +173,7 @@ public record BrokerDrain(RunContext context, Set<Integer> leaving) {
         }
         leaving.stream()
                 .sorted()
-                .map(node -> "broker " + node + " hosts " + held.getOrDefault(node, 0) + " replicas")
+                .map(node -> "broker " + node + " hosts " + Text.count(held.getOrDefault(node, 0), "replica"))
                 .forEach(facts::add);
         return new Remainder(isEmpty, unseen.isEmpty() ? facts : unseen, MoveTable.of(moves, topicIds), held.keySet());
     }

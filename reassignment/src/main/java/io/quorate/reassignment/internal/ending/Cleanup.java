@@ -38,7 +38,7 @@ public record Cleanup(RunContext context, Supplier<Set<Integer>> online, Set<Int
         pending.addAll(cordons);
         // Last: FINISHED drops the previous values of cordons, which a run that resumes this one would need.
         end.filter(outcome -> cordons.isEmpty() || outcome != JournalRecord.Ended.Outcome.FINISHED)
-                .ifPresent(outcome -> pending.addAll(retry("the journal lacks the end of the run", () -> {
+                .ifPresent(outcome -> pending.addAll(retry("the end of the run is not recorded in the journal", () -> {
                     context.journal().append(new JournalRecord.Ended(outcome, context.now()));
                     return new Attempt(List.of(), false);
                 })));
@@ -63,7 +63,7 @@ public record Cleanup(RunContext context, Supplier<Set<Integer>> online, Set<Int
             // A journal session that has failed accepts no more writes.
             boolean refused =
                     CallErrors.isFatal(e) || e instanceof JournalException || e instanceof ThrottleUnsupportedException;
-            return new Attempt(List.of("cleaning up failed, " + consequence + ": " + e.getMessage()), refused);
+            return new Attempt(List.of("cleanup failed, " + consequence + ": " + e.getMessage()), refused);
         }
     }
 }

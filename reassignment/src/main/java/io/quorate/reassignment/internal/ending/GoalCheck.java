@@ -49,7 +49,7 @@ public record GoalCheck(RunContext context, List<String> facts) {
         boolean plannedIsHidden = anyMissing
                 && table.topics().stream()
                         .anyMatch(topic -> visibility.hiddenTopics().contains(topic.name()));
-        boolean wholeBrokers = request.goal().isAboutWholeBrokers();
+        boolean wholeBrokers = request.goal().requiresAllTopicsVisible();
         boolean omits = request.omittedTopics(visibility).isPresent();
         boolean namedIsHidden = request.goal() instanceof ReassignmentGoal.MoveTopics move
                 && move.topics().stream().anyMatch(visibility.hiddenTopics()::contains);

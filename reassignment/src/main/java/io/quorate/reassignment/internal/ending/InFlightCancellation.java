@@ -30,7 +30,7 @@ import org.apache.kafka.common.Uuid;
  * a leader, or its producers waiting (KAFKA-14424).
  */
 public record InFlightCancellation(ClusterGateway gateway, RunControl control) {
-    private static final String WHAT = "cancelling what is in flight";
+    private static final String WHAT = "cancelling in-flight reassignments";
     private static final Set<Section> SECTIONS = Set.of(Section.TOPICS, Section.TOPIC_CONFIGS, Section.REASSIGNMENTS);
 
     /** Cancels the run's own reassignments of topics with these ids. Returns those that must stay in flight, and why. */
@@ -58,7 +58,7 @@ public record InFlightCancellation(ClusterGateway gateway, RunControl control) {
                             ongoing.partition(),
                             what
                                     + (state.topic(ongoing.partition().topic()).isPresent()
-                                            ? ": too few of the replicas that it had are in sync"
+                                            ? ": too few of its original replicas are in sync"
                                             : ": its topic cannot be described"));
                 }
             }

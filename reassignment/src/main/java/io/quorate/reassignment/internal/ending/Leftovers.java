@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.internal.ending;
 
+import io.quorate.internal.Text;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.OngoingReassignment;
 import io.quorate.observe.Section;
@@ -47,7 +48,8 @@ public record Leftovers(ClusterGateway gateway, ThrottleGateway throttles, Reass
 
     private enum Fate {
         CANCELLED(
-                "These reassignments were cancelled, and what they had copied is discarded. Plan them again if they are still wanted."),
+                "These reassignments were cancelled, and the data they had copied is discarded. Plan them again if"
+ + " you still need them."),
         CONTINUES("These reassignments were not cancelled, and continue in Kafka without a throttle.");
 
         private final String text;
@@ -72,7 +74,7 @@ public record Leftovers(ClusterGateway gateway, ThrottleGateway throttles, Reass
                             2, () -> control.retryOnce(() -> settle(session, wanted, fates)), List::isEmpty);
                     tell(fates, facts);
                     LOGGER.warn(
-                            "Cleaned up after a plan that was not finished (planId: {}, still owed: {})", planId, left);
+                            "Cleaned up after an unfinished plan (planId: {}, cleanup pending: {})", planId, left);
                     owed.addAll(left);
                 }
             }
@@ -96,12 +98,7 @@ public record Leftovers(ClusterGateway gateway, ThrottleGateway throttles, Reass
 
     /** Lists partitions for a message; of many, the first. */
     public static String names(Collection<TopicPartition> partitions) {
-        String first = partitions.stream()
-                .sorted(Comparator.comparing(TopicPartition::topic).thenComparing(TopicPartition::partition))
-                .limit(MAX_NAMES)
-                .map(TopicPartition::toString)
-                .collect(Collectors.joining(", "));
-        return first + (partitions.size() > MAX_NAMES ? " and " + (partitions.size() - MAX_NAMES) + " more" : "");
+        return Text.list(partitions.stream().sorted(Comparator.comparing(TopicPartition::topic).thenComparing(TopicPartition::partition)).toList(), MAX_NAMES);
     }
 
     private List<String> settle(JournalSession session, MoveTable wanted, Map<TopicPartition, Fate> fates) {
@@ -152,7 +149,7 @@ public record Leftovers(ClusterGateway gateway, ThrottleGateway throttles, Reass
                 session.forget();
             }
         } catch (JournalException e) {
-            LOGGER.warn("The journal of a run that has ended stays", e);
+            LOGGER.warn("Could not delete the journal of a finished run", e);
         }
     }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.internal.ending;
 
+import io.quorate.internal.Text;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Topic;
 import io.quorate.internal.admin.AdminErrors;
@@ -30,7 +31,7 @@ public final class Unregistration {
         gateway.topicVisibility().gap().ifPresent(gap -> reasons.add(gap.cause()));
         state.replicaGap().ifPresent(gap -> reasons.add(gap.describe()));
         if (state.onlineBrokers().contains(broker)) {
-            reasons.add("It runs; stop it first");
+            reasons.add("The broker is running; stop it first");
         }
         long held = state.topics().orElse(Map.of()).values().stream()
                 .map(Topic::partitions)
@@ -38,7 +39,7 @@ public final class Unregistration {
                 .filter(partition -> partition.replicas().contains(broker))
                 .count();
         if (held > 0) {
-            reasons.add("It has replicas of " + held + " partitions; run a plan with the goal Decommission first");
+            reasons.add("The broker hosts replicas of " + Text.count(held, "partition") + "; run a plan with the goal Decommission first");
         }
         if (!reasons.isEmpty()) {
             throw new HaltException("unregistering broker " + broker, reasons);

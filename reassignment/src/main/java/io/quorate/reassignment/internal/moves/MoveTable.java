@@ -230,7 +230,7 @@ public final class MoveTable {
     public void takenBack(Set<TopicPartition> left) {
         for (int i = 0; i < states.length; i++) {
             if (states[i] == MoveState.IN_FLIGHT && !left.contains(partition(i))) {
-                settle(i, MoveState.PENDING, "it was taken back before it was done");
+                settle(i, MoveState.PENDING, "cancelled before it completed");
             }
         }
     }

@@ -115,7 +115,7 @@ public final class MoveTracker {
                 topics.forget(name);
                 look(topic, seen.get(), ongoing, observation);
             } else if (seen.isPresent() && topics.lasts(name, seen.get().id(), now, USUAL_LAG)) {
-                String detail = "topic " + name + " was deleted and created again with id "
+                String detail = "topic " + name + " was deleted and recreated with id "
                         + seen.get().id();
                 settleAll(topic, MoveState.SKIPPED_RECREATED, detail, observation);
             } else if (seen.isEmpty() && state.topics().isComplete() && topics.lasts(name, "gone", now, USUAL_LAG)) {
@@ -188,7 +188,7 @@ public final class MoveTracker {
     }
 
     private static String drift(ObservedMove observed) {
-        return "it has replicas " + observed.partition().replicas() + ", and the plan is for "
+        return "found replicas " + observed.partition().replicas() + ", but the plan expects "
                 + observed.route().from() + " -> " + observed.route().to();
     }
 

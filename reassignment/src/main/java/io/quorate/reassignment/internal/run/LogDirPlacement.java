@@ -73,7 +73,7 @@ public final class LogDirPlacement {
         ask.removeIf(move -> refused.containsKey(move) || current(state, move).equals(Optional.of(move)));
         inFlight.keySet().retainAll(Set.copyOf(ask));
         List<String> missing =
-                ask.stream().map(move -> move + " is still to be done").toList();
+                ask.stream().map(move -> move + " is pending").toList();
         Set<Integer> online = state.onlineBrokers();
         Set<Integer> brokers = ask.stream().map(LogDirMove::broker).collect(Collectors.toCollection(HashSet::new));
         List<String> closed = context.control().windowReasons();

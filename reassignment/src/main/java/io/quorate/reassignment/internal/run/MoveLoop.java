@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.internal.run;
 
+import io.quorate.internal.Text;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.LogDir;
 import io.quorate.cluster.Partition;
@@ -172,7 +173,7 @@ public final class MoveLoop {
         seen.foreign().stream()
                 .limit(3)
                 .forEach(move -> holding.add(move.name() + " is being reassigned to "
-                        + move.reassignment().target() + " by somebody else"));
+                        + move.reassignment().target() + " by another client"));
         reporter.holding(holding);
         reporter.advanced(meter.progress(context.now(), reporter.phase()));
         // Slots are refilled once a quarter of the copies have ended. With nothing left to start, only the end is
@@ -299,9 +300,9 @@ public final class MoveLoop {
         List<String> closed = context.control().windowReasons();
         holding.addAll(closed);
         if (context.control().requested() == Stop.DRAIN) {
-            holding.add("it was asked to drain");
+            holding.add("the run is draining");
         } else if (context.control().isPaused() && !isGoingBack()) {
-            holding.add("it is paused");
+            holding.add("the run is paused");
         } else if (gate.opening() != HealthGate.Opening.CLOSED) {
             // A rollback that only restores the order of replicas must not keep a cancelled run alive until the window
             // opens.
@@ -364,7 +365,7 @@ public final class MoveLoop {
                         + move.reassignment().target()));
         missing.addAll(holding);
         if (missing.isEmpty()) {
-            missing.add(table.count(MoveState.PENDING) + " moves are pending");
+            missing.add(Text.count(table.count(MoveState.PENDING), "move is", "moves are") + " pending");
         }
         return missing;
     }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.internal.run;
 
+import io.quorate.internal.Text;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.reassignment.internal.admission.Admission.Candidate;
 import io.quorate.reassignment.internal.moves.MoveTable;
@@ -106,7 +107,7 @@ public final class ReassignmentRequests {
         Started started = new Started(covered.size(), new ArrayList<>(), new ArrayList<>());
         if (covered.size() < steps.size()) {
             started.reasons()
-                    .add((steps.size() - covered.size()) + " moves wait for their throttle: " + throttle.missing());
+                    .add(Text.count(steps.size() - covered.size(), "move is", "moves are") + " waiting for the throttle: " + throttle.missing());
         }
         if (!covered.isEmpty()) {
             chooseLogDirs(covered);
@@ -152,7 +153,7 @@ public final class ReassignmentRequests {
         tracker.refused(move);
         // An unknown error may hide anything, even that it was done: the next look tells.
         if (CallErrors.mayPass(error) || AdminErrors.isUnknownServerError(error)) {
-            started.reasons().add("Kafka could not do it yet: " + table.partition(move) + ": " + error.getMessage());
+            started.reasons().add("Kafka returned a retriable error: " + table.partition(move) + ": " + error.getMessage());
         } else {
             started.refused().add(tracker.settle(move, MoveState.REFUSED, error.toString()));
         }

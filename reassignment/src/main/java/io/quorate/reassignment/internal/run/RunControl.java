@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.internal.run;
 
+import io.quorate.internal.Text;
 import io.github.resilience4j.core.IntervalFunction;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Observed;
@@ -251,7 +252,7 @@ public final class RunControl {
                 lastExcused = lastMoved;
                 waiting.accept(found.missing());
             } else if (time.nanos() - lastExcused > stallTimeout.toNanos()) {
-                List<String> reasons = new ArrayList<>(List.of("Nothing moved for " + stallTimeout));
+                List<String> reasons = new ArrayList<>(List.of("No progress for " + Text.duration(stallTimeout)));
                 found.missing().stream().limit(10).forEach(reasons::add);
                 throw new HaltException(what, reasons);
             }
@@ -272,7 +273,7 @@ public final class RunControl {
                 unanswered++;
                 String reason = e instanceof ClusterObservationException unseen
                         ? unseen.gap().describe()
-                        : "Kafka could not do it yet: " + e.getMessage();
+                        : "Kafka returned a retriable error: " + e.getMessage();
                 // The message of a timeout has timestamps, which must not count as progress.
                 return new Look(List.of(reason), e.getClass(), Optional.empty());
             }
@@ -315,7 +316,7 @@ public final class RunControl {
             section.gaps().stream().filter(CallErrors::isFatal).findFirst().ifPresent(gap -> {
                 throw new HaltException("reading the cluster", List.of(gap.describe()));
             });
-            section.gaps().forEach(gap -> missing.add("could not see " + gap.describe()));
+            section.gaps().forEach(gap -> missing.add("could not read " + gap.describe()));
         }
         return missing;
     }

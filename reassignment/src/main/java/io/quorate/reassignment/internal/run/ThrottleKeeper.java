@@ -19,6 +19,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -77,9 +78,8 @@ public final class ThrottleKeeper {
     public static void check(DataRate rate, DataRate lowest) {
         if (rate.compareTo(lowest) < 0) {
             throw new IllegalArgumentException(
-                    "Not a throttle: " + rate + " is below " + lowest + ", and replicas that are"
-                            + " written to faster than that never catch up. Take a higher rate, or name a lower one with"
-                            + " lowestThrottle if you know how much is written.");
+                    "Throttle " + rate + " is below the minimum of " + lowest + ": a replica never catches up if producers write faster than the throttle. Use a higher rate, or"
+ + " lower the minimum with lowestThrottle if you know the write rate.");
         }
     }
 
@@ -200,7 +200,7 @@ public final class ThrottleKeeper {
                 }
             });
         } catch (KafkaException | KafkaOperationException e) {
-            LOGGER.debug("It is not known whether the throttles of other clients are still set", e);
+            LOGGER.debug("Could not determine whether the throttles of other clients are still set", e);
         }
         now.forEach((resource, values) -> values.forEach((key, value) -> {
             if (!value.isEmpty() && watched.getOrDefault(resource, Map.of()).containsKey(key)) {
@@ -218,8 +218,7 @@ public final class ThrottleKeeper {
         return Stream.concat(
                         keptRates.entrySet().stream().map(rate -> rate.getKey() + "=" + rate.getValue()),
                         keptLists.stream().map(topic -> "topic " + topic + " keeps its throttled replicas"))
-                .map(kept -> kept + ", a throttle that another client set, or a run without a journal;"
-                        + " ThrottleJanitor removes it if it is not wanted")
+                .map(kept -> kept + ", set by another client or by a run without a journal; remove it with ThrottleJanitor if it is not needed")
                 .toList();
     }
 
@@ -236,7 +235,7 @@ public final class ThrottleKeeper {
     /** Returns a sentence for each throttle that could not be restored. */
     public static List<String> owed(ThrottleStatus status) {
         Set<String> owed = new TreeSet<>();
-        status.missing().forEach((resource, why) -> owed.add("the throttle of " + resource + ": " + why));
+        status.missing().forEach((resource, why) -> owed.add("the throttle of " + resource.type().name().toLowerCase(Locale.ROOT) + " " + resource.name() + ": " + why));
         return new ArrayList<>(owed);
     }
 

@@ -76,7 +76,7 @@ public record ClusterSteps(String clusterId, ClusterGateway gateway) {
             Set<ConfigResource> written = new HashSet<>();
             return () -> changeMinIsr(together, written);
         }
-        throw new IllegalStateException("Cannot do this: " + step.describe());
+        throw new IllegalStateException("Unsupported step: " + step.describe());
     }
 
     /** Adds a voter; if it got a new disk, the vote of the old one goes first. */
@@ -98,21 +98,20 @@ public record ClusterSteps(String clusterId, ClusterGateway gateway) {
                 .filter(found -> found.nodeId() == step.nodeId())
                 .max(Comparator.comparing(found -> found.directoryId().equals(step.directoryId())));
         if (observer.isEmpty()) {
-            return new Look(List.of("controller " + step.nodeId() + " does not follow the quorum; is it running?"));
+            return new Look(List.of("controller " + step.nodeId() + " is not an observer of the quorum; is it running?"));
         }
         if (!quorum.get().isCaughtUp(observer.get(), QuorumImpact.TOLERANCE)) {
             return new Look(List.of("controller " + step.nodeId() + " has not caught up with the metadata log"));
         }
         if (!observer.get().directoryId().equals(step.directoryId())) {
-            throw HaltException.stalePlan(List.of("controller " + step.nodeId() + " has another metadata log: its"
-                    + " directory is " + observer.get().directoryId() + ", and the plan is for " + step.directoryId()));
+            throw HaltException.stalePlan(List.of("controller " + step.nodeId() + " has a different metadata log: expected directory " + step.directoryId() + ", found " + observer.get().directoryId()));
         }
         // The new one has caught up, so the quorum lacks a voter for a moment only.
         if (isOld) {
             gateway.removeVoter(clusterId, step.nodeId(), voters.get(0).directoryId());
         }
         gateway.addVoter(clusterId, step);
-        return new Look(List.of("controller " + step.nodeId() + " does not vote yet"));
+        return new Look(List.of("controller " + step.nodeId() + " is not a voter yet"));
     }
 
     private Look forget(ForgetNode gone) {
@@ -125,7 +124,7 @@ public record ClusterSteps(String clusterId, ClusterGateway gateway) {
                 .flatMap(seen -> seen.voters().stream().filter(voter -> seen.isCaughtUp(voter, QuorumImpact.TOLERANCE)))
                 .anyMatch(voter -> voter.nodeId() == gone.nodeId());
         if (votes) {
-            throw HaltException.stalePlan(List.of("controller " + gone.nodeId() + " runs and votes again"));
+            throw HaltException.stalePlan(List.of("controller " + gone.nodeId() + " is running and voting again"));
         }
         Unregistration.run(gateway, gone.nodeId());
         gone.voter().ifPresent(directory -> gateway.removeVoter(clusterId, gone.nodeId(), directory));
@@ -246,8 +245,7 @@ public record ClusterSteps(String clusterId, ClusterGateway gateway) {
     static Topic sameTopic(ClusterState state, String name, Uuid id) {
         Topic topic = state.topic(name).orElseThrow(() -> stale("topic " + name + " was deleted"));
         if (!topic.id().equals(id)) {
-            throw stale("topic " + name + " was deleted and created again: its id is " + topic.id()
-                    + ", and the plan is for " + id);
+            throw stale("topic " + name + " was deleted and recreated: expected id " + id + ", found " + topic.id());
         }
         return topic;
     }

@@ -69,7 +69,7 @@ class AdmissionTest {
     void opensTheGateOnlyAfterASecondOfGoodLooks() {
         HealthGate gate = HealthGate.open().after(Set.of(ORDERS_0), Set.of(), 0);
         assertThat(gate.opening()).isEqualTo(Opening.CLOSED);
-        assertThat(gate.reasons()).containsExactly("orders-0 is under min.insync.replicas; nothing more is started");
+        assertThat(gate.reasons()).containsExactly("orders-0 is under min.insync.replicas; no new moves are started");
 
         gate = gate.after(Set.of(), Set.of(), SECOND);
         assertThat(gate.opening()).isEqualTo(Opening.CLOSED);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.plan.internal.placement;
 
+import io.quorate.internal.Text;
 import io.quorate.reassignment.plan.PlanProblem;
 import io.quorate.reassignment.plan.PlanWarning;
 import io.quorate.reassignment.plan.RackRule;
@@ -37,9 +38,9 @@ public final class PlacementFindings {
     private static String noRoomFor(PlacementTask task, TopicPartition name, int partition) {
         String cap = task.topicCap == PlacementTask.NO_CAP
                 ? ""
-                : ", or holds " + task.topicCap + " replicas of the topic already, the most that the request allows";
-        return "each broker that could take a replica of " + name + " (" + Math.max(0, task.cluster.size(partition))
-                + " bytes) has too little disk space free in its fullest log dir (a tenth more than it receives, or the largest replica twice, must fit)"
+                : ", or already hosts the request's limit of " + Text.count(task.topicCap, "replica") + " of the topic";
+        return "each broker that could take a replica of " + name + " (" + Text.bytes(Math.max(0, task.cluster.size(partition))) + ") has too little free space in its fullest log dir (required: the incoming data plus 10 %, and"
+ + " twice the largest replica)"
                 + cap + ". Free space, add brokers, or plan fewer topics at a time.";
     }
 
@@ -69,12 +70,11 @@ public final class PlacementFindings {
         if (unknown == cluster.partitionCount() && unknown > 0) {
             problems.add(new PlanProblem.NotSeen(
                     "sizes",
-                    "no partition's size is known, so bytes cannot be made even. Give sizes, or balance COUNT."));
+                    "all partition sizes are unknown, so bytes cannot be balanced. Provide sizes, or use BalanceWeight.COUNT."));
         } else if (unknown > 0) {
             warn(
                     PlanWarning.Kind.SIZES,
-                    "The sizes of " + unknown
-                            + " partitions are not known; they count as empty. Look at the log dirs again.");
+                    "The size of " + Text.count(unknown, "partition") + " is unknown and counts as 0. Read the log dirs again.");
         }
     }
 
@@ -100,19 +100,18 @@ public final class PlacementFindings {
             problems.add(new PlanProblem.RacksNotSpread(
                     named,
                     shared,
-                    "two replicas stay in one rack (up to " + widest + " replicas, " + task.rackCount + " racks)."));
+                    "two replicas stay in one rack (up to " + Text.count(widest, "replica") + ", " + Text.count(task.rackCount, "rack") + ")."));
         } else if (shared > 0) {
             warn(
                     PlanWarning.Kind.RACKS,
-                    shared + " partitions have two replicas in one rack (" + String.join(", ", named)
-                            + (shared > named.size() ? ", ..." : "") + "): up to " + widest + " replicas, "
-                            + task.rackCount + " racks. " + spreadBy(task, widest));
+                    Text.count(shared, "partition has", "partitions have") + " two replicas in one rack (" + String.join(", ", named)
+                            + (shared > named.size() ? ", ..." : "") + "): up to " + Text.count(widest, "replica") + ", " + Text.count(task.rackCount, "rack") + ". " + spreadBy(task, widest));
         }
     }
 
     private static String spreadBy(PlacementTask task, int replicas) {
         if (task.request.goal() instanceof ReassignmentGoal.MoveTopics) {
-            return "Name brokers of more racks to spread them.";
+            return "Include brokers from more racks to spread them.";
         }
         long open = IntStream.range(0, task.brokerCount())
                 .filter(broker -> task.receives[broker])
@@ -123,8 +122,8 @@ public final class PlacementFindings {
             return "Add brokers in other racks to spread them.";
         }
         return task.request.goal() instanceof ReassignmentGoal.RepairRacks
-                ? "What is pinned, or the limits of the request, or a lack of disk space keeps them there."
-                : "There are racks enough: spread them by a plan with the goal RepairRacks.";
+                ? "Pinned partitions, the request's limits or a lack of disk space keep them there."
+                : "There are enough racks: spread them with the goal RepairRacks.";
     }
 
     /** Tells that some brokers end outside of the bands that the policy asks for. */
@@ -139,9 +138,8 @@ public final class PlacementFindings {
         }
         warn(
                 PlanWarning.Kind.BALANCE,
-                "Brokers end with " + fewest + " to " + most
-                        + " replicas: what is pinned, out of scope or limited stands"
-                        + " in the way of a better balance.");
+                "Brokers end up with " + fewest + " to " + most
+                        + " replicas: pinned or out-of-scope partitions, or the request's limits, prevent a better balance.");
     }
 
     /** Names the brokers whose disks the plan fills beyond what is advisable. */
@@ -153,7 +151,7 @@ public final class PlacementFindings {
         if (!full.isEmpty()) {
             warn(
                     PlanWarning.Kind.SIZES,
-                    "The plan may fill disks of brokers " + full + " beyond " + Math.round(100 * DiskRoom.HIGH_USAGE)
+                    "The plan may fill disks on brokers " + full + " beyond " + Math.round(100 * DiskRoom.HIGH_USAGE)
                             + " %. Free space, or add brokers first.");
         }
     }
@@ -167,8 +165,8 @@ public final class PlacementFindings {
             if (count > task.brokerCap) {
                 problems.add(new PlanProblem.NoRoom(
                         id,
-                        "it would hold " + count + " replicas, and the request allows " + task.brokerCap
-                                + ". Add brokers, allow more, or move what is pinned or out of scope."));
+                        "it would host " + Text.count(count, "replica") + ", but the request allows " + task.brokerCap
+                                + ". Add brokers, raise the limit, or move pinned and out-of-scope partitions."));
             }
         }
     }

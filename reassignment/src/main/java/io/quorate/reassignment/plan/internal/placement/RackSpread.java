@@ -77,16 +77,7 @@ public final class RackSpread {
         return has[rack];
     }
 
-    /** The replicas of a partition that can stay where they are: m(p) of {@code ClosedFormBound}. */
-    int keepable() {
-        int keep = 0;
-        int over = 0;
-        for (int rack : has) {
-            keep += Math.min(rack, level);
-            over += rack > level ? 1 : 0;
-        }
-        return keep + Math.min(over, above);
-    }
+    
 
     /** A rack that holds more than its even share, or -1. */
     int crowded() {

@@ -25,7 +25,7 @@ final class SpreadWarnings {
         if (!objective.traffic.isEmpty() && Arrays.stream(out.total).allMatch(bytes -> bytes < Objective.SLACK_RATE)) {
             findings.warn(
                     PlanWarning.Kind.TRAFFIC,
-                    "No broker sends 1 KiB/s, which is too little to balance. Rates are in bytes per second.");
+                    "Every broker sends less than 1 KiB/s, which is too little to balance. Rates are in bytes per second.");
             return;
         }
         IntStream.range(0, out.total.length)
@@ -61,7 +61,7 @@ final class SpreadWarnings {
                     Arrays.stream(receivers).map(layout.slots::count).summaryStatistics();
             findings.warn(
                     PlanWarning.Kind.BALANCE,
-                    "Brokers that may receive replicas end with " + counts.getMin() + " to " + counts.getMax()
+                    "Eligible brokers end up with " + counts.getMin() + " to " + counts.getMax()
                             + ", which is not their share: spreading each topic comes first, and"
                             + " partitions that are pinned, out of scope, limited or too large for the free disk space do not move.");
         }
@@ -77,8 +77,9 @@ final class SpreadWarnings {
                         PlanWarning.Kind.BALANCE,
                         String.format(
                                 Locale.ROOT,
-                                "Brokers that may receive replicas end with %.1f %% to %.1f %% of their share of bytes, outside the tolerance: spreading each topic comes first,"
-                                        + " partitions are not divisible, and those that are pinned, out of scope or limited do not move.",
+                                "Eligible brokers end up with %.1f %% to %.1f %% of their share of bytes, outside the tolerance:"
+ + " spreading each topic comes first,"
+                                        + " partitions cannot be split, and those that are pinned, out of scope or limited do not move.",
                                 100 * usage.getMin(),
                                 100 * usage.getMax()));
             }

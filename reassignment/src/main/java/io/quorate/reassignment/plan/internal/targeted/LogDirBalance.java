@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.plan.internal.targeted;
 
+import io.quorate.internal.Text;
 import io.quorate.reassignment.plan.LogDirMove;
 import io.quorate.reassignment.plan.LogDirRoom;
 import io.quorate.reassignment.plan.PlacementBroker;
@@ -46,9 +47,7 @@ public final class LogDirBalance {
                 ? List.of()
                 : List.of(new PlanWarning(
                         PlanWarning.Kind.BALANCE,
-                        "Brokers " + balance.stay
-                                + " keep a log dir above its share: partitions are not divisible, and what is"
-                                + " pinned stays."));
+                        "A log dir stays above its share on " + Text.plural(balance.stay.size(), "broker", "brokers") + " " + Text.and(balance.stay) + ": partitions cannot be split, and pinned partitions do not move."));
         return new Placement(
                 cluster, balance.shedding.bound(List.copyOf(balance.named)), warnings, List.of(), balance.moves);
     }

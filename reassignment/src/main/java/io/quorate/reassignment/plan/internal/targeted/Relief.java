@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.plan.internal.targeted;
 
+import io.quorate.internal.Text;
 import io.quorate.reassignment.plan.LogDirRoom;
 import io.quorate.reassignment.plan.PlacementStrategy;
 import io.quorate.reassignment.plan.PlanProblem;
@@ -54,20 +55,20 @@ public final class Relief {
     public static Placement place(PlacementTask task) {
         Relief relief = new Relief(task);
         return task.request.goal() instanceof ReassignmentGoal.RelieveDisks disks
-                ? relief.disks(disks.mostUsed())
-                : relief.brokers(((ReassignmentGoal.RelieveBrokers) task.request.goal()).mostOfShare());
+                ? relief.disks(disks.maxDiskUsage())
+                : relief.brokers(((ReassignmentGoal.RelieveBrokers) task.request.goal()).maxShare());
     }
 
     private List<LogDirRoom> dirs(int broker) {
         return task.cluster.brokers().get(broker).logDirs();
     }
 
-    private Placement disks(double mostUsed) {
+    private Placement disks(double maxDiskUsage) {
         boolean known = false;
         for (int broker = 0; broker < room.length; broker++) {
             room[broker] = dirs(broker).isEmpty() ? 0 : Long.MAX_VALUE;
             for (int dir = 0; dir < dirs(broker).size(); dir++) {
-                OptionalLong left = roomUpTo(dirs(broker).get(dir), mostUsed);
+                OptionalLong left = roomUpTo(dirs(broker).get(dir), maxDiskUsage);
                 known |= left.isPresent();
                 above[firstUnit[broker] + dir] = Math.max(0, -left.orElse(0));
                 // A broker chooses the log dir by itself, so each must have room. One that is cordoned gets nothing.
@@ -79,8 +80,8 @@ public final class Relief {
         return known
                 ? shed()
                 : failed(List.of(new PlanProblem.NotSeen(
-                        "the sizes of disks",
-                        "no broker tells how large its disks are (Kafka 3.3). Ask for RelieveBrokers instead.")));
+                        "the disk sizes",
+                        "no broker reports its disk size (this needs Kafka 3.3). Use RelieveBrokers instead.")));
     }
 
     /** How many bytes can be written until so much of the disk is used, negative if more is; empty where that is not known. */
@@ -93,7 +94,7 @@ public final class Relief {
                 (long) (share * total) - total + dir.usableBytes().getAsLong());
     }
 
-    private Placement brokers(double mostOfShare) {
+    private Placement brokers(double maxShare) {
         double bytes = 0;
         double capacity = 0;
         for (int broker = 0; broker < room.length; broker++) {
@@ -102,7 +103,7 @@ public final class Relief {
         }
         for (int broker = 0; broker < room.length; broker++) {
             long left = task.isOnline(broker)
-                    ? (long) (mostOfShare * bytes * task.capacity[broker] / capacity) - slots.bytes(broker)
+                    ? (long) (maxShare * bytes * task.capacity[broker] / capacity) - slots.bytes(broker)
                     : 0;
             above[broker] = Math.max(0, -left);
             room[broker] = Math.max(0, left);
@@ -133,9 +134,8 @@ public final class Relief {
         if (!stay.isEmpty()) {
             findings.warn(
                     PlanWarning.Kind.BALANCE,
-                    "Brokers " + stay
-                            + " stay above the limit: what they hold is pinned, too large, or would put others above"
-                            + " it. Add brokers, or allow more.");
+                    "Usage stays above the limit on " + Text.plural(stay.size(), "broker", "brokers") + " " + Text.and(stay) + ": the remaining replicas are pinned, too large, or would put other brokers above the limit. Add"
+ + " brokers, or raise the limit.");
         }
         ReplicaMap after = task.request.strategy() == PlacementStrategy.TOTALS_ONLY || slots.moves() == 0
                 ? slots.result()

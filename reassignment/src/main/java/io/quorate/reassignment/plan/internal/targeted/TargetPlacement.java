@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.plan.internal.targeted;
 
+import io.quorate.internal.Text;
 import io.quorate.reassignment.plan.LogDirMove;
 import io.quorate.reassignment.plan.LogDirRoom;
 import io.quorate.reassignment.plan.MovementBound;
@@ -85,16 +86,16 @@ public final class TargetPlacement {
             problems.add(new PlanProblem.UnknownPartition(
                     name.toString(),
                     topic == null
-                            ? "the cluster has no such topic."
-                            : "the topic has " + topic.partitionCount() + " partitions."));
+                            ? "the topic does not exist."
+                            : "the topic has only " + Text.count(topic.partitionCount(), "partition") + "."));
             return;
         }
         if (wanted.put(name, target) != null) {
-            problems.add(new PlanProblem.UnknownPartition(name.toString(), "it is named twice. Name it once."));
+            problems.add(new PlanProblem.UnknownPartition(name.toString(), "listed twice in the target. List it once."));
         }
         if (!request.inScope(topic.name()) || request.isPinned(topic.name(), target.partition())) {
             problems.add(new PlanProblem.UnknownPartition(
-                    name.toString(), "it is named, and pinned or out of scope. Drop one of the two."));
+                    name.toString(), "listed in the target, but pinned or out of scope. Remove it from the target, or let it move."));
         }
         List<Integer> before = cluster.replicas(topic.firstPartition() + target.partition());
         if (target.replicas().size() < Math.min(topic.minInSyncReplicas(), before.size())) {
@@ -112,19 +113,19 @@ public final class TargetPlacement {
         String name = target.topic() + "-" + target.partition();
         boolean stays = before.contains(node);
         if (index < 0) {
-            unusable(node, name + " should have a replica on it, and it is not registered. Start it, or name another.");
+            unusable(node, "cannot host a replica of " + name + ", because it is not registered. Start it, or choose another broker.");
             return;
         }
         PlacementBroker broker = cluster.brokers().get(index);
         if (!stays && broker.status() != PlacementBroker.Status.AVAILABLE) {
             unusable(
                     node,
-                    name + " is meant to get a replica on it, and it is "
+                    "cannot receive a replica of " + name + ", because "
                             + (broker.status() == PlacementBroker.Status.OFFLINE
-                                    ? "offline: Kafka would wait for it forever. Start it, or name another."
-                                    : "not to receive. Uncordon its log dirs, or name another."));
+                                    ? "it is offline and Kafka would wait for it indefinitely. Start it, or choose another broker."
+                                    : "no log dir accepts replicas. Uncordon its log dirs, or choose another broker."));
         } else if (!stays && request.excluded().contains(node)) {
-            unusable(node, name + " is meant to get a replica on it, and it is excluded. Drop one of the two.");
+            unusable(node, "cannot receive a replica of " + name + ", because the request excludes it. Remove it from the target or from the exclusions.");
         }
         String dir = target.logDirs().isEmpty()
                 ? TargetReplicas.ANY_LOG_DIR
@@ -134,7 +135,7 @@ public final class TargetPlacement {
                 && broker.logDirs().stream().noneMatch(found -> found.path().equals(dir))) {
             unusable(
                     node,
-                    name + " is meant to be in its log dir " + dir + ", and it has "
+                    "has no log dir " + dir + " for " + name + "; found "
                             + broker.logDirs().stream().map(LogDirRoom::path).toList() + ".");
         }
         if (!stays) {
@@ -154,9 +155,8 @@ public final class TargetPlacement {
                 problems.add(
                         new PlanProblem.NoRoom(
                                 cluster.brokers().get(broker).id(),
-                                "it would receive " + disks.received(broker) + " bytes, and its fullest log dir has "
-                                        + disks.usable(broker)
-                                        + " free (a tenth more, or the largest replica twice, must fit). Move less, or free space."));
+                                "it would receive " + Text.bytes(disks.received(broker)) + ", but its fullest log dir has " + Text.bytes(disks.usable(broker)) + " free (required: the incoming data plus 10 %, and twice the largest replica). Move fewer replicas,"
+ + " or free disk space."));
             }
         }
     }
@@ -183,7 +183,7 @@ public final class TargetPlacement {
                 .filter(load -> load.replicas() > cap)
                 .forEach(load -> problems.add(new PlanProblem.NoRoom(
                         load.broker(),
-                        "it would hold " + load.replicas() + " replicas, and the request allows " + cap + "."))));
+                        "it would host " + Text.count(load.replicas(), "replica") + ", but the request allows " + cap + "."))));
         if (request.racks() != RackRule.STRICT) {
             return;
         }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.plan.internal.totals;
 
+import io.quorate.internal.Text;
 import io.quorate.reassignment.plan.MovementPolicy;
 import io.quorate.reassignment.plan.PlanProblem;
 import io.quorate.reassignment.plan.PlanWarning;
@@ -100,9 +101,9 @@ public final class BytePlacement {
         if (outside > 0) {
             findings.warn(
                     PlanWarning.Kind.BALANCE,
-                    outside + " brokers end outside the tolerance, with "
+                    Text.count(outside, "broker ends", "brokers end") + " up outside the tolerance, with "
                             + Math.round(least * 1000) / 10.0 + " % to " + Math.round(most * 1000) / 10.0
-                            + " % of their share of bytes: partitions are not divisible, and what is pinned or limited stays.");
+                            + " % of their share of bytes: partitions cannot be split, and pins and limits keep some in place.");
         }
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.plan.internal.totals;
 
+import io.quorate.internal.Text;
 import io.quorate.reassignment.plan.MovementBound;
 import io.quorate.reassignment.plan.MovementPolicy;
 import io.quorate.reassignment.plan.PlanWarning;
@@ -119,8 +120,8 @@ public final class CountPlacement {
             if (!exact && repair.outOfBudget() && bound.gap() > 0) {
                 findings.warn(
                         PlanWarning.Kind.BUDGET,
-                        "The exact search was ended after " + repair.steps() + " steps; at most " + bound.gap() + " of "
-                                + bound.moves() + " moves could be saved. Give more searchSteps to continue.");
+                        "The exact search stopped after " + Text.count(repair.steps(), "step") + "; at most " + bound.gap() + " of "
+                                + Text.count(bound.moves(), "move") + " could be saved. Increase searchSteps to continue.");
             }
         }
         findings.racks(slots);

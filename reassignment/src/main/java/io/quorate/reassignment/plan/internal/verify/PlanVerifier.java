@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.plan.internal.verify;
 
+import io.quorate.internal.Text;
 import io.quorate.reassignment.plan.MovementBound;
 import io.quorate.reassignment.plan.PartitionMove;
 import io.quorate.reassignment.plan.PlanVerification;
@@ -27,11 +28,11 @@ public final class PlanVerifier {
         ReplicaMap after = plan.after();
         MovementBound recomputed = plan.bound();
         if (!plan.problems().isEmpty() && !plan.isEmpty()) {
-            findings.add("The plan has problems, and moves " + plan.moves().size() + " partitions all the same.");
+            findings.add("The plan has problems, but still moves " + Text.count(plan.moves().size(), "partition") + ".");
         }
         if (!before.brokers().equals(after.brokers()) || before.partitionCount() != after.partitionCount()) {
             findings.add(
-                    "The cluster after has other brokers or partitions than before: " + after + ", before " + before);
+                    "The plan changes the set of brokers or partitions: after " + after + ", before " + before);
         } else {
             moves(plan, findings);
             if (plan.request().goal() instanceof ReassignmentGoal.EvenLogDirs) {
@@ -54,19 +55,18 @@ public final class PlanVerifier {
                         || !move.partition().equals(plan.before().name(partition))
                         || !move.from().equals(plan.before().replicas(partition))
                         || !move.to().equals(plan.after().replicas(partition))) {
-                    findings.add(plan.before().name(partition) + " changes, and the plan's moves say " + move + ".");
+                    findings.add(plan.before().name(partition) + " changes, but the plan lists the move " + move + ".");
                 }
                 next++;
             }
         }
         if (moves.size() != next || plan.reasons().size() != next) {
-            findings.add(next + " partitions change; the plan has " + moves.size() + " moves and "
-                    + plan.reasons().size() + " reasons.");
+            findings.add(Text.count(next, "partition changes", "partitions change") + ", but the plan has " + Text.count(moves.size(), "move") + " and " + Text.count(plan.reasons().size(), "reason") + ".");
         }
         boolean idle =
                 next == 0 && plan.logDirMoves().isEmpty() && plan.problems().isEmpty();
         if (plan.whyEmpty().isPresent() != idle) {
-            findings.add(next + " partitions change, and why the plan is empty says " + plan.whyEmpty() + ".");
+            findings.add(Text.count(next, "partition changes", "partitions change") + ", but whyEmpty() is " + plan.whyEmpty() + ".");
         }
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.plan.internal.verify;
 
+import io.quorate.internal.Text;
 import io.quorate.reassignment.plan.PlacementBroker;
 import io.quorate.reassignment.plan.ReassignmentPlan;
 import io.quorate.reassignment.plan.ReplicaMap;
@@ -38,12 +39,11 @@ final class VerifierDrift {
         for (ReplicaMap.Topic was : plan.before().topics()) {
             ReplicaMap.Topic is = topics.remove(was.name());
             if (is == null) {
-                drift.add("Topic " + was.name() + " is gone.");
+                drift.add("Topic " + was.name() + " was deleted.");
             } else if (!was.id().equals(is.id())
                     && !was.id().equals(Uuid.ZERO_UUID)
                     && !is.id().equals(Uuid.ZERO_UUID)) {
-                drift.add("Topic " + was.name() + " was deleted and created again: its id is " + is.id() + ", not "
-                        + was.id() + ".");
+                drift.add("Topic " + was.name() + " was deleted and recreated: expected id " + was.id() + ", found " + is.id() + ".");
             } else {
                 partitions(was, is);
             }
@@ -53,7 +53,7 @@ final class VerifierDrift {
 
     private void partitions(ReplicaMap.Topic was, ReplicaMap.Topic is) {
         if (was.partitionCount() != is.partitionCount()) {
-            drift.add("Topic " + was.name() + " has " + is.partitionCount() + " partitions, not " + was.partitionCount()
+            drift.add("Topic " + was.name() + ": expected " + Text.count(was.partitionCount(), "partition") + ", found " + is.partitionCount()
                     + ".");
         }
         for (int number = 0; number < Math.min(was.partitionCount(), is.partitionCount()); number++) {
@@ -61,8 +61,8 @@ final class VerifierDrift {
             List<Integer> before = plan.before().replicas(was.firstPartition() + number);
             if (!now.equals(before)) {
                 boolean done = now.equals(plan.after().replicas(was.firstPartition() + number));
-                drift.add(was.name() + "-" + number + " has the replicas " + now
-                        + (done ? ", as the plan wants them." : ", not " + before + "."));
+                drift.add(was.name() + "-" + number + " has replicas " + now
+                        + (done ? ", which is the plan's target." : ", expected " + before + "."));
             }
         }
     }
@@ -73,8 +73,8 @@ final class VerifierDrift {
         receivers.stream().sorted().forEach(node -> {
             int index = state.brokerIndex(node);
             if (index < 0 || state.brokers().get(index).status() != PlacementBroker.Status.AVAILABLE) {
-                drift.add("Broker " + node + " is meant to receive replicas, and is "
-                        + (index < 0 ? "not there" : state.brokers().get(index).status()) + ".");
+                drift.add("Broker " + node + " should receive replicas, but is "
+                        + (index < 0 ? "not registered" : state.brokers().get(index).status()) + ".");
             }
         });
     }

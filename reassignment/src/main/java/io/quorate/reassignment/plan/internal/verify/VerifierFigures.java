@@ -56,23 +56,23 @@ final class VerifierFigures {
 
     private static void compare(VerifierNotes findings, String what, long claimed, long found) {
         if (claimed != found) {
-            findings.add("The plan says " + claimed + " " + what + "; there are " + found + ".");
+            findings.add("The plan's total of " + what + " is " + claimed + ", but a recount gives " + found + ".");
         }
     }
 
     private void bound(VerifierNotes findings, String what, long moved, long claimed, Sums sums) {
         if (moved < claimed) {
             findings.add(
-                    "The plan has " + moved + " " + what + ", fewer than the " + claimed + " that it says are needed.");
+                    "The plan's total of " + what + " is " + moved + ", below its own lower bound of " + claimed + ".");
         }
         boolean byProof = sums.inBytes == (plan.request().weight() == BalanceWeight.BYTES);
         long most = byProof ? sums.least(plan.bound()) : sums.moved;
         if (!sums.capped && claimed < sums.forced && plan.problems().isEmpty()) {
-            findings.add("The plan says that " + claimed + " " + what + " are needed; " + sums.forced + " are forced.");
+            findings.add("The plan's lower bound on " + what + " is " + claimed + ", but the forced moves give " + sums.forced + ".");
         }
         if (claimed > most && plan.problems().isEmpty()) {
-            findings.add("The plan says that " + claimed + " " + what + " are needed ("
-                    + plan.bound().proof() + "); the brokers of its proof need no more than " + most + ".");
+            findings.add("The plan's lower bound on " + what + " is " + claimed + " ("
+                    + plan.bound().proof() + "), but its proof supports at most " + most + ".");
         }
     }
 

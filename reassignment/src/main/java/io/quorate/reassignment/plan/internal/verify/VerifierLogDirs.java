@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.plan.internal.verify;
 
+import io.quorate.internal.Text;
 import io.quorate.reassignment.plan.LogDirMove;
 import io.quorate.reassignment.plan.LogDirRoom;
 import io.quorate.reassignment.plan.MovementBound;
@@ -42,18 +43,18 @@ final class VerifierLogDirs {
             int broker = before.brokerIndex(move.broker());
             int slot = partition < 0 ? -1 : slot(partition, broker);
             if (slot < 0 || before.logDirAt(slot) < 0 || !moved.add(partition + " on " + broker)) {
-                findings.add(move + ": there is no such replica in a log dir that is known, or it moves twice.");
+                findings.add(move + ": the replica is not in a known log dir, or is moved twice.");
                 continue;
             }
             List<LogDirRoom> dirs = before.brokers().get(broker).logDirs();
             int to = dirs.stream().map(LogDirRoom::path).toList().indexOf(move.logDir());
             if (to < 0 || dirs.get(to).cordoned() || to == before.logDirAt(slot)) {
                 findings.add(
-                        move + ": the broker has no such log dir, it is cordoned, or the replica is there already.");
+                        move + ": the broker has no such log dir, it is cordoned, or the replica is already there.");
                 continue;
             }
             if (!plan.request().inScope(move.topic()) || plan.request().isPinned(move.topic(), move.partition())) {
-                findings.add(move + ": it is out of scope or pinned.");
+                findings.add(move + ": the partition is out of scope or pinned.");
             }
             long size = Math.max(0, before.size(partition));
             bytes += size;
@@ -66,12 +67,10 @@ final class VerifierLogDirs {
                 .sum();
         MovementBound claimed = plan.bound();
         if (claimed.moves() != plan.logDirMoves().size() || claimed.bytes() != bytes) {
-            findings.add("The plan says " + claimed.moves() + " moves of " + claimed.bytes() + " bytes; there are "
-                    + plan.logDirMoves().size() + " of " + bytes + ".");
+            findings.add("The plan reports " + Text.count(claimed.moves(), "move") + " of " + Text.count(claimed.bytes(), "byte") + ", but a recount gives " + plan.logDirMoves().size() + " of " + bytes + ".");
         }
         if (claimed.bytesLowerBound() > least || claimed.movesLowerBound() > claimed.moves()) {
-            findings.add("The plan says that " + claimed.bytesLowerBound()
-                    + " bytes are needed; its log dirs need no more than " + least + ".");
+            findings.add("The plan's lower bound on bytes is " + claimed.bytesLowerBound() + ", but its log dirs need at most " + least + ".");
         }
         return new MovementBound(moved.size(), claimed.movesLowerBound(), bytes, least, claimed.proof(), claimed.cut());
     }
@@ -97,7 +96,7 @@ final class VerifierLogDirs {
         for (int dir = 0; dir < given.length; dir++) {
             if (given[dir] > broker.logDirs().get(dir).usableBytes().orElse(Long.MAX_VALUE)) {
                 findings.add("Log dir " + broker.logDirs().get(dir).path() + " of broker " + broker.id()
-                        + " is meant to get " + given[dir] + " bytes, more than it has room for.");
+                        + " would receive " + given[dir] + " bytes, more than it has room for.");
             }
         }
     }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.plan.internal.verify;
 
+import io.quorate.internal.Text;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -22,7 +23,7 @@ final class VerifierNotes {
     List<String> all() {
         List<String> all = new ArrayList<>(notes);
         if (left > 0) {
-            all.add("... and " + left + " more");
+            all.add(Text.more(left, "... "));
         }
         return all;
     }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.plan.internal.verify;
 
+import io.quorate.internal.Text;
 import io.quorate.reassignment.plan.BrokerLoad;
 import io.quorate.reassignment.plan.MovementPolicy;
 import io.quorate.reassignment.plan.RackRule;
@@ -77,16 +78,16 @@ final class VerifierRules {
             return;
         }
         if (fixed && !(goal instanceof ReassignmentGoal.ExplicitTarget)) {
-            findings.add(name + " is out of scope or pinned, and changes from " + from + " to " + to + ".");
+            findings.add(name + " is out of scope or pinned, but changes from " + from + " to " + to + ".");
         }
         if (new HashSet<>(to).size() < to.size() || to.isEmpty()) {
-            findings.add(name + " should have " + to + ": each broker at most once, and at least one.");
+            findings.add(name + " would have replicas " + to + ": expected at least one broker and no duplicates.");
         }
         List<Integer> adding = without(to, from);
         adding.stream()
                 .filter(node -> !brokers.receives(node))
-                .forEach(node -> findings.add(name + " is meant to get a replica on broker " + node
-                        + ", which may not receive: " + from + " -> " + to));
+                .forEach(node -> findings.add(name + " would get a replica on broker " + node
+                        + ", which cannot receive replicas: " + from + " -> " + to));
         settled(name, to, false);
         factor(topic, name, from, to);
         policy(name, from, to);
@@ -95,7 +96,7 @@ final class VerifierRules {
     /** What holds of a partition in scope, changed or not; racks do not concern one that the goal does not name. */
     private void settled(String name, List<Integer> to, boolean notNamed) {
         if (to.stream().anyMatch(brokers::leaves)) {
-            findings.add(name + " still has a replica on a broker that goes: " + to);
+            findings.add(name + " still has a replica on a broker that is being removed: " + to);
         }
         if (goal instanceof ReassignmentGoal.EvacuateLeadership evacuate
                 && evacuate.brokers().contains(to.get(0))
@@ -117,7 +118,7 @@ final class VerifierRules {
         if (goal instanceof ReassignmentGoal.ChangeReplicationFactor change && change.factorOf(topic.name()) > 0) {
             wanted = change.factorOf(topic.name());
             if (to.size() < topic.minInSyncReplicas()) {
-                findings.add(name + " should have " + to.size() + " replicas, below its min.insync.replicas of "
+                findings.add(name + " would have " + Text.count(to.size(), "replica") + ", below its min.insync.replicas of "
                         + topic.minInSyncReplicas() + ".");
             }
             if (wanted != from.size()
@@ -127,7 +128,7 @@ final class VerifierRules {
             }
         }
         if (to.size() != wanted) {
-            findings.add(name + " should have " + wanted + " replicas, and gets " + to);
+            findings.add(name + ": expected " + Text.count(wanted, "replica") + ", found " + to);
         }
     }
 
@@ -157,7 +158,7 @@ final class VerifierRules {
         int most = request.limits().replicasPerTopicAndBroker().orElse(Integer.MAX_VALUE);
         for (int node : gainers) {
             if (held.getOrDefault(node, 0) > most) {
-                findings.add("Broker " + node + " gets replicas of " + topic.name() + " up to " + held.get(node)
+                findings.add("Broker " + node + " would host " + Text.count(held.get(node), "replica") + " of " + topic.name()
                         + "; the request allows " + most + ".");
             }
         }
@@ -167,7 +168,7 @@ final class VerifierRules {
         int most = request.limits().replicasPerBroker().orElse(Integer.MAX_VALUE);
         for (BrokerLoad load : after.loads()) {
             if (gained.containsKey(load.broker()) && load.replicas() > most) {
-                findings.add("Broker " + load.broker() + " gets replicas up to " + load.replicas()
+                findings.add("Broker " + load.broker() + " would host " + Text.count(load.replicas(), "replica")
                         + "; the request allows " + most + ".");
             }
         }
@@ -175,7 +176,7 @@ final class VerifierRules {
             long room = brokers.room(node);
             if (bytes > room) {
                 findings.add(
-                        "Broker " + node + " is meant to receive " + bytes + " bytes, and has room for " + room + ".");
+                        "Broker " + node + " would receive " + bytes + " bytes, but has room for " + room + ".");
             }
         });
     }
