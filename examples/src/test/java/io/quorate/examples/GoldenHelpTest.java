@@ -15,8 +15,8 @@ class GoldenHelpTest {
     }
 
     private static String help(CommandLine command) {
-        StringBuilder text = new StringBuilder(
-                command.setUsageHelpWidth(140).getUsageMessage(CommandLine.Help.Ansi.OFF));
+        StringBuilder text =
+                new StringBuilder(command.setUsageHelpWidth(140).getUsageMessage(CommandLine.Help.Ansi.OFF));
         command.getSubcommands().values().forEach(one -> text.append('\n').append(help(one)));
         return text.toString();
     }

@@ -148,7 +148,7 @@ final class JavadocSamples {
 
     static void reassignment(Quorate quorate, DurabilityPlan steps) {
         // ReassignmentGoal begin
-        ReassignmentPlan plan = Reassignments.of(quorate).plan(new ReassignmentGoal.Decommission(Set.of(3)));
+        ReassignmentPlan plan = Reassignments.of(quorate).plan(ReassignmentGoal.decommission(3));
         // ReassignmentGoal end
 
         // ReassignmentExecutor begin

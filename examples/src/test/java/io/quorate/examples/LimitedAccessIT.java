@@ -260,7 +260,7 @@ class LimitedAccessIT {
             }
             arguments.add("--assume-all-topics-visible");
             assertThat(Examples.call(arguments.toArray(String[]::new)).out())
-                    .contains(" topics, ")
+                    .contains("(topics: ")
                     .doesNotContain("cannot verify");
         }
     }

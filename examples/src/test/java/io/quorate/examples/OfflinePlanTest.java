@@ -46,12 +46,12 @@ class OfflinePlanTest {
 
         assertThat(ended.exitCode()).as(ended.out()).isZero();
         assertThat(ended.out())
-                .startsWith("Give new broker 3 a share: ")
+                .startsWith("Move replicas to new broker 3: ")
                 .containsPattern("replicas to copy +[1-9]")
-                .containsPattern("at least \\(bound\\) +[1-9]")
+                .containsPattern("lower bound +[1-9]")
                 .containsPattern("gap +0")
                 .containsPattern("proof +[A-Z]")
-                .containsPattern("Planned in \\d+ ms of CPU, \\d+ ms by the clock");
+                .containsPattern("Planned in \\d+ ms of CPU time, \\d+ ms elapsed");
         assertThat(out)
                 .content()
                 .startsWith("{\"version\":1,\"partitions\":[{\"topic\":\"a\"")
@@ -76,7 +76,7 @@ class OfflinePlanTest {
         Examples.Ended ended = plan("--broker-list", "2,3", "--topics-to-move-json-file", topics.toString());
 
         assertThat(ended.exitCode()).as(ended.out()).isZero();
-        assertThat(ended.out()).startsWith("Put 1 topic on brokers 2, 3: 3 replicas to copy");
+        assertThat(ended.out()).startsWith("Move 1 topic to brokers 2, 3: 3 replicas to copy");
         assertThat(out).content().containsPattern("(?s)(\"replicas\":\\[(2,3|3,2)].*){3}");
     }
 
@@ -85,13 +85,13 @@ class OfflinePlanTest {
         Path traffic = file("traffic.csv", "a,0,1,1\na,0,1,1\n");
         Path topics = file("topics.json", "{\"topics\":[]}");
 
-        refused("traffic.csv, line 2: a-0 is named twice", "--rebalance", "--traffic", traffic.toString());
-        refused("no readable file", "--rebalance", "--traffic", directory.toString());
+        refused("traffic.csv, line 2: a-0 is listed twice", "--rebalance", "--traffic", traffic.toString());
+        refused("not a readable file", "--rebalance", "--traffic", directory.toString());
         refused("needs --traffic", "--rebalance", "--strategy", "traffic-only");
         refused("expected spread-topics, totals-only or traffic-only", "--rebalance", "--strategy", "best");
         refused("must be given together", "--broker-list", "2,3");
         refused("must be given together", "--rebalance", "--topics-to-move-json-file", topics.toString());
-        refused("no topic is named", "--broker-list", "2,3", "--topics-to-move-json-file", topics.toString());
+        refused("no topics are listed", "--broker-list", "2,3", "--topics-to-move-json-file", topics.toString());
     }
 
     @Test
@@ -101,7 +101,7 @@ class OfflinePlanTest {
         Examples.Ended ended = plan("--rebalance", "--topics", "nothing.*");
 
         assertThat(ended.exitCode()).as(ended.out()).isZero();
-        assertThat(ended.out()).contains("Nothing to do", "matches the whole name of no topic");
+        assertThat(ended.out()).contains("Nothing to do", "does not match the full name of any topic");
         assertThat(out).content().isEqualToIgnoringWhitespace("{\"version\":1,\"partitions\":[]}");
     }
 
@@ -139,12 +139,12 @@ class OfflinePlanTest {
     void badArgumentsEndWithTwoAndSayWhichAndWhatIsExpected() throws Exception {
         refused("mutually exclusive", "--rebalance", "--add", "3");
         refused("--rebalance", new String[0]);
-        refused("neither the racks file nor the assignment names broker 7", "--remove", "7");
-        refused("\"x\" is no id", "--add", "3,x");
+        refused("neither the racks file nor the assignment lists broker 7", "--remove", "7");
+        refused("\"x\" is not an id", "--add", "3,x");
         refused("the range 3-1 ends before it begins", "--add", "3-1");
-        refused("3 is named twice", "--add", "1-3,3");
+        refused("3 is listed twice", "--add", "1-3,3");
         refused("has more than 100000 ids", "--add", "0-999999999");
-        refused("expected two ids of brokers like 3:7", "--replace", "1-2");
+        refused("expected two broker ids as OLD:NEW, such as 3:7", "--replace", "1-2");
         refused("a broker cannot replace itself", "--replace", "1:1");
         refused("must be 1 or more", "--replication-factor", "0");
         refused("--replication-factor", "--replication-factor", "many");
@@ -152,27 +152,27 @@ class OfflinePlanTest {
         refused("expected count or bytes", "--rebalance", "--weight", "cpu");
         refused("--weight bytes needs --sizes", "--rebalance", "--weight", "bytes");
         refused("expected strict, best-effort or ignore", "--rebalance", "--rack", "loose");
-        refused("Expected a regular expression", "--rebalance", "--topics", "[");
+        refused("Expected a Java regular expression", "--rebalance", "--topics", "[");
         refused("its directory is missing", "--rebalance", "--report", "/no/such/directory/report.html");
     }
 
     @Test
     void badFilesEndWithTwoAndSayWhereAndWhatIsExpected() throws Exception {
-        refusedFile(before, "{\"version\":1", "not valid JSON");
-        refusedFile(before, BEFORE.replace("[2,1]", "[2,2]"), "a-1 names a broker twice");
-        refusedFile(before, BEFORE.replace("\"partition\":1", "\"partition\":0"), "a-0 is there more than once");
+        refusedFile(before, "{\"version\":1", "invalid JSON");
+        refusedFile(before, BEFORE.replace("[2,1]", "[2,2]"), "a-1 lists a broker twice");
+        refusedFile(before, BEFORE.replace("\"partition\":1", "\"partition\":0"), "a-0 is listed more than once");
         refusedFile(before, BEFORE.replace("\"partition\":2", "\"partition\":5"), "a-2 is missing");
-        refusedFile(before, BEFORE.replace("\"version\":1", "\"version\":3"), "only 1 is known");
-        refusedFile(racks, "broker,rack\n", "names no broker");
-        refusedFile(racks, "broker,rack\n1\n", "line 2: \"1\" has 1 fields. Expected broker,rack");
-        refusedFile(racks, "1,x\n1,y\n", "line 2: broker 1 is named twice");
+        refusedFile(before, BEFORE.replace("\"version\":1", "\"version\":3"), "expected version 1, found 3");
+        refusedFile(racks, "broker,rack\n", "lists no brokers");
+        refusedFile(racks, "broker,rack\n1\n", "line 2: \"1\" has 1 field. Expected broker,rack");
+        refusedFile(racks, "1,x\n1,y\n", "line 2: broker 1 is listed twice");
         refusedFile(racks, "one,x\n", "line 1: broker is \"one\"");
         refusedFile(sizes, "a,0,-1\n", "line 1: bytes is \"-1\"");
-        refusedFile(sizes, "a,0,1\na,0,2\n", "line 2: a-0 is named twice");
+        refusedFile(sizes, "a,0,1\na,0,2\n", "line 2: a-0 is listed twice");
         refusedFile(sizes, "a,0\n", "has 2 fields");
         for (Path missing : List.of(before, racks, sizes)) {
             Path kept = Files.move(missing, directory.resolve("kept"));
-            refused("no readable file", "--sizes", sizes.toString(), "--rebalance");
+            refused("not a readable file", "--sizes", sizes.toString(), "--rebalance");
             Files.move(kept, missing);
         }
     }

@@ -75,7 +75,8 @@ final class Cancellation {
     }
 
     private CancellationResult run() {
-        targets.keySet().forEach(name -> open.put(name, AssignmentCheck.failure(name, "the partition could not be read")));
+        targets.keySet()
+                .forEach(name -> open.put(name, AssignmentCheck.failure(name, "the partition could not be read")));
         if (!open.isEmpty()) {
             round(AssignmentCheck.read(quorate, open.keySet(), SECTIONS));
         }
@@ -173,7 +174,11 @@ final class Cancellation {
             // ends.
             open.put(name, unknown(name, "the reassignment ended, but the brokers did not report its result in time"));
         } else if (replicas.equals(move.target()) && !accepted.contains(name)) {
-            fail(name, AssignmentCheck.failure(name, "the reassignment completed before it could be cancelled; the replicas are " + replicas));
+            fail(
+                    name,
+                    AssignmentCheck.failure(
+                            name,
+                            "the reassignment completed before it could be cancelled; the replicas are " + replicas));
         } else if (Set.copyOf(replicas).equals(Set.copyOf(originals(move)))) {
             open.remove(name);
             (sent.contains(name) ? cancelled : notInProgress).add(name);

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment;
 
-import io.quorate.internal.Text;
 import io.quorate.Quorate;
 import io.quorate.cluster.ClusterState;
+import io.quorate.internal.Text;
 import io.quorate.reassignment.execute.ReassignmentExecution;
 import io.quorate.reassignment.execute.ReassignmentExecutor;
 import io.quorate.reassignment.execute.ReassignmentResult;
@@ -154,7 +154,8 @@ public final class TopicReplicas implements TopicReassigner {
         private static String describe(ReassignmentResult result) {
             List<String> parts = new ArrayList<>();
             parts.add(result.outcome() + " after " + result.took().toSeconds() + " s: "
-                    + result.progress().count(MoveState.DONE) + " of " + Text.count(result.progress().total(), "partition") + " reassigned");
+                    + result.progress().count(MoveState.DONE) + " of "
+                    + Text.count(result.progress().total(), "partition") + " reassigned");
             result.failure().ifPresent(failure -> parts.add(String.valueOf(failure.getMessage())));
             result.unfinished().stream().limit(1).forEach(move -> parts.add("not done: " + move));
             result.pendingCleanup().forEach(item -> parts.add("cleanup pending: " + item));

@@ -38,7 +38,11 @@ public final class Backup implements Callable<Integer> {
     @Mixin
     private VisibilityOption visibility = new VisibilityOption();
 
-    @Option(names = "--out", required = true, paramLabel = "FILE", description = "the output file; overwritten if it exists")
+    @Option(
+            names = "--out",
+            required = true,
+            paramLabel = "FILE",
+            description = "the output file; overwritten if it exists")
     private @Nullable Path out;
 
     /** Made by picocli. */

@@ -62,15 +62,18 @@ public final class Restore implements Callable<Integer> {
             names = "--sections",
             split = ",",
             paramLabel = "SECTION,...",
-            description = "${COMPLETION-CANDIDATES} (default: all)")
+            description = "what to restore: ${COMPLETION-CANDIDATES} (default: all)")
     private Set<RestoreSection> sections = EnumSet.allOf(RestoreSection.class);
 
     @Option(
             names = "--offsets",
-            description = "${COMPLETION-CANDIDATES} (default: exact, for the same cluster and topics only)")
+            description =
+                    "how to restore offsets: ${COMPLETION-CANDIDATES} (default: exact, for the same cluster and topics only)")
     private OffsetRestore offsets = OffsetRestore.EXACT;
 
-    @Option(names = "--placement", description = "${COMPLETION-CANDIDATES} (default: brokers_choose)")
+    @Option(
+            names = "--placement",
+            description = "where to place replicas: ${COMPLETION-CANDIDATES} (default: brokers_choose)")
     private Placement placement = Placement.BROKERS_CHOOSE;
 
     @Option(names = "--add-partitions", description = "add missing partitions to existing topics")

@@ -38,7 +38,7 @@ import picocli.CommandLine.Spec;
             "Audits the Kafka client settings in a file, and shows which failures the clients tolerate.",
             "",
             "Reads the config files of Kafka's own clients and tools, Spring Boot (application.yml or"
- + " .properties, SPRING_KAFKA_*"
+                    + " .properties, SPRING_KAFKA_*"
                     + " in .env), Quarkus, and Kafka Connect workers and connectors. With --bootstrap-servers,"
                     + " also checks the topics and brokers.",
             ""
@@ -70,7 +70,7 @@ public final class AuditClient implements Callable<Integer> {
     @Option(
             names = "--env-file",
             paramLabel = "FILE",
-            description = "the application's environment variables, which fill in ${...} and set SPRING_KAFKA_*")
+            description = "the application's environment variables, which fill in $${...} and set SPRING_KAFKA_*")
     private @Nullable Path variables;
 
     @Option(

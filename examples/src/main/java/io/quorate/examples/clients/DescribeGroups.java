@@ -49,8 +49,8 @@ final class DescribeGroups implements Callable<Integer> {
             members.gaps().stream().map(Gap::describe).forEach(gap -> System.out.println("Could not read " + gap));
             Set<String> missing = new HashSet<>(ids);
             missing.removeAll(members.orElse(Map.of()).keySet());
-            missing.forEach(
-                    id -> System.out.println((members.isComplete() ? "No such group: " : "Could not read group ") + id));
+            missing.forEach(id ->
+                    System.out.println((members.isComplete() ? "No such group: " : "Could not read group ") + id));
             return missing.isEmpty() && members.isComplete() && commits.isComplete() ? 0 : 1;
         }
     }

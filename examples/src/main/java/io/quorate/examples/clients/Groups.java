@@ -31,6 +31,7 @@ public final class Groups implements Callable<Integer> {
     @Override
     public Integer call() {
         throw new ParameterException(
-                Objects.requireNonNull(spec).commandLine(), "Missing subcommand: list, describe, reset, delete or transactions");
+                Objects.requireNonNull(spec).commandLine(),
+                "Missing subcommand: list, describe, reset, delete or transactions");
     }
 }

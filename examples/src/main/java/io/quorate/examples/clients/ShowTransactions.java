@@ -49,7 +49,8 @@ final class ShowTransactions implements Callable<Integer> {
                     .filter(one -> one.standing() == OpenTransaction.Standing.HANGING)
                     .toList();
             if (hanging.isEmpty()) {
-                System.out.println("No hanging transactions" + (seen.isComplete() ? "." : " found, but the check is incomplete."));
+                System.out.println(
+                        "No hanging transactions" + (seen.isComplete() ? "." : " found, but the check is incomplete."));
                 return seen.isComplete() ? 0 : 1;
             }
             TransactionChanges changes = TransactionChanges.using(admin);

@@ -31,7 +31,10 @@ public final class LocalCluster implements Callable<Integer> {
     @Spec
     private @Nullable CommandSpec spec;
 
-    @Option(names = "--nodes", paramLabel = "NUMBER", description = "the number of combined broker and controller nodes (default: 1)")
+    @Option(
+            names = "--nodes",
+            paramLabel = "NUMBER",
+            description = "the number of combined broker and controller nodes (default: 1)")
     private int nodes = 1;
 
     @Option(

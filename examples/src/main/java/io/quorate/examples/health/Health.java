@@ -44,7 +44,10 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         sortOptions = false,
         exitCodeListHeading = "%nExit code:%n",
-        exitCodeList = {"0:stopped normally", "1:with --fault: the fault was not detected as expected", "2:bad arguments"
+        exitCodeList = {
+            "0:stopped normally",
+            "1:with --fault: the fault was not detected as expected",
+            "2:bad arguments"
         })
 public final class Health implements Callable<Integer> {
     private static final String TOPIC = "orders";
@@ -76,10 +79,7 @@ public final class Health implements Callable<Integer> {
     @Option(names = "--port", description = "the loopback port to listen on (default: any free port)")
     private int port;
 
-    @Option(
-            names = "--every",
-            paramLabel = "PT1S",
-            description = "the poll interval (default: ${DEFAULT-VALUE})")
+    @Option(names = "--every", paramLabel = "PT1S", description = "the poll interval (default: ${DEFAULT-VALUE})")
     private Duration every = Duration.ofSeconds(2);
 
     @Option(names = "--for", paramLabel = "PT10M", description = "how long to run (default: until Ctrl-C)")

@@ -30,11 +30,7 @@ final class GoalOptions {
             description = "move all replicas off these brokers")
     private @Nullable String remove;
 
-    @Option(
-            names = "--replace",
-            required = true,
-            paramLabel = "A:B",
-            description = "replace broker A with broker B")
+    @Option(names = "--replace", required = true, paramLabel = "A:B", description = "replace broker A with broker B")
     private @Nullable String replace;
 
     @Option(

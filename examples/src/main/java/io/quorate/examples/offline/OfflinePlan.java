@@ -41,7 +41,7 @@ import picocli.CommandLine.Spec;
             "Plans a reassignment from files, and shows each broker's load before and after.",
             "",
             "Reads the current assignment (the JSON of kafka-reassign-partitions, or what its --generate"
- + " prints), the brokers' racks and the partition sizes; writes the JSON for kafka-reassign-partitions --execute.",
+                    + " prints), the brokers' racks and the partition sizes; writes the JSON for kafka-reassign-partitions --execute.",
             ""
         },
         mixinStandardHelpOptions = true,
@@ -183,7 +183,8 @@ public final class OfflinePlan implements Callable<Integer> {
         if (topics != null) {
             Predicate<String> selected = pattern(topics).asMatchPredicate();
             if (cluster.topics().stream().map(ReplicaMap.Topic::name).noneMatch(selected)) {
-                console.println("Warning: --topics " + topics + " does not match the full name of any topic in " + before);
+                console.println(
+                        "Warning: --topics " + topics + " does not match the full name of any topic in " + before);
             }
             request.topics(selected);
         }

@@ -74,7 +74,8 @@ public final class SampleTraffic implements Callable<Integer> {
             return 1;
         }
         TrafficCsv.write(rates, file);
-        System.out.println("Saved the rates to " + file + " (partitions: " + rates.rates().size() + ")");
+        System.out.println(
+                "Saved the rates to " + file + " (partitions: " + rates.rates().size() + ")");
         return 0;
     }
 }

@@ -22,18 +22,14 @@ import picocli.CommandLine.Spec;
             "",
             "Without options: starts an embedded broker with five topics of RF 1 and traffic on them, adds two brokers,"
                     + " raises the replication factor to 3 and min.insync.replicas to 2, kills and restarts a broker, and"
- + " prints a checklist.",
+                    + " prints a checklist.",
             "With --bootstrap-servers: applies the same changes to a running cluster, after a dry run and a confirmation.",
             ""
         },
         mixinStandardHelpOptions = true,
         sortOptions = false,
         exitCodeListHeading = "%nExit code:%n",
-        exitCodeList = {
-            "0:all checks passed",
-            "1:a check failed, or the plan was refused",
-            "2:bad arguments"
-        })
+        exitCodeList = {"0:all checks passed", "1:a check failed, or the plan was refused", "2:bad arguments"})
 public final class OneToThree implements Callable<Integer> {
     @Spec
     private @Nullable CommandSpec spec;

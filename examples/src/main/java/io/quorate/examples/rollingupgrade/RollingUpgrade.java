@@ -27,11 +27,7 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         sortOptions = false,
         exitCodeListHeading = "%nExit code:%n",
-        exitCodeList = {
-            "0:all checks passed",
-            "1:a check failed, or the plan was refused",
-            "2:bad arguments"
-        })
+        exitCodeList = {"0:all checks passed", "1:a check failed, or the plan was refused", "2:bad arguments"})
 public final class RollingUpgrade implements Callable<Integer> {
     @Spec
     private @Nullable CommandSpec spec;
@@ -59,7 +55,7 @@ public final class RollingUpgrade implements Callable<Integer> {
             paramLabel = "ERA",
             description =
                     "kraft or zookeeper (default: kraft). With ZooKeeper and --to 4.0 or newer the upgrade includes the"
- + " migration to KRaft")
+                            + " migration to KRaft")
     private String era = "kraft";
 
     @Option(names = "--report", paramLabel = "FILE.html", description = "where to write an HTML report of the run")

@@ -50,7 +50,8 @@ final class Housekeeping implements Callable<Integer> {
     @Override
     public Integer call() {
         if ((topic == null) != (age == null) || (age != null && age.isNegative())) {
-            throw Runbooks.bad(spec, "--trim and --older-than must be given together, and the age must not be negative");
+            throw Runbooks.bad(
+                    spec, "--trim and --older-than must be given together, and the age must not be negative");
         }
         if (prefix != null && prefix.isBlank()) {
             throw Runbooks.bad(spec, "--delete-groups needs a non-empty prefix");

@@ -76,7 +76,8 @@ final class OnCall implements Callable<Integer> {
                             + ", partition " + letter.partition() + ", offset " + letter.offset() + ", key "
                             + letter.key()));
             System.out.println(found.describe().stripTrailing());
-            System.out.println("Will copy " + found.count() + (found.count() == 1 ? " record" : " records") + " from " + deadLetters + " to " + topic + ".");
+            System.out.println("Will copy " + found.count() + (found.count() == 1 ? " record" : " records") + " from "
+                    + deadLetters + " to " + topic + ".");
             if (!yes) {
                 System.out.println(Runbooks.NOTHING_CHANGED);
                 return 0;

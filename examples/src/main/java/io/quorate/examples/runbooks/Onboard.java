@@ -43,7 +43,10 @@ final class Onboard implements Callable<Integer> {
     @Option(names = "--topic", required = true, paramLabel = "TOPIC", description = "the user's topic")
     private String topic = "";
 
-    @Option(names = "--partitions", paramLabel = "N", description = "the partition count of a new topic (default: the broker default)")
+    @Option(
+            names = "--partitions",
+            paramLabel = "N",
+            description = "the partition count of a new topic (default: the broker default)")
     private @Nullable Integer partitions;
 
     @Option(

@@ -174,7 +174,8 @@ final class FourthBroker {
         list.add(
                 "planning again",
                 again.isEmpty() && again.problems().isEmpty(),
-                again.whyEmpty().orElseGet(() -> "partitions to move: " + again.moves().size()));
+                again.whyEmpty()
+                        .orElseGet(() -> "partitions to move: " + again.moves().size()));
     }
 
     private static void checkRecords(List<Workload> workloads, Checklist list) {

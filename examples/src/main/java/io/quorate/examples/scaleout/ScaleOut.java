@@ -31,14 +31,16 @@ public final class ScaleOut implements Callable<Integer> {
     @Spec
     private @Nullable CommandSpec spec;
 
-    @Option(names = "--throttle", paramLabel = "RATE", description = "such as \"20 MB/s\" (default: 10 MB/s)")
+    @Option(
+            names = "--throttle",
+            paramLabel = "RATE",
+            description = "the replication throttle, such as \"20 MB/s\" (default: 10 MB/s)")
     private String throttle = "10 MB/s";
 
     @Option(
             names = "--report",
             paramLabel = "FILE.html",
-            description =
-                    "where to write the report (default: quorate-scale-out.html in the temporary directory)")
+            description = "where to write the report (default: quorate-scale-out.html in the temporary directory)")
     private @Nullable Path report;
 
     /** Made by picocli. */

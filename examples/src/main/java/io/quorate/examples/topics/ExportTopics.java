@@ -98,7 +98,9 @@ public final class ExportTopics implements Callable<Integer> {
             } catch (IOException e) {
                 throw new UncheckedIOException("Could not write " + out, e);
             }
-            System.out.println("Wrote " + out + " (topics: " + topics.policies().policies().size() + ", principals: " + access.policy().grants().size() + ")");
+            System.out.println(
+                    "Wrote " + out + " (topics: " + topics.policies().policies().size() + ", principals: "
+                            + access.policy().grants().size() + ")");
         }
         topics.leftOut().forEach(System.err::println);
         access.leftOut().forEach(System.err::println);

@@ -75,7 +75,7 @@ public final class ValidateTopics implements Callable<Integer> {
             paramLabel = "PRINCIPAL",
             description =
                     "the client's own principal, such as User:deployer, or super-user; changes that would lock it out"
- + " of the cluster are refused (default: changes must not lock out any principal)")
+                            + " of the cluster are refused (default: changes must not lock out any principal)")
     private @Nullable String principal;
 
     @Option(
@@ -90,7 +90,7 @@ public final class ValidateTopics implements Callable<Integer> {
             paramLabel = "SUBJECT=RISK",
             description =
                     "accept a risk for one topic or principal, for example orders=ORDERING or User:shop=UNKNOWN_OWNER;"
- + " needs --mode reconcile or reassign; may be repeated")
+                            + " needs --mode reconcile or reassign; may be repeated")
     private List<String> consents = new ArrayList<>();
 
     @Option(names = "--plan", description = "only show what the mode would change")
@@ -184,8 +184,8 @@ public final class ValidateTopics implements Callable<Integer> {
         try {
             return Mode.valueOf(mode.toUpperCase(Locale.ROOT).replace('-', '_'));
         } catch (IllegalArgumentException e) {
-            throw badArguments(
-                    "--mode must be validate, create-missing, reconcile-safe, reconcile or reassign, not '" + mode + "'");
+            throw badArguments("--mode must be validate, create-missing, reconcile-safe, reconcile or reassign, not '"
+                    + mode + "'");
         }
     }
 

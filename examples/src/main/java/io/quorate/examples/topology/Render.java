@@ -22,8 +22,7 @@ import picocli.CommandLine.Option;
 /** Writes the files of a topology. */
 @Command(
         name = "render",
-        description =
-                "Renders a topology: server.properties, a Compose file, Kubernetes manifests, an HTML diagram.",
+        description = "Renders a topology: server.properties, a Compose file, Kubernetes manifests, an HTML diagram.",
         mixinStandardHelpOptions = true,
         sortOptions = false)
 public final class Render implements Callable<Integer> {

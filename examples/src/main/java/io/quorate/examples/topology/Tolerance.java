@@ -11,8 +11,7 @@ import picocli.CommandLine.Option;
 /** Says what topologies survive. */
 @Command(
         name = "tolerance",
-        description =
-                "Shows which broker, controller and rack failures a topology tolerates.",
+        description = "Shows which broker, controller and rack failures a topology tolerates.",
         mixinStandardHelpOptions = true)
 public final class Tolerance implements Callable<Integer> {
     @Option(names = "--layout", description = "one of ${COMPLETION-CANDIDATES} (default: all)")

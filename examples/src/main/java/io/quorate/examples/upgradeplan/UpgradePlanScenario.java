@@ -45,7 +45,7 @@ import picocli.CommandLine.Spec;
             "Prints the preflight checks and the plan of an upgrade. Changes nothing.",
             "",
             "Detects each node's version, runs the preflight checks, and shows the restart order, what would be"
- + " finalized, and the point after which the upgrade cannot be rolled back.",
+                    + " finalized, and the point after which the upgrade cannot be rolled back.",
             ""
         },
         mixinStandardHelpOptions = true,
@@ -77,15 +77,17 @@ public final class UpgradePlanScenario implements Callable<Integer> {
             description = "the current version, including the patch number, which the protocol does not report")
     private @Nullable String from;
 
-    @Option(names = "--max-parallel", paramLabel = "N", description = "how many brokers of a rack restart at a time (default: 1)")
+    @Option(
+            names = "--max-parallel",
+            paramLabel = "N",
+            description = "how many brokers of a rack restart at a time (default: 1)")
     private int maxParallel = 1;
 
     @Option(
             names = "--controller",
             paramLabel = "ID@HOST:PORT",
-            description =
-                    "the endpoint of a controller that the brokers do not report, or of one that will replace"
- + " ZooKeeper. May be repeated")
+            description = "the endpoint of a controller that the brokers do not report, or of one that will replace"
+                    + " ZooKeeper. May be repeated")
     private List<String> controllers = new ArrayList<>();
 
     @Option(
@@ -100,7 +102,10 @@ public final class UpgradePlanScenario implements Callable<Integer> {
             description = "a check whose failure is accepted, and the reason. May be repeated")
     private List<String> overrides = new ArrayList<>();
 
-    @Option(names = "--report", paramLabel = "FILE.html", description = "where to write an HTML report with the restart waves")
+    @Option(
+            names = "--report",
+            paramLabel = "FILE.html",
+            description = "where to write an HTML report with the restart waves")
     private @Nullable Path report;
 
     @Option(names = "--json", paramLabel = "FILE.json", description = "where to write the plan as JSON")

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.durability;
 
-import io.quorate.result.Finding;
-import io.quorate.internal.Text;
 import io.quorate.cluster.Gap;
+import io.quorate.internal.Text;
+import io.quorate.result.Finding;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -13,25 +13,25 @@ import java.util.TreeSet;
  * Advice does not stop a plan.
  */
 public sealed interface DurabilityAdvice extends Finding {
-/** {@return what was found and what to do about it} */
-String describe();
+    /** {@return what was found and what to do about it} */
+    String describe();
 
-/** {@return {@code WARNING}: advice does not block a plan} */
-@Override
-default Level level() {
-return Level.WARNING;
-}
+    /** {@return {@code WARNING}: advice does not block a plan} */
+    @Override
+    default Level level() {
+        return Level.WARNING;
+    }
 
-@Override
-default String message() {
-return describe();
-}
+    @Override
+    default String message() {
+        return describe();
+    }
 
-/** {@return an empty string, because the message includes the remedy} */
-@Override
-default String remedy() {
-return "";
-}
+    /** {@return an empty string, because the message includes the remedy} */
+    @Override
+    default String remedy() {
+        return "";
+    }
 
     /**
      * The quorum has too few voters and is static, so none can be added while it runs.
@@ -52,7 +52,9 @@ return "";
 
         @Override
         public String describe() {
-            return "The quorum is static (kraft.version 0) with voters " + new TreeSet<>(voters) + "; the policy requires " + wanted + ", but no controller can be added through the Admin API. With Kafka 4.1 or newer: set"
+            return "The quorum is static (kraft.version 0) with voters " + new TreeSet<>(voters)
+                    + "; the policy requires " + wanted
+                    + ", but no controller can be added through the Admin API. With Kafka 4.1 or newer: set"
                     + " controller.quorum.bootstrap.servers on every node, raise kraft.version to 1"
                     + " (kafka-features.sh upgrade --feature kraft.version=1; it cannot be lowered again), remove"
                     + " controller.quorum.voters, start the new controllers, and plan again. Until then the loss of "
@@ -83,7 +85,8 @@ return "";
 
         @Override
         public String describe() {
-            return "The quorum has voters " + new TreeSet<>(voters) + ", but the policy requires " + wanted + ". Controllers that"
+            return "The quorum has voters " + new TreeSet<>(voters) + ", but the policy requires " + wanted
+                    + ". Controllers that"
                     + " could be added: " + new TreeSet<>(waiting) + ". Start more controllers (formatted with"
                     + " --no-initial-controllers) and plan again. Voters are added in pairs, because an even number"
                     + " tolerates no more failures than the odd number below it.";
@@ -98,8 +101,9 @@ return "";
     record UnknownControllerEndpoint(int nodeId) implements DurabilityAdvice {
         @Override
         public String describe() {
-            return "Controller " + nodeId + " is an observer and could become a voter, but the cluster does not report its endpoint. Set it"
- + " with DurabilityPolicy.Builder.controllerEndpoint(" + nodeId
+            return "Controller " + nodeId
+                    + " is an observer and could become a voter, but the cluster does not report its endpoint. Set it"
+                    + " with DurabilityPolicy.Builder.controllerEndpoint(" + nodeId
                     + ", ...) and plan again.";
         }
     }
@@ -114,7 +118,7 @@ return "";
         public String describe() {
             return "Node " + nodeId
                     + " is retired by the policy but still running, so it is not unregistered. Move its replicas off it"
- + " with the goal Decommission, stop it, and plan again.";
+                    + " with the goal Decommission, stop it, and plan again.";
         }
     }
 
@@ -131,7 +135,8 @@ return "";
         public String describe() {
             String lack = key.endsWith("min.isr") ? "a min.insync.replicas that is too low" : "too few replicas";
             return key + "=" + value + " on at least one broker: topics created with this setting will have " + lack
-                    + ". Set " + key + "=" + wanted + " in server.properties on every broker, and do a rolling restart.";
+                    + ". Set " + key + "=" + wanted
+                    + " in server.properties on every broker, and do a rolling restart.";
         }
     }
 
@@ -146,7 +151,8 @@ return "";
     record OwnMinIsr(int nodeId, int value, int wanted) implements DurabilityAdvice {
         @Override
         public String describe() {
-            return "Broker " + nodeId + " overrides min.insync.replicas (expected " + wanted + ", found " + value + "). New topics inherit the override on the partitions that this broker leads. Remove it"
+            return "Broker " + nodeId + " overrides min.insync.replicas (expected " + wanted + ", found " + value
+                    + "). New topics inherit the override on the partitions that this broker leads. Remove it"
                     + " with quorate.configs(): ConfigUpdate.of(Configs.broker(" + nodeId
                     + ")).remove(\"min.insync.replicas\").";
         }
@@ -175,7 +181,8 @@ return "";
         @Override
         public String describe() {
             return "The default min.insync.replicas=" + value
-                    + " is kept, because topics that the plan does not change inherit it and have at most " + Text.count(wanted, "replica") + ": " + topics + ". Set min.insync.replicas"
+                    + " is kept, because topics that the plan does not change inherit it and have at most "
+                    + Text.count(wanted, "replica") + ": " + topics + ". Set min.insync.replicas"
                     + " on them, or include them in the policy, and plan again.";
         }
     }

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.durability;
 
-import io.quorate.internal.Text;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.MetadataQuorum;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.Partition;
 import io.quorate.cluster.Topic;
+import io.quorate.internal.Text;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -113,7 +113,8 @@ public record DurabilityChecklist(List<Line> lines) {
                 question,
                 state.topics(),
                 bad.isEmpty(),
-                all - bad.size() + " of " + Text.count(all, "partition") + (bad.isEmpty() ? "" : ", first mismatch: " + bad.get(0)));
+                all - bad.size() + " of " + Text.count(all, "partition")
+                        + (bad.isEmpty() ? "" : ", first mismatch: " + bad.get(0)));
     }
 
     private static Line minIsr(DurabilityPolicy policy, ClusterState state) {

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.durability;
 
-import io.quorate.internal.Text;
 import io.quorate.internal.JsonObject;
 import io.quorate.internal.JsonParts;
 import io.quorate.internal.JsonText;
+import io.quorate.internal.Text;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -97,7 +97,8 @@ public final class DurabilityPlan {
             lines.add("Refused, nothing will be changed:");
             problems.forEach(problem -> lines.add("  ! " + problem.describe() + " " + problem.remedy()));
         } else if (steps.isEmpty()) {
-            lines.add("Nothing to do" + (advice.isEmpty() ? ": the cluster already meets the policy." : " automatically:"));
+            lines.add("Nothing to do"
+                    + (advice.isEmpty() ? ": the cluster already meets the policy." : " automatically:"));
         }
         for (int i = 0; i < steps.size(); i++) {
             lines.add(String.format("%4d. %s", i + 1, steps.get(i).describe()));
@@ -126,6 +127,7 @@ public final class DurabilityPlan {
 
     @Override
     public String toString() {
-        return "DurabilityPlan for " + clusterId + ": " + Text.count(steps.size(), "step") + ", " + Text.count(problems.size(), "problem");
+        return "DurabilityPlan for " + clusterId + ": " + Text.count(steps.size(), "step") + ", "
+                + Text.count(problems.size(), "problem");
     }
 }

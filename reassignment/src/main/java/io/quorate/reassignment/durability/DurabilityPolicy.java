@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.durability;
 
-import io.quorate.internal.Text;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.ControllerEndpoint;
 import io.quorate.cluster.Topic;
+import io.quorate.internal.Text;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -205,7 +205,8 @@ public final class DurabilityPolicy {
         public DurabilityPolicy build() {
             StringBuilder wrong = new StringBuilder();
             if (replicationFactor < 2) {
-                wrong.append(" replicationFactor=" + replicationFactor + " tolerates no broker failure; use at least 2, preferably 3.");
+                wrong.append(" replicationFactor=" + replicationFactor
+                        + " tolerates no broker failure; use at least 2, preferably 3.");
             }
             if (minInSyncReplicas < 1 || minInSyncReplicas >= replicationFactor) {
                 wrong.append(

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.durability;
 
-import io.quorate.result.Finding;
-import io.quorate.internal.Text;
 import io.quorate.cluster.Gap;
+import io.quorate.internal.Text;
+import io.quorate.result.Finding;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -11,23 +11,23 @@ import org.apache.kafka.common.TopicPartition;
 
 /** Why a cluster cannot be made durable as it is now. A plan with a problem is not run. */
 public sealed interface DurabilityProblem extends Finding {
-/** {@return what was found, as a sentence} */
-String describe();
+    /** {@return what was found, as a sentence} */
+    String describe();
 
-/** {@return what to do about it, as a sentence} */
-@Override
-String remedy();
+    /** {@return what to do about it, as a sentence} */
+    @Override
+    String remedy();
 
-/** {@return {@code ERROR}: a plan with a problem is rejected} */
-@Override
-default Level level() {
-return Level.ERROR;
-}
+    /** {@return {@code ERROR}: a plan with a problem is rejected} */
+    @Override
+    default Level level() {
+        return Level.ERROR;
+    }
 
-@Override
-default String message() {
-return describe();
-}
+    @Override
+    default String message() {
+        return describe();
+    }
 
     /**
      * Something that decides could not be read.
@@ -67,7 +67,8 @@ return describe();
 
         @Override
         public String describe() {
-            return "Replication factor " + needed + " needs " + needed + " brokers, found " + online.size() + " online: " + new TreeSet<>(online) + ".";
+            return "Replication factor " + needed + " needs " + needed + " brokers, found " + online.size()
+                    + " online: " + new TreeSet<>(online) + ".";
         }
 
         @Override
@@ -87,7 +88,8 @@ return describe();
         @Override
         public String describe() {
             return "Topic " + topic + " has min.insync.replicas=" + minInSyncReplicas
-                    + ", above the target replication factor " + replicationFactor + ": producers with acks=all could not write.";
+                    + ", above the target replication factor " + replicationFactor
+                    + ": producers with acks=all could not write.";
         }
 
         @Override
@@ -110,7 +112,7 @@ return describe();
         @Override
         public String remedy() {
             return "Make sure that enough brokers can receive replicas (online, not cordoned, with readable log dirs)"
- + " and plan again.";
+                    + " and plan again.";
         }
     }
 

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.durability;
 
-import io.quorate.internal.Text;
 import io.quorate.cluster.ControllerEndpoint;
+import io.quorate.internal.Text;
 import io.quorate.reassignment.plan.PartitionMove;
 import java.util.List;
 import java.util.Set;
@@ -155,7 +155,8 @@ public sealed interface DurabilityStep
 
         @Override
         public String describe() {
-            return "Add controller " + nodeId + " (" + endpoints.get(0).endpoint() + ") to the quorum once it has caught up";
+            return "Add controller " + nodeId + " (" + endpoints.get(0).endpoint()
+                    + ") to the quorum once it has caught up";
         }
 
         @Override
@@ -205,7 +206,8 @@ public sealed interface DurabilityStep
             int before =
                     moves.stream().mapToInt(move -> move.from().size()).min().orElse(0);
             int after = moves.stream().mapToInt(move -> move.to().size()).max().orElse(0);
-            return "Raise the replication factor of " + topic + " from " + before + " to " + after + ": " + Text.count(moves.size(), "partition") + ", copying " + Text.bytes(bytes);
+            return "Raise the replication factor of " + topic + " from " + before + " to " + after + ": "
+                    + Text.count(moves.size(), "partition") + ", copying " + Text.bytes(bytes);
         }
 
         @Override
@@ -328,7 +330,8 @@ public sealed interface DurabilityStep
             int before =
                     moves.stream().mapToInt(move -> move.from().size()).max().orElse(0);
             int after = moves.stream().mapToInt(move -> move.to().size()).min().orElse(0);
-            return "Lower the replication factor of " + topic + " from " + before + " to " + after + ": " + Text.count(moves.size(), "partition");
+            return "Lower the replication factor of " + topic + " from " + before + " to " + after + ": "
+                    + Text.count(moves.size(), "partition");
         }
 
         @Override
@@ -358,8 +361,8 @@ public sealed interface DurabilityStep
 
         @Override
         public String describe() {
-            return "Balance leaders: change the preferred leader of " + Text.count(reorders.size(), "partition") + ", run elections for "
-                    + elections.size();
+            return "Balance leaders: change the preferred leader of " + Text.count(reorders.size(), "partition")
+                    + ", run elections for " + elections.size();
         }
 
         @Override

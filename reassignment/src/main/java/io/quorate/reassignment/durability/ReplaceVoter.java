@@ -13,7 +13,8 @@ import org.apache.kafka.common.Uuid;
 public record ReplaceVoter(DurabilityStep.AddVoter successor, Uuid replaced) implements DurabilityStep {
     @Override
     public String describe() {
-        return "Replace the voter entry of controller " + successor.nodeId() + " once its new disk has caught up: metadata log directory " + successor.directoryId() + " instead of "
+        return "Replace the voter entry of controller " + successor.nodeId()
+                + " once its new disk has caught up: metadata log directory " + successor.directoryId() + " instead of "
                 + replaced;
     }
 

@@ -67,7 +67,9 @@ public record DurabilityResult(
     public String describe() {
         return outcome + " after " + took.toMillis() + " ms"
                 + failure.map(e -> "\n" + e.getMessage()).orElse("")
-                + checklist.map(list -> "\n" + list.describe()).orElse("\nThe final state of the cluster could not be read.");
+                + checklist
+                        .map(list -> "\n" + list.describe())
+                        .orElse("\nThe final state of the cluster could not be read.");
     }
 
     /**

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.execute;
 
-import io.quorate.internal.Text;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.TopicVisibility;
 import io.quorate.error.KafkaOperationException;
+import io.quorate.internal.Text;
 import io.quorate.observe.Section;
 import io.quorate.reassignment.durability.DurabilityChecklist;
 import io.quorate.reassignment.durability.DurabilityPlan;
@@ -182,7 +182,7 @@ final class DurabilityRun {
             done = carryOut(together, first);
         } catch (RuntimeException | AssertionError | LinkageError | VirtualMachineError e) {
             var failure = OperationHaltedException.translate(
-                    first.step().describe()
+                    ReplicaSteps.activity(first.step())
                             + (together.size() > 1 ? ", with the next " + Text.count(together.size() - 1, "step") : ""),
                     e);
             tell(new DurabilityEvent.StepWaiting(first, List.of(String.valueOf(failure.getMessage()))));
@@ -222,12 +222,13 @@ final class DurabilityRun {
                         first, new StepProgress(Math.max(0, all - left.size()), all, 0, 0)));
                 if (!left.isEmpty() && control.requested() == null) {
                     throw new HaltException(
-                            step.describe(), left.stream().limit(10).toList());
+                            ReplicaSteps.activity(step), left.stream().limit(10).toList());
                 }
             }
         } else {
             var look = new ClusterSteps(plan.clusterId(), gateway).look(steps);
-            return control.until(step.describe(), why -> tell(new DurabilityEvent.StepWaiting(first, why)), look);
+            return control.until(
+                    ReplicaSteps.activity(step), why -> tell(new DurabilityEvent.StepWaiting(first, why)), look);
         }
         return control.requested() == null;
     }
@@ -264,7 +265,7 @@ final class DurabilityRun {
         if (!changed.isEmpty()) {
             throw new StalePlanException(changed);
         } else if (!failed.isEmpty()) {
-            throw new OperationHaltedException(step.describe(), failed, null);
+            throw new OperationHaltedException(ReplicaSteps.activity(step), failed, null);
         }
     }
 

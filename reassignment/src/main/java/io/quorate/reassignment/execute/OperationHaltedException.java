@@ -20,10 +20,17 @@ public final class OperationHaltedException extends KafkaOperationException {
 
     OperationHaltedException(String what, List<String> reasons, @Nullable Throwable cause) {
         super(
-                "Stopped while " + what + ". " + String.join("; ", reasons)
+                "Stopped while " + what + ". " + join(reasons)
                         + ". The cluster is consistent; fix the cause, plan again, and run the new plan.",
                 cause);
         this.reasons = new ArrayList<>(reasons);
+    }
+
+    /** Joins reasons, some of which are sentences, into one sentence without its full stop. */
+    static String join(List<String> reasons) {
+        return String.join(
+                "; ",
+                reasons.stream().map(reason -> reason.replaceFirst("\\.$", "")).toList());
     }
 
     /** {@return why it stopped; a sentence for each reason} */

@@ -346,27 +346,27 @@ public final class ReassignmentExecutor {
 
         /**
          * Sets how long a replica may stop growing before listeners are notified. If not set, 1 minute.
- *
- * @param time positive
- * @return this builder
- * @throws IllegalArgumentException if it is not positive
- */
-public Builder stallWarningAfter(Duration time) {
-this.stalledAfter = Durations.positive("stallWarningAfter", time);
-return this;
-}
+         *
+         * @param time positive
+         * @return this builder
+         * @throws IllegalArgumentException if it is not positive
+         */
+        public Builder stallWarningAfter(Duration time) {
+            this.stalledAfter = Durations.positive("stallWarningAfter", time);
+            return this;
+        }
 
-/**
- * Sets how long a replica may stop growing before listeners are notified.
- *
- * @param time positive
- * @return this builder
- * @deprecated use {@link #stallWarningAfter}
- */
-@Deprecated
-public Builder tellStalledAfter(Duration time) {
-return stallWarningAfter(time);
-}
+        /**
+         * Sets how long a replica may stop growing before listeners are notified.
+         *
+         * @param time positive
+         * @return this builder
+         * @deprecated use {@link #stallWarningAfter}
+         */
+        @Deprecated
+        public Builder tellStalledAfter(Duration time) {
+            return stallWarningAfter(time);
+        }
 
         /**
          * Sets how long a broker may be offline before copies to it are cancelled and redirected. If not set, 30 s. A second is added for each MB

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.execute;
 
-import io.quorate.internal.Text;
 import io.quorate.error.KafkaOperationException;
 import io.quorate.internal.JsonParts;
 import io.quorate.internal.JsonText;
+import io.quorate.internal.Text;
 import io.quorate.reassignment.progress.MoveState;
 import io.quorate.reassignment.progress.ReassignmentProgress;
 import io.quorate.result.OperationResult;
@@ -87,15 +87,15 @@ public record ReassignmentResult(
 
     /**
      * Returns the cleanup that is pending, such as a throttle on a broker that is down. The next run with the same journal completes it.
- *
- * @return the same as {@link #owed()}
- */
-public List<String> pendingCleanup() {
-return owed;
-}
+     *
+     * @return the same as {@link #owed()}
+     */
+    public List<String> pendingCleanup() {
+        return owed;
+    }
 
-/**
- * Returns whether the run reached its goal and cleaned up.
+    /**
+     * Returns whether the run reached its goal and cleaned up.
      *
      * @return {@code true} if it completed and no cleanup is pending
      */
@@ -136,7 +136,7 @@ return owed;
         failure.ifPresent(e -> text.append('\n').append(e.getMessage()));
         facts.forEach(fact -> text.append('\n').append(fact));
         Text.lines(unfinished, 10, "\nNot done: ").forEach(text::append);
-owed.forEach(item -> text.append("\nCleanup pending: ").append(item));
+        owed.forEach(item -> text.append("\nCleanup pending: ").append(item));
         return text.toString();
     }
 

@@ -14,7 +14,7 @@ public final class StalePlanException extends KafkaOperationException {
 
     StalePlanException(List<String> changes) {
         super(
-                "Stopped because the plan no longer matches the cluster: " + String.join("; ", changes)
+                "Stopped because the plan no longer matches the cluster: " + OperationHaltedException.join(changes)
                         + ". Plan again and review the new plan.",
                 null);
         this.changes = new ArrayList<>(changes);

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.execute;
 
-import io.quorate.internal.Text;
 import io.quorate.error.KafkaOperationException;
+import io.quorate.internal.Text;
 import java.time.Duration;
 
 /** An operation did not finish in the time that the caller wanted to wait. It continues. */
@@ -12,7 +12,7 @@ public final class StillRunningException extends KafkaOperationException {
     StillRunningException(Duration waited, String progress) {
         super(
                 "Still running after " + Text.duration(waited) + ": " + progress
-                        + ". Call await() to keep waiting, or cancel() to stop in a consistent state.",
+                        + ". The run continues. Call await() to keep waiting, or cancel() to stop in a consistent state.",
                 null);
     }
 }

@@ -55,7 +55,8 @@ public final class FileJournal implements ReassignmentJournal {
             return new FileSession(JournalFile.open(file, "plan " + planId, JournalException::new), clusterId, planId);
         } catch (FileLease.HeldException e) {
             throw new JournalOwnershipException(
-                    "Could not open the journal of cluster " + clusterId + " for plan " + planId + ": " + e.getMessage(),
+                    "Could not open the journal of cluster " + clusterId + " for plan " + planId + ": "
+                            + e.getMessage(),
                     e);
         } catch (IOException e) {
             throw new JournalException(

@@ -164,8 +164,8 @@ public sealed interface JournalRecord {
 
     private static List<PartitionMove> checked(List<PartitionMove> moves) {
         if (moves.isEmpty() || moves.size() > MOST_MOVES) {
-            throw new IllegalArgumentException(
-                    "Expected 1 to " + MOST_MOVES + " partitions in a record, found " + moves.size() + ". Split larger lists over several records.");
+            throw new IllegalArgumentException("Expected 1 to " + MOST_MOVES + " partitions in a record, found "
+                    + moves.size() + ". Split larger lists over several records");
         }
         return List.copyOf(moves);
     }

@@ -122,7 +122,8 @@ final class JournalTopic {
                 .until("topic " + topic, () -> cleanupPolicy(admin), Optional::isPresent)
                 .last()
                 .orElseThrow(() -> new JournalException(
-                        "Could not open the journal: topic " + topic + " was created, but did not become visible within " + Text.duration(callTimeout)
+                        "Could not open the journal: topic " + topic
+                                + " was created, but did not become visible within " + Text.duration(callTimeout)
                                 + ". Try again.",
                         null));
     }
@@ -152,7 +153,9 @@ final class JournalTopic {
                     deadline = time.nanos() + patience.toNanos();
                 } else if (time.nanos() > deadline) {
                     throw new JournalException(
-                            "Could not read the journal in topic " + topic + ": no records arrived for " + Text.duration(patience) + " before end offset " + end + " was reached. Check that the partition has a leader and no open transaction (Quorate.transactions()).",
+                            "Could not read the journal in topic " + topic + ": no records arrived for "
+                                    + Text.duration(patience) + " before end offset " + end
+                                    + " was reached. Check that the partition has a leader and no open transaction (Quorate.transactions()).",
                             null);
                 }
             }

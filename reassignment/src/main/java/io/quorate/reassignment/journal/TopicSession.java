@@ -136,8 +136,8 @@ final class TopicSession implements JournalSession {
         return new JournalOwnershipException(
                 "Could not write to the journal of cluster " + clusterId + " for plan " + planId
                         + ": another process has taken it over, or this process stalled for longer than"
- + " transaction.timeout.ms during a write. This run must stop without further changes; the new owner"
- + " resumes from the journal.",
+                        + " transaction.timeout.ms during a write. This run must stop without further changes; the new owner"
+                        + " resumes from the journal.",
                 cause);
     }
 

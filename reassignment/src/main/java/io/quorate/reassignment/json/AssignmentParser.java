@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.json;
 
-import io.quorate.internal.Text;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadFeature;
 import io.quorate.internal.JsonTree;
+import io.quorate.internal.Text;
 import io.quorate.reassignment.plan.TargetReplicas;
 import java.io.IOException;
 import java.io.InputStream;

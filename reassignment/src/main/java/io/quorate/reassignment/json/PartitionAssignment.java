@@ -178,6 +178,7 @@ public final class PartitionAssignment {
 
     @Override
     public String toString() {
-        return "PartitionAssignment of " + Text.count(topics.length, "topic") + ", " + Text.count(partitions.length, "partition") + ", " + Text.count(replicas.length, "replica");
+        return "PartitionAssignment of " + Text.count(topics.length, "topic") + ", "
+                + Text.count(partitions.length, "partition") + ", " + Text.count(replicas.length, "replica");
     }
 }

@@ -40,7 +40,7 @@ public final class ReassignmentJsonException extends IllegalArgumentException {
         }
         text.append(count).append(" problems");
         String prefix = System.lineSeparator() + "  ";
-problems.stream().limit(SHOWN).forEach(problem -> text.append(prefix).append(problem));
-return text.append(Text.more(count - SHOWN, prefix)).toString();
+        problems.stream().limit(SHOWN).forEach(problem -> text.append(prefix).append(problem));
+        return text.append(Text.more(count - SHOWN, prefix)).toString();
     }
 }

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.observe;
 
-import io.quorate.internal.Text;
 import io.quorate.cluster.Gap;
+import io.quorate.internal.Text;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashSet;
@@ -12,7 +12,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
 
 /** Collects what a sample could not measure, as a few sentences however large the cluster is. */
 final class Limitations {
@@ -64,11 +63,8 @@ final class Limitations {
         List<String> sentences = new ArrayList<>();
         failures.forEach((failure, gaps) -> sentences.add(failure.consequence() + ". Could not read "
                 + gaps.first().describe() + Text.more(gaps.subjects().size() - 1, " ") + "."));
-        names.forEach((kind, all) -> sentences.add(kind.text + ": "
-                + Text.list(all, MAX_NAMES) + "."));
+        names.forEach((kind, all) -> sentences.add(kind.text + ": " + Text.list(all, MAX_NAMES) + "."));
         sentences.add(ALWAYS);
         return sentences;
     }
-
-    
 }

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.plan;
 
-import io.quorate.internal.Text;
 import io.quorate.cluster.Broker;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Gap;
@@ -9,6 +8,7 @@ import io.quorate.cluster.LogDir;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.OngoingReassignment;
 import io.quorate.cluster.Topic;
+import io.quorate.internal.Text;
 import io.quorate.reassignment.plan.internal.placement.Placement;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -111,8 +111,7 @@ final class ClusterReading {
         if (moving > 0) {
             warnings.add(new PlanWarning(
                     PlanWarning.Kind.IN_FLIGHT,
-                    "Reassignments in flight: " + moving
-                            + ". The plan assumes that they complete."));
+                    "Reassignments in flight: " + moving + ". The plan assumes that they complete."));
         }
         if (problems.isEmpty()) {
             return plan.withWarnings(warnings);
@@ -141,8 +140,6 @@ final class ClusterReading {
                         ? "The cluster does not support this, so the goal cannot be planned."
                         : "Observe the cluster again, with a principal that is allowed to read it.");
     }
-
-    
 
     private ReplicaMap map() {
         List<Broker> brokers = state.brokers().value().orElseThrow(() -> refused("brokers", state.brokers()));

@@ -59,7 +59,8 @@ final class LoadTable {
             }
         });
         if (shown.length < before.size()) {
-            lines.add(Text.more(before.size() - shown.length, "  ") + " with smaller changes; ReassignmentReport shows all brokers");
+            lines.add(Text.more(before.size() - shown.length, "  ")
+                    + " with smaller changes; ReassignmentReport shows all brokers");
         }
         return lines;
     }

@@ -6,7 +6,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 
 /** What a reader of a plan should know whatever algorithm made it: read off the clusters before and after. */
@@ -46,8 +45,9 @@ final class PlanNotes {
                 if (factor > 1 && factor == topic.minInSyncReplicas() && request.inScope(topic.name())) {
                     warn(
                             PlanWarning.Kind.MIN_ISR,
-                            topic.name() + " will have " + factor + " replicas, equal to its min.insync.replicas: the loss of one broker blocks producers with"
- + " acks=all. Lower min.insync.replicas, or"
+                            topic.name() + " will have " + factor
+                                    + " replicas, equal to its min.insync.replicas: the loss of one broker blocks producers with"
+                                    + " acks=all. Lower min.insync.replicas, or"
                                     + " add a replica.");
                 }
             }
@@ -59,7 +59,9 @@ final class PlanNotes {
         if (!without.isEmpty() && request.racks() != RackRule.IGNORE && changed.length > 0) {
             warn(
                     PlanWarning.Kind.RACKS,
-                    "broker.rack is not set on " + Text.plural(without.size(), "broker", "brokers") + " " + Text.and(without) + ", but is set on others. Brokers without a rack count as one extra rack. Set broker.rack on every broker.");
+                    "broker.rack is not set on " + Text.plural(without.size(), "broker", "brokers") + " "
+                            + Text.and(without)
+                            + ", but is set on others. Brokers without a rack count as one extra rack. Set broker.rack on every broker.");
         }
     }
 
@@ -77,13 +79,16 @@ final class PlanNotes {
         if (missing > 0) {
             warn(
                     PlanWarning.Kind.TRAFFIC,
-                    "No traffic rate for " + missing + " of " + Text.count(before.partitionCount(), "partition") + "; partitions without a rate count as idle. Topics: " + Text.list(unrated) + ".");
+                    "No traffic rate for " + missing + " of " + Text.count(before.partitionCount(), "partition")
+                            + "; partitions without a rate count as idle. Topics: " + Text.list(unrated) + ".");
         }
         int unknown = rates.rates().size() - (before.partitionCount() - missing);
         if (unknown > 0) {
             warn(
                     PlanWarning.Kind.TRAFFIC,
-                    "No matching partition for " + unknown + " of " + Text.count(rates.rates().size(), "traffic rate") + ". Check the topic names, and the age of the rates.");
+                    "No matching partition for " + unknown + " of "
+                            + Text.count(rates.rates().size(), "traffic rate")
+                            + ". Check the topic names, and the age of the rates.");
         }
         ReassignmentGoal goal = request.goal();
         if (request.strategy() == PlacementStrategy.TOTALS_ONLY
@@ -92,8 +97,6 @@ final class PlanNotes {
             warn(PlanWarning.Kind.TRAFFIC, "The rates are only shown: this request does not balance traffic.");
         }
     }
-
-    
 
     private void full() {
         if (request.limits().replicasPerBroker().isPresent()) {
@@ -113,8 +116,8 @@ final class PlanNotes {
         if (full > 0) {
             warn(
                     PlanWarning.Kind.REPLICAS_PER_BROKER,
-                    Text.count(full, "broker") + " will host more than " + ADVISABLE_REPLICAS + " replicas (up to " + most
-                            + "), which makes failover and restarts slow. Add brokers.");
+                    Text.count(full, "broker") + " will host more than " + ADVISABLE_REPLICAS + " replicas (up to "
+                            + most + "), which makes failover and restarts slow. Add brokers.");
         }
     }
 
@@ -127,7 +130,8 @@ final class PlanNotes {
         if (stays > 0) {
             warn(
                     PlanWarning.Kind.OFFLINE,
-                    Text.count(stays, "replica stays", "replicas stay") + " on offline brokers. Start those brokers, or decommission them.");
+                    Text.count(stays, "replica stays", "replicas stay")
+                            + " on offline brokers. Start those brokers, or decommission them.");
         }
     }
 
@@ -151,17 +155,20 @@ final class PlanNotes {
         if (alone > 0) {
             warn(
                     PlanWarning.Kind.SINGLE_REPLICA,
-                    "The plan moves the only replica of " + Text.count(alone, "partition") + ": such a partition goes offline if its broker fails during the move.");
+                    "The plan moves the only replica of " + Text.count(alone, "partition")
+                            + ": such a partition goes offline if its broker fails during the move.");
         }
         if (outOfSync > 0) {
             warn(
                     PlanWarning.Kind.OFFLINE,
-                    "The partitions to move have " + Text.count(outOfSync, "out-of-sync replica") + ". If possible, let replicas catch up first.");
+                    "The partitions to move have " + Text.count(outOfSync, "out-of-sync replica")
+                            + ". If possible, let replicas catch up first.");
         }
         if (unknown > 0) {
             warn(
                     PlanWarning.Kind.SIZES,
-                    "The size of " + Text.count(unknown, "partition") + " to move is unknown, and is not included in the byte totals or the disk space check.");
+                    "The size of " + Text.count(unknown, "partition")
+                            + " to move is unknown, and is not included in the byte totals or the disk space check.");
         }
     }
 
@@ -177,7 +184,8 @@ final class PlanNotes {
         if (stays > 0) {
             warn(
                     PlanWarning.Kind.SINGLE_REPLICA,
-                    "These brokers remain the preferred leader of " + Text.count(stays, "partition") + ": no other replica can lead, or the partition is pinned or out of scope. Add or move replicas.");
+                    "These brokers remain the preferred leader of " + Text.count(stays, "partition")
+                            + ": no other replica can lead, or the partition is pinned or out of scope. Add or move replicas.");
         }
     }
 

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.plan;
 
-import io.quorate.result.Finding;
 import io.quorate.internal.Text;
+import io.quorate.result.Finding;
 import java.util.List;
 
 /** A reason why there is no valid plan. */
@@ -14,22 +14,22 @@ public sealed interface PlanProblem extends Finding {
      */
     String describe();
 
-/** {@return {@code ERROR}: a plan with a problem is rejected} */
-@Override
-default Level level() {
-return Level.ERROR;
-}
+    /** {@return {@code ERROR}: a plan with a problem is rejected} */
+    @Override
+    default Level level() {
+        return Level.ERROR;
+    }
 
-@Override
-default String message() {
-return describe();
-}
+    @Override
+    default String message() {
+        return describe();
+    }
 
-/** {@return an empty string, because the message includes the remedy} */
-@Override
-default String remedy() {
-return "";
-}
+    /** {@return an empty string, because the message includes the remedy} */
+    @Override
+    default String remedy() {
+        return "";
+    }
 
     /**
      * The request names a broker that the cluster does not have, or that cannot do what is asked of it.
@@ -67,7 +67,9 @@ return "";
     record TooFewBrokers(String topic, int replicationFactor, int brokers) implements PlanProblem {
         @Override
         public String describe() {
-            return "Topic " + topic + " needs " + Text.count(replicationFactor, "replica") + " per partition, but only " + Text.count(brokers, "broker is", "brokers are") + " eligible. Start offline brokers, add or name more brokers, exclude fewer, or lower the replication factor.";
+            return "Topic " + topic + " needs " + Text.count(replicationFactor, "replica") + " per partition, but only "
+                    + Text.count(brokers, "broker is", "brokers are")
+                    + " eligible. Start offline brokers, add or name more brokers, exclude fewer, or lower the replication factor.";
         }
     }
 
@@ -95,7 +97,7 @@ return "";
             return Text.count(count, "partition") + " cannot be spread over racks (" + String.join(", ", partitions)
                     + (count > partitions.size() ? ", ..." : "") + "): " + reason
                     + " Add brokers to the racks that have too few, run a plan with the goal RepairRacks first if there"
- + " are enough, or use RackRule.BEST_EFFORT.";
+                    + " are enough, or use RackRule.BEST_EFFORT.";
         }
     }
 
@@ -108,7 +110,10 @@ return "";
     record NoRoom(int broker, String reason) implements PlanProblem {
         @Override
         public String describe() {
-            return (broker < 0 ? "No broker has enough capacity: " : "Broker " + broker + " does not have enough capacity: ") + reason;
+            return (broker < 0
+                            ? "No broker has enough capacity: "
+                            : "Broker " + broker + " does not have enough capacity: ")
+                    + reason;
         }
     }
 
@@ -122,8 +127,9 @@ return "";
     record BelowMinIsr(String topic, int replicationFactor, int minInSyncReplicas) implements PlanProblem {
         @Override
         public String describe() {
-            return "Topic " + topic + " would have " + Text.count(replicationFactor, "replica") + " per partition, but its min.insync.replicas is " + minInSyncReplicas + ": producers with acks=all could not write."
-                    + " Lower min.insync.replicas first.";
+            return "Topic " + topic + " would have " + Text.count(replicationFactor, "replica")
+                    + " per partition, but its min.insync.replicas is " + minInSyncReplicas
+                    + ": producers with acks=all could not write." + " Lower min.insync.replicas first.";
         }
     }
 

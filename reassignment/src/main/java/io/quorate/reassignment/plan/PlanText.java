@@ -6,7 +6,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.function.Function;
 
 /** A plan on a terminal: how much it moves, each move with its reason, and what its reader should know. */
 final class PlanText {
@@ -18,12 +17,14 @@ final class PlanText {
         List<String> lines = new ArrayList<>();
         if (!plan.problems().isEmpty()) {
             lines.add("There is no valid plan:");
-            lines.addAll(Text.lines(plan.problems().stream().map(PlanProblem::describe).toList(), SHOWN, "  "));
+            lines.addAll(Text.lines(
+                    plan.problems().stream().map(PlanProblem::describe).toList(), SHOWN, "  "));
             return String.join("\n", lines);
         }
         lines.add(plan.whyEmpty()
                 .map(why -> "Nothing to do. " + why)
-                .orElseGet(() -> "The plan changes " + plan.moves().size() + " of " + Text.count(plan.before().partitionCount(), "partition") + ". "
+                .orElseGet(() -> "The plan changes " + plan.moves().size() + " of "
+                        + Text.count(plan.before().partitionCount(), "partition") + ". "
                         + plan.bound().describe()));
         List<String> moves = new ArrayList<>();
         for (int i = 0; i < Math.min(plan.moves().size(), SHOWN); i++) {
@@ -68,16 +69,14 @@ final class PlanText {
                         spread + ", and the brokers' " + (request.traffic().isPresent() ? "traffic" : totals);
                 };
         boolean isForced = !onlyLeaders && request.movement() == MovementPolicy.FORCED_ONLY;
-        return Optional.of(
-                "The plan balances " + balance + (isForced ? ", as far as the required moves allow." : "."));
+        return Optional.of("The plan balances " + balance + (isForced ? ", as far as the required moves allow." : "."));
     }
 
-    
-
     static String of(MovementBound bound) {
-        String copied =
-                Text.count(bound.moves(), "replica") + " to copy" + (bound.bytes() > 0 ? ", " + Text.bytes(bound.bytes()) : "");
+        String copied = Text.count(bound.moves(), "replica") + " to copy"
+                + (bound.bytes() > 0 ? ", " + Text.bytes(bound.bytes()) : "");
         String least = bound.bytesLowerBound() > 0 ? " and " + Text.bytes(bound.bytesLowerBound()) : "";
-        return copied + "; the lower bound for this balance is " + Text.count(bound.movesLowerBound(), "replica") + least + ".";
+        return copied + "; the lower bound for this balance is " + Text.count(bound.movesLowerBound(), "replica")
+                + least + ".";
     }
 }

@@ -2,6 +2,7 @@
 package io.quorate.reassignment.plan;
 
 import io.quorate.result.Finding;
+
 /**
  * Something in a plan that its reader should know.
  *
@@ -38,24 +39,24 @@ public record PlanWarning(Kind kind, String text) implements Finding {
     }
 
     /** {@return {@code WARNING}: it does not block the plan} */
-@Override
-public Level level() {
-return Level.WARNING;
-}
+    @Override
+    public Level level() {
+        return Level.WARNING;
+    }
 
-@Override
-public String message() {
-return text;
-}
+    @Override
+    public String message() {
+        return text;
+    }
 
-/** {@return an empty string, because the message includes the remedy} */
-@Override
-public String remedy() {
-return "";
-}
+    /** {@return an empty string, because the message includes the remedy} */
+    @Override
+    public String remedy() {
+        return "";
+    }
 
-@Override
-public String toString() {
+    @Override
+    public String toString() {
         return text;
     }
 }

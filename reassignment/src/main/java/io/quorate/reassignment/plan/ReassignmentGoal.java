@@ -99,9 +99,8 @@ public sealed interface ReassignmentGoal {
             if (replicationFactor < 0
                     || byTopic.values().stream().anyMatch(factor -> factor < 1)
                     || (replicationFactor == 0 && byTopic.isEmpty())) {
-                throw new IllegalArgumentException(
-                        "Invalid replication factors: " + replicationFactor + ", by topic " + byTopic
-                                + ". Each must be 1 or more; a default of 0 leaves unlisted topics unchanged.");
+                throw new IllegalArgumentException("Invalid replication factors: " + replicationFactor + ", by topic "
+                        + byTopic + ". Each must be 1 or more; a default of 0 leaves unlisted topics unchanged.");
             }
         }
 
@@ -133,13 +132,13 @@ public sealed interface ReassignmentGoal {
             if (!(mostOfShare >= 1) || Double.isInfinite(mostOfShare)) {
                 throw new IllegalArgumentException(
                         "maxShare must be at least 1 (1.2 for 20 % above the share), not " + mostOfShare);
-}
-}
+            }
+        }
 
-/** {@return how many times its share a broker may hold; the same as {@link #mostOfShare()}} */
-public double maxShare() {
-return mostOfShare;
-}
+        /** {@return how many times its share a broker may hold; the same as {@link #mostOfShare()}} */
+        public double maxShare() {
+            return mostOfShare;
+        }
     }
 
     /**
@@ -159,13 +158,13 @@ return mostOfShare;
             if (!(mostUsed > 0 && mostUsed < 1)) {
                 throw new IllegalArgumentException(
                         "maxDiskUsage must be above 0 and below 1 (0.8 for 80 % of a disk), not " + mostUsed);
-}
-}
+            }
+        }
 
-/** {@return the highest allowed disk usage as a fraction; the same as {@link #mostUsed()}} */
-public double maxDiskUsage() {
-return mostUsed;
-}
+        /** {@return the highest allowed disk usage as a fraction; the same as {@link #mostUsed()}} */
+        public double maxDiskUsage() {
+            return mostUsed;
+        }
     }
 
     /**
@@ -374,17 +373,17 @@ return mostUsed;
     }
 
     /**
- * {@return whether the goal is refused if topics are hidden}
- *
- * @deprecated use {@link #requiresAllTopicsVisible()}
- */
-@Deprecated
-default boolean isAboutWholeBrokers() {
-return requiresAllTopicsVisible();
-}
+     * {@return whether the goal is refused if topics are hidden}
+     *
+     * @deprecated use {@link #requiresAllTopicsVisible()}
+     */
+    @Deprecated
+    default boolean isAboutWholeBrokers() {
+        return requiresAllTopicsVisible();
+    }
 
-/** {@return whether the goal covers everything that a broker hosts, and is therefore refused if topics are hidden} */
-default boolean requiresAllTopicsVisible() {
+    /** {@return whether the goal covers everything that a broker hosts, and is therefore refused if topics are hidden} */
+    default boolean requiresAllTopicsVisible() {
         return this instanceof Decommission
                 || this instanceof ReplaceBroker
                 || this instanceof EvacuateLeadership

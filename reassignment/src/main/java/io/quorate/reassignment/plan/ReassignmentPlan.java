@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.plan;
 
-import io.quorate.internal.Text;
 import io.quorate.internal.JsonObject;
 import io.quorate.internal.JsonParts;
 import io.quorate.internal.JsonText;
+import io.quorate.internal.Text;
 import io.quorate.reassignment.plan.internal.verify.PlanVerifier;
 import java.util.List;
 import java.util.Objects;
@@ -203,7 +203,8 @@ public final class ReassignmentPlan {
 
     @Override
     public String toString() {
-        return "ReassignmentPlan of " + Text.count(moves.size(), "partition") + ", " + Text.count(bound().moves(), "replica") + " to copy";
+        return "ReassignmentPlan of " + Text.count(moves.size(), "partition") + ", "
+                + Text.count(bound().moves(), "replica") + " to copy";
     }
 
     ReassignmentPlan withWarnings(List<PlanWarning> first) {

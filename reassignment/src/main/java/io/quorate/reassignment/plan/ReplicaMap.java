@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.plan;
 
-import io.quorate.internal.Text;
 import io.quorate.cluster.ClusterState;
+import io.quorate.internal.Text;
 import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -322,6 +322,7 @@ public final class ReplicaMap {
 
     @Override
     public String toString() {
-        return "ReplicaMap of " + Text.count(brokers.size(), "broker") + ", " + Text.count(topics.size(), "topic") + ", " + Text.count(partitionCount(), "partition") + ", " + Text.count(slotCount(), "replica");
+        return "ReplicaMap of " + Text.count(brokers.size(), "broker") + ", " + Text.count(topics.size(), "topic")
+                + ", " + Text.count(partitionCount(), "partition") + ", " + Text.count(slotCount(), "replica");
     }
 }

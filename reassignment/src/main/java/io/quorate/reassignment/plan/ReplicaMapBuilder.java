@@ -29,7 +29,8 @@ public final class ReplicaMapBuilder {
     ReplicaMapBuilder(List<PlacementBroker> brokers) {
         for (PlacementBroker broker : brokers) {
             if (this.brokers.put(broker.id(), broker) != null) {
-                throw new IllegalArgumentException("Broker " + broker.id() + " is listed twice. List each broker once.");
+                throw new IllegalArgumentException(
+                        "Broker " + broker.id() + " is listed twice. List each broker once.");
             }
         }
     }

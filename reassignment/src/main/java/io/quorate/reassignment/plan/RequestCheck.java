@@ -52,8 +52,8 @@ final class RequestCheck {
             move.brokers().forEach(this::receives);
             Set<String> unknown = new TreeSet<>(move.topics());
             cluster.topics().forEach(topic -> unknown.remove(topic.name()));
-            unknown.forEach(topic -> problems.add(new PlanProblem.UnknownPartition(
-                    topic, "cannot move the topic, because it does not exist.")));
+            unknown.forEach(topic -> problems.add(
+                    new PlanProblem.UnknownPartition(topic, "cannot move the topic, because it does not exist.")));
         }
     }
 
@@ -62,7 +62,8 @@ final class RequestCheck {
             if (cluster.brokerIndex(broker) < 0) {
                 unusable(
                         broker,
-                        "the request " + role + ", but the cluster has no such broker (it has " + Text.count(cluster.brokers().size(), "broker") + "). Check the broker id.");
+                        "the request " + role + ", but the cluster has no such broker (it has "
+                                + Text.count(cluster.brokers().size(), "broker") + "). Check the broker id.");
             }
         }
     }
@@ -79,7 +80,9 @@ final class RequestCheck {
         } else if (status == PlacementBroker.Status.NOT_RECEIVING) {
             unusable(broker, "cannot receive replicas, because no log dir accepts them. Uncordon its log dirs first.");
         } else if (request.excluded().contains(broker)) {
-            unusable(broker, "cannot receive replicas, because the request excludes it. Remove it from the goal or from the exclusions.");
+            unusable(
+                    broker,
+                    "cannot receive replicas, because the request excludes it. Remove it from the goal or from the exclusions.");
         }
     }
 
@@ -89,7 +92,7 @@ final class RequestCheck {
             problems.add(new PlanProblem.NoRoom(
                     -1,
                     "replicas may move onto new brokers only, but every broker already hosts replicas. Add brokers, or"
- + " use FORCED_ONLY or FULL_BALANCE."));
+                            + " use FORCED_ONLY or FULL_BALANCE."));
         }
     }
 
@@ -106,7 +109,8 @@ final class RequestCheck {
                         .noneMatch(rates.get().rates()::containsKey)) {
             problems.add(new PlanProblem.NotSeen(
                     "the traffic",
-                    "no rate matches a partition of this cluster (" + Text.count(rates.get().rates().size(), "rate") + " given). Check their source."));
+                    "no rate matches a partition of this cluster ("
+                            + Text.count(rates.get().rates().size(), "rate") + " given). Check their source."));
         }
     }
 

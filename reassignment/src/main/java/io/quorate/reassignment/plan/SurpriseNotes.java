@@ -60,7 +60,8 @@ final class SurpriseNotes {
         if (!drained.isEmpty()) {
             warn(
                     PlanWarning.Kind.OFFLINE,
-                    "The plan moves replicas off brokers that are offline or not listed: " + drained + ". If they will come back, start them and plan again.");
+                    "The plan moves replicas off brokers that are offline or not listed: " + drained
+                            + ". If they will come back, start them and plan again.");
         }
     }
 
@@ -98,7 +99,8 @@ final class SurpriseNotes {
                     && replicas > FAR_ABOVE_SHARE * Math.ceil(share)) {
                 warn(
                         PlanWarning.Kind.RACKS,
-                        "Broker " + node + " gets " + Text.count(replicas, "replica") + ", but its share is " + Math.round(share)
+                        "Broker " + node + " gets " + Text.count(replicas, "replica") + ", but its share is "
+                                + Math.round(share)
                                 + ": partitions are spread over racks first, and rack " + rack
                                 + " has few brokers. Check its broker.rack, add brokers to that rack, or set racks(IGNORE).");
             }

@@ -38,8 +38,10 @@ public record TargetReplicas(String topic, int partition, List<Integer> replicas
                     topic + "-" + partition + " lists a broker twice: " + replicas + ". List each broker once.");
         }
         if (!logDirs.isEmpty() && logDirs.size() != replicas.size()) {
-            throw new IllegalArgumentException(topic + "-" + partition + " has " + Text.count(replicas.size(), "replica") + " and "
-                    + logDirs.size() + " log_dirs. Give one for each replica, \"" + ANY_LOG_DIR + "\" for no preference, or none at all.");
+            throw new IllegalArgumentException(
+                    topic + "-" + partition + " has " + Text.count(replicas.size(), "replica") + " and "
+                            + logDirs.size() + " log_dirs. Give one for each replica, \"" + ANY_LOG_DIR
+                            + "\" for no preference, or none at all.");
         }
     }
 

@@ -129,7 +129,8 @@ public sealed interface ReassignmentEvent {
 
         @Override
         public String describe() {
-            return "Broker " + broker + " is offline; cancelled " + Text.count(cancelled.size(), "copy", "copies") + " to it";
+            return "Broker " + broker + " is offline; cancelled " + Text.count(cancelled.size(), "copy", "copies")
+                    + " to it";
         }
     }
 
@@ -165,7 +166,8 @@ public sealed interface ReassignmentEvent {
         @Override
         public String describe() {
             return partition.partition() + " to " + partition.adding() + " has not grown for "
-                    + partition.sinceGrowth().toSeconds() + " s; check that the throttle is above the producers' write rate";
+                    + partition.sinceGrowth().toSeconds()
+                    + " s; check that the throttle is above the producers' write rate";
         }
     }
 
@@ -179,7 +181,8 @@ public sealed interface ReassignmentEvent {
     record WedgeFound(TopicPartition partition, boolean mine) implements ReassignmentEvent {
         @Override
         public String describe() {
-            return "The reassignment of " + partition + " can never complete: a broker is being added and removed at the same time. "
+            return "The reassignment of " + partition
+                    + " can never complete: a broker is being added and removed at the same time. "
                     + (mine ? "Cancelling and restarting it." : "It must be cancelled.");
         }
     }

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.report;
 
-import io.quorate.internal.Text;
 import static j2html.TagCreator.tag;
 
+import io.quorate.internal.Text;
 import j2html.tags.ContainerTag;
 
 /** Where copies go: a row for each rack or broker that they come from, a column for each that they go to. */
@@ -26,7 +26,8 @@ final class FlowChart {
         double cell = Math.max(16, Math.min(64, MOST / count));
         double height = Math.min(cell, 40);
         long most = flow.most();
-        ContainerTag<?> svg = Svg.picture(LEFT + count * cell + 12, TOP + count * height + 8, "Copies by source and destination");
+        ContainerTag<?> svg =
+                Svg.picture(LEFT + count * cell + 12, TOP + count * height + 8, "Copies by source and destination");
         svg.with(Svg.text("tick end", LEFT - 8, TOP - 30, "from ↓"), Svg.text("tick", LEFT, TOP - 52, "to →"));
         for (int i = 0; i < count; i++) {
             svg.with(Svg.text(

@@ -6,7 +6,6 @@ import java.util.Locale;
 
 /** Numbers as people read them. */
 final class Numbers {
-    
 
     private Numbers() {}
 
@@ -18,8 +17,6 @@ final class Numbers {
     static String counted(long number, String thing) {
         return count(number) + " " + Text.plural(number, thing, thing + "s");
     }
-
-    
 
     static String percent(double share) {
         return String.format(Locale.ROOT, share != 0 && Math.abs(share) < 0.1 ? "%.1f %%" : "%.0f %%", 100 * share);

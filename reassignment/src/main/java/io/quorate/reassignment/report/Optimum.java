@@ -65,8 +65,8 @@ record Optimum(boolean inBytes, long moved, long least, PlacementStrategy strate
                     case TRAFFIC_ONLY -> "balance of traffic, replica counts and disks";
                 };
         if (isReached()) {
-            return "Proven minimal" + (gap() == 0 ? "" : " to within 0.01 %") + ": no plan " + under
-                    + " moves fewer " + thing + ".";
+            return "Proven minimal" + (gap() == 0 ? "" : " to within 0.01 %") + ": no plan " + under + " moves fewer "
+                    + thing + ".";
         }
         return least == 0
                 ? "No lower bound is known for the " + thing + " that a plan " + under + " moves."

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.report;
 
-import io.quorate.internal.Text;
 import static j2html.TagCreator.b;
 import static j2html.TagCreator.body;
 import static j2html.TagCreator.details;
@@ -28,6 +27,7 @@ import static j2html.TagCreator.summary;
 import static j2html.TagCreator.title;
 import static j2html.TagCreator.ul;
 
+import io.quorate.internal.Text;
 import io.quorate.reassignment.plan.MovementBound;
 import io.quorate.reassignment.plan.ReassignmentPlan;
 import j2html.tags.DomContent;
@@ -93,8 +93,7 @@ final class PlanPage {
         if (!plan.isEmpty()) {
             parts.add(moves());
         }
-        parts.add(footer(
-                "Quorate. This page is self-contained. Sizes are per replica, where known."));
+        parts.add(footer("Quorate. This page is self-contained. Sizes are per replica, where known."));
         return document(html(
                         head(
                                 meta().withCharset("utf-8"),
@@ -124,9 +123,7 @@ final class PlanPage {
         Optimum optimum = Optimum.of(plan);
         tiles.add(tile(
                 optimum.words(optimum.least()),
-                optimum.isReached()
-                        ? "is the minimum"
-                        : "is a lower bound, gap " + optimum.words(optimum.gap())));
+                optimum.isReached() ? "is the minimum" : "is a lower bound, gap " + optimum.words(optimum.gap())));
         if (figures.sizesKnown()) {
             tiles.add(tile(
                     Text.bytes(bound.bytes()),
@@ -214,7 +211,7 @@ final class PlanPage {
                                 drawn,
                                 p(
                                         "From the broker that loses a replica (for an added replica, the preferred leader) to the broker"
- + " that receives it."),
+                                                + " that receives it."),
                                 p(flow.names().isEmpty() ? "Too many racks to draw." : "No data is copied.")),
                         iffElse(drawn, drawn ? new FlowChart(flow, figures.sizesKnown()).draw() : span(), span()))
                 .withClass("card");

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.report;
 
-import io.quorate.internal.Text;
 import static j2html.TagCreator.div;
 import static j2html.TagCreator.h1;
 import static j2html.TagCreator.h2;
@@ -10,6 +9,7 @@ import static j2html.TagCreator.p;
 import static j2html.TagCreator.section;
 import static j2html.TagCreator.span;
 
+import io.quorate.internal.Text;
 import io.quorate.reassignment.execute.ReassignmentResult;
 import io.quorate.reassignment.progress.MoveState;
 import j2html.tags.DomContent;

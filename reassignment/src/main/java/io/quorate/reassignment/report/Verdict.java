@@ -40,15 +40,13 @@ final class Verdict {
                     : "Change replication factors";
         }
         if (goal instanceof ReassignmentGoal.RelieveBrokers relieve) {
-            return "Leave no broker with more than " + Numbers.percent(relieve.maxShare())
-                    + " of its share of bytes";
+            return "Leave no broker with more than " + Numbers.percent(relieve.maxShare()) + " of its share of bytes";
         }
         if (goal instanceof ReassignmentGoal.RelieveDisks relieve) {
             return "Leave no disk more than " + Numbers.percent(relieve.maxDiskUsage()) + " full";
         }
         if (goal instanceof ReassignmentGoal.EvenLogDirs even) {
-            return "Balance the log dirs of "
-                    + (even.brokers().isEmpty() ? "each broker" : brokers(even.brokers()));
+            return "Balance the log dirs of " + (even.brokers().isEmpty() ? "each broker" : brokers(even.brokers()));
         }
         if (goal instanceof ReassignmentGoal.RepairRacks) {
             return "Spread replicas over racks";
@@ -129,8 +127,6 @@ final class Verdict {
             next = range ? last + 1 : next + 1;
         }
         int rest = ids.size() - next;
-        return (ids.size() == 1 ? "broker " : "brokers ")
-                + String.join(", ", named)
-                + Text.more(rest, " ");
+        return (ids.size() == 1 ? "broker " : "brokers ") + String.join(", ", named) + Text.more(rest, " ");
     }
 }

@@ -62,8 +62,9 @@ public record DataRate(long bytesPerSecond) implements Comparable<DataRate> {
         Matcher matcher = TEXT.matcher(text.strip());
         Optional<Long> unit = matcher.matches() ? ByteUnits.bytes(matcher.group(2)) : Optional.empty();
         if (unit.isEmpty()) {
-            throw new IllegalArgumentException("Invalid rate: \"" + text
-                    + "\". Expected a number and one of the units B/s, kB/s, MB/s, GB/s, KiB/s, MiB/s or GiB/s, for example 50MB/s.");
+            throw new IllegalArgumentException(
+                    "Invalid rate: \"" + text
+                            + "\". Expected a number and one of the units B/s, kB/s, MB/s, GB/s, KiB/s, MiB/s or GiB/s, for example 50MB/s.");
         }
         try {
             BigDecimal bytes = new BigDecimal(matcher.group(1)).multiply(BigDecimal.valueOf(unit.get()));

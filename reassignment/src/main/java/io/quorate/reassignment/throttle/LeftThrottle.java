@@ -20,6 +20,9 @@ public record LeftThrottle(ConfigResource resource, String key, String value, Op
         if (keep.isPresent()) {
             return what + ", but only " + Texts.shortened(keep.get()) + " is being reassigned.";
         }
-        return what + (resource.type() == ConfigResource.Type.TOPIC ? ", but none of its partitions is being reassigned." : ", but no reassignment needs it.");
+        return what
+                + (resource.type() == ConfigResource.Type.TOPIC
+                        ? ", but none of its partitions is being reassigned."
+                        : ", but no reassignment needs it.");
     }
 }

@@ -42,7 +42,8 @@ public sealed interface ThrottleEvent {
                     + found.map(value -> "changed it to " + Texts.shortened(value))
                             .orElse("deleted it")
                     + (isWarning()
-                            ? " (" + Text.count(times, "time") + " so far). Stop that client, or run without a throttle."
+                            ? " (" + Text.count(times, "time")
+                                    + " so far). Stop that client, or run without a throttle."
                             : "");
         }
     }
@@ -57,7 +58,8 @@ public sealed interface ThrottleEvent {
     record Widened(ConfigResource resource, String key, int replicas) implements ThrottleEvent {
         @Override
         public String describe() {
-            return "Throttled all replicas of " + Texts.name(resource) + " (" + key + "=*): a list of " + Text.count(replicas, "replica") + " would be too long for a config value.";
+            return "Throttled all replicas of " + Texts.name(resource) + " (" + key + "=*): a list of "
+                    + Text.count(replicas, "replica") + " would be too long for a config value.";
         }
     }
 
@@ -101,7 +103,9 @@ public sealed interface ThrottleEvent {
     record LeftToOthers(ConfigResource resource, String key, Optional<String> found) implements ThrottleEvent {
         @Override
         public String describe() {
-            return "Did not restore " + key + " of " + Texts.name(resource) + ": another client has " + found.map(value -> "changed it to " + Texts.shortened(value)).orElse("deleted it") + ".";
+            return "Did not restore " + key + " of " + Texts.name(resource) + ": another client has "
+                    + found.map(value -> "changed it to " + Texts.shortened(value))
+                            .orElse("deleted it") + ".";
         }
     }
 }

@@ -268,8 +268,9 @@ public final class ThrottleLease {
 
     private static DataRate atLeast(DataRate lowest, DataRate rate) {
         if (rate.compareTo(lowest) < 0) {
-            throw new IllegalArgumentException("Throttle " + rate + " is below the minimum of " + lowest + ": a replica never catches up if producers write faster than the throttle. Use a higher rate, or"
- + " lower the minimum with lowestRate if you know the write rate.");
+            throw new IllegalArgumentException("Throttle " + rate + " is below the minimum of " + lowest
+                    + ": a replica never catches up if producers write faster than the throttle. Use a higher rate, or"
+                    + " lower the minimum with lowestRate if you know the write rate.");
         }
         return rate;
     }

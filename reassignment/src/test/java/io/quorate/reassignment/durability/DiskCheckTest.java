@@ -38,7 +38,7 @@ class DiskCheckTest {
         List<DurabilityProblem> problems = problems(withLogDirs(orders(1000), 2, silent));
 
         assertThat(problems).containsExactly(new NotEnoughDisk(2, "/data", 1100, -1));
-        assertThat(problems.get(0).describe()).contains("1.1 KiB in /data, where the free space is unknown");
+        assertThat(problems.get(0).describe()).contains("1.07 KiB in /data, where the free space is unknown");
         assertThat(problems.get(0).remedy()).contains("retention.bytes");
     }
 

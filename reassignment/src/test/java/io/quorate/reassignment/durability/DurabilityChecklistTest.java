@@ -86,7 +86,7 @@ class DurabilityChecklistTest {
                         .build());
 
         assertThat(list.isMet()).isFalse();
-        assertThat(list.describe()).contains("not seen: configs of topic orders: UNREACHABLE (TimeoutException)");
+        assertThat(list.describe()).contains("unknown: configs of topic orders: UNREACHABLE (TimeoutException)");
     }
 
     @Test
@@ -102,7 +102,7 @@ class DurabilityChecklistTest {
         DurabilityChecklist list =
                 DurabilityChecklist.of(POLICY, edit(met(), ORDERS_0, found -> found.isr(List.of(1))));
 
-        assertThat(list.describe()).contains("[FAIL] all replicas in sync: 0 of 1 partitions", "orders-0");
+        assertThat(list.describe()).contains("[FAIL] all replicas in sync: 0 of 1 partition,", "orders-0");
     }
 
     private static ClusterState met() {

@@ -36,17 +36,17 @@ class DurabilityPlannerTest {
 
         assertThat(plan.describe()).isEqualTo(String.join(System.lineSeparator(), """
                 Plan for cluster cluster: replication factor 3, min.insync.replicas=2, 3 controllers
-                   1. Wait until brokers [2, 3] are online
-                   2. Add controller 2 (host2:9093) to the quorum, once caught up
-                   3. Add controller 3 (host3:9093) to the quorum, once caught up
-                   4. Raise the replication factor of __consumer_offsets from 1 to 3: 1 partitions, copying 0 B
-                   5. Raise the replication factor of orders from 1 to 3: 3 partitions, copying 3.0 KiB
+                   1. Wait for brokers 2 and 3 to be online
+                   2. Add controller 2 (host2:9093) to the quorum once it has caught up
+                   3. Add controller 3 (host3:9093) to the quorum once it has caught up
+                   4. Raise the replication factor of __consumer_offsets from 1 to 3: 1 partition, copying 0 B
+                   5. Raise the replication factor of orders from 1 to 3: 3 partitions, copying 3.00 KiB
                    6. Wait until every replica of 2 topics is in the ISR
                    7. Set min.insync.replicas=2 on __consumer_offsets (now 1)
                    8. Set min.insync.replicas=2 on orders (now 1)
-                   9. Set min.insync.replicas=2 as the default of the cluster (now 1)
-                  10. Spread leaders: another preferred leader for 2 partitions, election of 2
-                In all 3.0 KiB are copied between brokers.
+                   9. Set min.insync.replicas=2 as the cluster default (now 1)
+                  10. Balance leaders: change the preferred leader of 2 partitions, run elections for 2
+                Total to copy between brokers: 3.00 KiB.
                 """.split("\n", -1)));
         assertThat(plan.bytesToCopy()).isEqualTo(3072);
         assertThat(plan).hasToString("DurabilityPlan for cluster: 10 steps, 0 problems");
@@ -76,9 +76,10 @@ class DurabilityPlannerTest {
         assertThat(plan.steps()).isNotEmpty();
         assertThat(plan.describe())
                 .contains("Refused, nothing will be changed:")
-                .contains("! Broker 5 is not online and holds 1 replicas. Start it and wait")
-                .contains("! moving-0 is being reassigned to [1, 2] by another client. Wait for the reassignment to finish")
-                .contains("would receive up to 3.3 GiB in /data, where 1.0 GiB are free. Make room");
+                .contains("! Broker 5 is offline and hosts 1 replica. Start it and wait")
+                .contains(
+                        "! moving-0 is being reassigned to [1, 2] by another client. Wait for the reassignment to finish")
+                .contains("would receive up to 3.30 GiB in /data, where 1.00 GiB is free. Free disk space");
     }
 
     @Test
@@ -88,7 +89,9 @@ class DurabilityPlannerTest {
         assertThat(plan.steps()).isEmpty();
         assertThat(plan.problems()).hasSize(1);
         assertThat(plan.isEmpty()).isFalse();
-        assertThat(plan.describe()).contains("Start 1 more broker and plan again").doesNotContain("Total to copy");
+        assertThat(plan.describe())
+                .contains("Start 1 more broker and plan again")
+                .doesNotContain("Total to copy");
     }
 
     @Test
@@ -104,7 +107,7 @@ class DurabilityPlannerTest {
                 AppliedPlan.to(withKraftVersion(withTopic(cluster(1, 2, 3), "orders", List.of(1)), 0), plan);
         assertThat(plan(after).isEmpty()).isTrue();
         assertThat(plan(after).describe())
-                .contains("Nothing to do but this:", "The quorum is static")
+                .contains("Nothing to do automatically:", "The quorum is static")
                 .doesNotContain("meets the policy");
     }
 
@@ -217,7 +220,7 @@ class DurabilityPlannerTest {
                 .startsWith(
                         "Wait until every replica of 2 topics is in the ISR",
                         "Lower min.insync.replicas of orders from 2 to 1",
-                        "Lower the replication factor of __consumer_offsets from 3 to 2: 1 partitions",
+                        "Lower the replication factor of __consumer_offsets from 3 to 2: 1 partition",
                         "Lower the replication factor of orders from 3 to 2: 2 partitions");
         ClusterState after = AppliedPlan.to(state, plan);
         assertThat(DurabilityPlanner.targeting(exact).plan(after).isEmpty()).isTrue();

@@ -49,7 +49,7 @@ class DurabilityPolicyTest {
                         .controllers(2)
                         .build())
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("replicationFactor=1 survives no loss")
+                .hasMessageContaining("replicationFactor=1 tolerates no broker failure")
                 .hasMessageContaining("minInSyncReplicas=4 must be at least 1 and below replicationFactor=1")
                 .hasMessageContaining("controllers=2 must be an odd number");
     }

@@ -80,7 +80,7 @@ class MinIsrRaiseTest {
         assertThat(raise.steps()).isEmpty();
         assertThat(raise.advice()).containsExactly(new DefaultMinIsrKept(1, 2, List.of("other")));
         assertThat(raise.advice().get(0).describe())
-                .contains("default min.insync.replicas=1 is kept", "no more than 2 replicas: [other]");
+                .contains("default min.insync.replicas=1 is kept", "at most 2 replicas: [other]");
     }
 
     @Test

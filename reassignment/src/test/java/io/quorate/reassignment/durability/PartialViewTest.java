@@ -64,7 +64,7 @@ class PartialViewTest {
                 .isr(List.of()));
 
         assertThat(plan(POLICY, bare)).contains("Refused", "replica lists");
-        assertThat(DurabilityChecklist.of(POLICY, bare).describe()).contains("not seen: replica lists");
+        assertThat(DurabilityChecklist.of(POLICY, bare).describe()).contains("unknown: replica lists");
         assertThat(ReassignmentPlanner.plan(bare, REBALANCE).describe()).contains("no valid plan", "replica lists");
     }
 
@@ -79,7 +79,7 @@ class PartialViewTest {
                                         .build(),
                                 REBALANCE)
                         .describe())
-                .contains("1 of 2 partitions change", "no response");
+                .contains("changes 1 of 2 partitions", "no response");
         dirs.remove(2);
         assertThat(ReassignmentPlanner.plan(
                                 state.toBuilder()

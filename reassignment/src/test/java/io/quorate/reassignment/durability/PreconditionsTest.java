@@ -43,7 +43,7 @@ class PreconditionsTest {
 
         assertThat(problems).filteredOn(NotObserved.class::isInstance).hasSize(9);
         assertThat(problems.get(0).describe()).isEqualTo("Could not read brokers: NOT_ASKED (it was not requested).");
-        assertThat(problems.get(0).remedy()).contains("does not count as good");
+        assertThat(problems.get(0).remedy()).contains("cannot be checked without this information");
     }
 
     @Test
@@ -67,7 +67,7 @@ class PreconditionsTest {
         List<DurabilityProblem> problems = check(cluster(1, 2));
 
         assertThat(problems).containsExactly(new NotEnoughBrokers(3, Set.of(1, 2)));
-        assertThat(problems.get(0).describe()).contains("needs 3 brokers, and online are only [1, 2]");
+        assertThat(problems.get(0).describe()).contains("needs 3 brokers, found 2 online: [1, 2]");
         assertThat(problems.get(0).remedy()).contains("Start 1 more");
     }
 
@@ -83,7 +83,7 @@ class PreconditionsTest {
         List<DurabilityProblem> problems = check(state);
 
         assertThat(problems).containsExactly(new DeadBroker(9, 2));
-        assertThat(problems.get(0).describe()).contains("Broker 9 is not online and holds 2 replicas");
+        assertThat(problems.get(0).describe()).contains("Broker 9 is offline and hosts 2 replicas");
         assertThat(problems.get(0).remedy()).contains("move its replicas away");
     }
 

@@ -65,7 +65,7 @@ class QuorumGrowthTest {
         assertThat(growth.steps()).isEmpty();
         assertThat(growth.advice()).containsExactly(new TooFewControllers(Set.of(1), Set.of(2), 3));
         assertThat(growth.advice().get(0).describe())
-                .contains("voters [1] and 3 are wanted", "could be added: [2]", "--no-initial-controllers");
+                .contains("voters [1], but the policy requires 3", "could be added: [2]", "--no-initial-controllers");
     }
 
     @Test
@@ -93,9 +93,9 @@ class QuorumGrowthTest {
         assertThat(growth.steps()).isEmpty();
         assertThat(growth.advice()).containsExactly(new StaticQuorum(Set.of(1), 3));
         assertThat(growth.advice().get(0).describe())
-                .contains("static (kraft.version 0) with voters [1] of 3 wanted", "kraft.version=1")
-                .contains("the loss of one controller stops");
-        assertThat(new StaticQuorum(Set.of(1, 2, 3, 4, 5), 7).describe()).contains("the loss of 3 controllers stops");
+                .contains("static (kraft.version 0) with voters [1]; the policy requires 3", "kraft.version=1")
+                .contains("the loss of one controller blocks");
+        assertThat(new StaticQuorum(Set.of(1, 2, 3, 4, 5), 7).describe()).contains("the loss of 3 controllers blocks");
     }
 
     @Test
@@ -168,8 +168,9 @@ class QuorumGrowthTest {
                         List.of(),
                         List.of()));
         assertThat(plan(state).steps().get(0).describe())
-                .isEqualTo("Give the vote of controller 3 to its new disk, once caught up: metadata log directory "
-                        + new Uuid(9, 3) + " instead of " + OLD_DISK);
+                .isEqualTo(
+                        "Replace the voter entry of controller 3 once its new disk has caught up: metadata log directory "
+                                + new Uuid(9, 3) + " instead of " + OLD_DISK);
         assertThat(DurabilityChecklist.of(POLICY, state).describe())
                 .contains("[FAIL] quorum 3 of 3: 2 voters, leader 1");
     }

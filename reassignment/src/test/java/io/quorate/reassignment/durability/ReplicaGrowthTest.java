@@ -40,7 +40,7 @@ class ReplicaGrowthTest {
                                 new PartitionMove(new TopicPartition("orders", 2), List.of(2, 1), List.of(2, 1, 3))),
                         2 * 2048 + 1024));
         assertThat(growth.steps().get(0).describe())
-                .isEqualTo("Raise the replication factor of orders from 1 to 3: 2 partitions, copying 5.0 KiB");
+                .isEqualTo("Raise the replication factor of orders from 1 to 3: 2 partitions, copying 5.00 KiB");
     }
 
     @Test

@@ -118,7 +118,7 @@ class DurabilityRefusalTest {
                                     List.of(again, quorum.observers().get(0)),
                                     Map.of()));
                 },
-                "controller 2 has another metadata log");
+                "controller 2 has a different metadata log");
         assertThat(cluster.writes()).isZero();
     }
 
@@ -140,7 +140,7 @@ class DurabilityRefusalTest {
         assertThat(result.outcome()).isEqualTo(Outcome.FAILED);
         assertThat(result.failure().orElseThrow())
                 .isInstanceOf(OperationHaltedException.class)
-                .hasMessageContaining("Nothing moved for PT1M")
+                .hasMessageContaining("No progress for 60 s")
                 .hasMessageContaining("orders-0 is waiting for broker 2, which is offline");
         assertThat(((OperationHaltedException) result.failure().orElseThrow()).reasons())
                 .hasSizeGreaterThan(1);
@@ -183,7 +183,7 @@ class DurabilityRefusalTest {
                                 state -> withQuorum(state, quorum(List.of(1), List.of(3))))
                         .failure()
                         .orElseThrow())
-                .hasMessageContaining("controller 2 does not follow the quorum");
+                .hasMessageContaining("controller 2 is not an observer of the quorum");
         assertThat(cluster.writes()).isZero();
     }
 
@@ -267,7 +267,7 @@ class DurabilityRefusalTest {
         try {
             assertThatThrownBy(() -> run.await(Duration.ZERO))
                     .isInstanceOf(StillRunningException.class)
-                    .hasMessageContaining("It continues");
+                    .hasMessageContaining("The run continues");
             run.close();
         } finally {
             proceed.countDown();

@@ -45,7 +45,7 @@ class DurabilityRunTest {
         assertThat(result.throwIfFailed().outcome()).isEqualTo(Outcome.COMPLETED);
         assertThat(result.took()).isPositive();
         assertThat(plan(cluster).isEmpty()).isTrue();
-        assertThat(events.get(0).describe()).isEqualTo("step 1 of 12: Wait until brokers [2, 3] are online");
+        assertThat(events.get(0).describe()).isEqualTo("step 1 of 12: Wait for brokers 2 and 3 to be online");
         assertThat(events).doesNotHaveDuplicates();
         assertThat(events).extracting(DurabilityEvent::describe).anyMatch(line -> line.contains("still has"));
         assertThat(events).extracting(DurabilityEvent::describe).anyMatch(line -> line.contains("of 3 done"));
@@ -92,7 +92,8 @@ class DurabilityRunTest {
                 .plan(States.withMinIsr(state, "orders", 1, ConfigValue.Source.DYNAMIC_TOPIC));
         DurabilityResult refused = run(raised, control(), onlyShrinks);
         assertThat(refused.isSuccess()).isFalse();
-        assertThat(refused.describe()).contains("its min.insync.replicas is 3: no producer with acks=all could write");
+        assertThat(refused.describe())
+                .contains("its min.insync.replicas is 3: producers with acks=all could not write");
         assertThat(raised.truth().topic("orders").orElseThrow().replicationFactor(0))
                 .isEqualTo(3);
     }
@@ -299,7 +300,8 @@ class DurabilityRunTest {
     void saysInItsLastEventWhyAStepFailed() {
         run(oneBrokerFullOfTopics().failing(1, CallFault.before(CallFault.denial())), control());
 
-        assertThat(events.get(events.size() - 1).describe()).contains("Stopped at", "not allowed");
+        assertThat(events.get(events.size() - 1).describe())
+                .contains("Stopped while running the step \"Wait for brokers 2 and 3", "not allowed");
     }
 
     private void everyCall(Function<RunControl, CallFault> fault, boolean dies) {

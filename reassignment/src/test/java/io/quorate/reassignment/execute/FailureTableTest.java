@@ -61,7 +61,7 @@ class FailureTableTest {
         ReassignmentResult result = rig.run(cluster, plan(Map.of(ORDERS_0, List.of(1, 2, 4))));
 
         assertThat(result.outcome()).isEqualTo(Outcome.INCOMPLETE);
-        assertThat(result.describe()).contains("waits for broker 4, which is offline");
+        assertThat(result.describe()).contains("is waiting for broker 4, which is offline");
         assertThat(cluster.ongoing()).isEmpty();
         assertThat(cluster.partition("orders", 0).replicas).containsExactlyInAnyOrder(1, 2, 3);
     }
@@ -93,7 +93,7 @@ class FailureTableTest {
 
         assertThatThrownBy(() -> rig.run(cluster, plan))
                 .isInstanceOf(PlanRejectedException.class)
-                .hasMessageContaining("Broker 4, which is to get 1 replicas, is not online");
+                .hasMessageContaining("Broker 4 is offline, but would receive 1 replica");
         assertThat(cluster.submitted()).isZero();
     }
 
@@ -223,7 +223,7 @@ class FailureTableTest {
         cluster.usable(150);
         rig.on(event -> {
             if (event instanceof ReassignmentEvent.Holding holding
-                    && holding.reasons().toString().contains("bytes of room")) {
+                    && holding.reasons().toString().contains(" free, but needs ")) {
                 assertThat(cluster.submitted()).isZero();
                 cluster.usable(1_000);
             }
@@ -333,7 +333,7 @@ class FailureTableTest {
 
         assertThat(result.outcome()).isEqualTo(Outcome.INCOMPLETE);
         assertThat(rig.events).hasAtLeastOneElementOfType(ReassignmentEvent.Stalled.class);
-        assertThat(result.describe()).contains("Nothing moved for PT5M");
+        assertThat(result.describe()).contains("No progress for 5 min");
         assertThat(cluster.ongoing()).isEmpty();
         assertThat(cluster.throttles.set()).isEqualTo(throttles);
     }

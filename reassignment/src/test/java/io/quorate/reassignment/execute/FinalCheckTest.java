@@ -193,7 +193,7 @@ class FinalCheckTest {
         cluster.grow("orders", List.of(1, 2, 3));
 
         assertThatThrownBy(rig.run(cluster, plan)::throwIfFailed)
-                .hasMessageContaining("orders-2 still has replicas on brokers [3]");
+                .hasMessageContaining("orders-2 still has replicas on broker 3");
     }
 
     @Test

@@ -78,7 +78,7 @@ class GoalReachedTest {
 
         ReassignmentResult result = rig.run(cluster, Plans.of(cluster, Map.of(ORDERS_0, List.of(1, 3))));
 
-        assertThatThrownBy(result::throwIfFailed).hasMessageContaining("waits for broker 3");
+        assertThatThrownBy(result::throwIfFailed).hasMessageContaining("is waiting for broker 3");
         assertThat(cluster.partition("orders", 0).replicas).containsExactly(1, 2);
     }
 

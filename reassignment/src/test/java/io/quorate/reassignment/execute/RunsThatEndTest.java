@@ -59,7 +59,7 @@ class RunsThatEndTest {
         assertThat(both.unfinished()).singleElement().satisfies(move -> {
             assertThat(move.partition().topic()).isEqualTo("scratch");
             assertThat(move.state()).isEqualTo(MoveState.IMPOSSIBLE);
-            assertThat(move.detail()).contains("its replicas are on brokers [3], which are gone");
+            assertThat(move.detail()).contains("no replica to copy from: all are on offline broker 3");
         });
         assertThat(cluster.partition("orders", 0).replicas).containsExactly(2, 1);
         assertThat(cluster.throttles.set()).isEmpty();
@@ -80,7 +80,7 @@ class RunsThatEndTest {
         ReassignmentResult result = rig.run(cluster, plan);
 
         assertThat(result.outcome()).as(result.describe()).isEqualTo(Outcome.INCOMPLETE);
-        assertThat(result.describe()).contains("it had replicas on brokers [3], which are gone");
+        assertThat(result.describe()).contains("the target needs offline broker 3");
         assertThat(result.took()).isLessThan(Duration.ofMinutes(1));
         assertThat(cluster.throttles.set()).isEmpty();
     }
@@ -168,7 +168,7 @@ class RunsThatEndTest {
 
         assertThatThrownBy(builder::build)
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("900 kB/s is below 1 MB/s")
+                .hasMessageContaining("900 kB/s is below the minimum of 1 MB/s")
                 .hasMessageContaining("lowestThrottle");
         builder.lowestThrottle(DataRate.parse("100 kB/s")).build();
     }

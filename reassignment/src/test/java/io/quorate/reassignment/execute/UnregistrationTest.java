@@ -30,7 +30,8 @@ class UnregistrationTest {
                 .isInstanceOf(OperationHaltedException.class)
                 .hasMessageContaining("unregistering broker 4. The broker is running; stop it first");
         cluster.online.remove(2);
-        assertThatThrownBy(() -> executor.unregister(2)).hasMessageContaining("It has replicas of 2 partitions");
+        assertThatThrownBy(() -> executor.unregister(2))
+                .hasMessageContaining("The broker hosts replicas of 2 partitions");
         assertThat(cluster.brokers).containsExactly(1, 2, 3, 4);
     }
 }

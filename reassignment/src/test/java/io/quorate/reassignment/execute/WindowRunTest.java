@@ -206,7 +206,7 @@ class WindowRunTest {
     void refusesARateOutsideTheWindowThatIsBelowTheLowest() {
         rig.with(builder -> builder.window(NOON.throttleOutside(DataRate.ofBytesPerSecond(5))));
 
-        assertThatThrownBy(() -> rig.run(cluster, plan)).hasMessageContaining("5 B/s is below 1 MB/s");
+        assertThatThrownBy(() -> rig.run(cluster, plan)).hasMessageContaining("5 B/s is below the minimum of 1 MB/s");
     }
 
     @Test

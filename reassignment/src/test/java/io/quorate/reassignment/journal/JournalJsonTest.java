@@ -90,7 +90,7 @@ class JournalJsonTest {
     void saysWhereAJournalIsDamaged(String json) {
         assertThatThrownBy(() -> JournalJson.read(json, "line 7 of x"))
                 .isInstanceOf(JournalException.class)
-                .hasMessageContaining("line 7 of x is damaged");
+                .hasMessageContaining("line 7 of x is corrupt");
     }
 
     @Test

@@ -42,7 +42,7 @@ class InputLimitsTest {
 
         refused("{\"other\":" + "[".repeat(20_000), "nesting depth");
         refused(partition + "1,".repeat(40_000), "more than 32767 replicas");
-        refused(partition + "1,".repeat(20) + "1]}]}", "names a broker twice");
+        refused(partition + "1,".repeat(20) + "1]}]}", "lists a broker twice");
         refused(partition + "1],\"log_dirs\":[" + "\"any\",".repeat(40_000), "more than 32767 replicas");
     }
 

@@ -84,7 +84,7 @@ class PartitionAssignmentTest {
             delimiter = '|',
             quoteCharacter = '#',
             value = {
-                "{`version`:2,`partitions`:[]} | version is 2, and only 1 is known",
+                "{`version`:2,`partitions`:[]} | expected version 1, found 2",
                 "{`version`:`1`,`partitions`:[]} | expected version as an integer",
                 "{`version`:1.0,`partitions`:[]} | expected version as an integer",
                 "{`version`:1,`version`:1,`partitions`:[]} | version is given twice",
@@ -97,7 +97,7 @@ class PartitionAssignmentTest {
                 "{`partitions`:[{`partition`:0,`replicas`:[1]}]} | a partition is missing topic",
                 "{`partitions`:[{`topic`:`a`,`replicas`:[1]}]} | a partition is missing partition",
                 "{`partitions`:[{`topic`:`a`,`partition`:0}]} | a partition is missing replicas",
-                "{`partitions`:[{`topic`:7,`partition`:0,`replicas`:[1]}]} | expected topic as a text, found 7",
+                "{`partitions`:[{`topic`:7,`partition`:0,`replicas`:[1]}]} | expected topic as a string, found 7",
                 "{`partitions`:[{`topic`:``,`partition`:0,`replicas`:[1]}]} | topic is empty",
                 "{`partitions`:[{`topic`:`a`,`topic`:`b`,`partition`:0,`replicas`:[1]}]} | topic is given twice",
                 "{`partitions`:[{`topic`:`a`,`partition`:`0`,`replicas`:[1]}]} | expected partition as an integer",
@@ -105,17 +105,17 @@ class PartitionAssignmentTest {
                 "{`partitions`:[{`topic`:`a`,`partition`:0,`replicas`:1}]} | expected replicas as a list",
                 "{`partitions`:[{`topic`:`a`,`partition`:0,`replicas`:[]}]} | a-0 has no replicas",
                 "{`partitions`:[{`topic`:`a`,`partition`:0,`replicas`:[1,1]}]} | a-0 lists a broker twice: [1, 1]",
-                "{`partitions`:[{`topic`:`a`,`partition`:0,`replicas`:[-1]}]} | ids of brokers are 0 or more",
+                "{`partitions`:[{`topic`:`a`,`partition`:0,`replicas`:[-1]}]} | broker ids must not be negative",
                 "{`partitions`:[{`topic`:`a`,`partition`:0,`replicas`:[1.5]}]} | expected a replica as an integer",
                 "{`partitions`:[{`topic`:`a`,`partition`:0,`replicas`:[3000000000]}]} | 3000000000, but must be at most 2147483647",
-                "{`partitions`:[{`topic`:`a`,`partition`:0,`replicas`:[1],`log_dirs`:[]}]} | 1 replicas and 0 log_dirs",
+                "{`partitions`:[{`topic`:`a`,`partition`:0,`replicas`:[1],`log_dirs`:[]}]} | 1 replica and 0 log_dirs",
                 "{`partitions`:[{`topic`:`a`,`partition`:0,`replicas`:[1],`log_dirs`:[`/a`,`/b`]}]} | 2 log_dirs",
                 "{`partitions`:[{`topic`:`a`,`partition`:0,`replicas`:[1],`log_dirs`:null}]} | log_dirs as a list",
-                "{`partitions`:[{`topic`:`a`,`partition`:0,`replicas`:[1],`log_dirs`:[1]}]} | a log dir as a text",
-                "{`partitions`:[{`topic`:`a`,`partition`:0,`replicas`:[1]} | not valid JSON",
-                "{`partitions`:[{`topic`:`a`,`partition`:0,`replicas`:[1]}]} {} | more after the end of the JSON",
-                "{`partitions`:[{`topic`:`a`,`partition`:0,`replicas`:[1]}]} done | more after the end of the JSON",
-                "topics | not valid JSON",
+                "{`partitions`:[{`topic`:`a`,`partition`:0,`replicas`:[1],`log_dirs`:[1]}]} | a log dir as a string",
+                "{`partitions`:[{`topic`:`a`,`partition`:0,`replicas`:[1]} | invalid JSON",
+                "{`partitions`:[{`topic`:`a`,`partition`:0,`replicas`:[1]}]} {} | unexpected content after the JSON document",
+                "{`partitions`:[{`topic`:`a`,`partition`:0,`replicas`:[1]}]} done | unexpected content after the JSON document",
+                "topics | invalid JSON",
             })
     void whatIsNotSuchJsonIsRejectedWithItsPlaceAndWhatBelongsThere(String text, String problem) {
         assertThatThrownBy(() -> read(text.replace('`', '"')))
@@ -146,10 +146,10 @@ class PartitionAssignmentTest {
         assertThat(wrong.problems())
                 .satisfiesExactly(
                         empty -> assertThat(empty).contains("line 2, column 1: a-0 has no replicas"),
-                        twice -> assertThat(twice).contains("line 3, column 1: b-0 names a broker twice"),
-                        again -> assertThat(again).contains("a-1 is there more than once"),
-                        again -> assertThat(again).contains("a-1 is there more than once"));
-        assertThat(wrong).hasMessageContaining("4 problems").hasMessageContaining("b-0 names");
+                        twice -> assertThat(twice).contains("line 3, column 1: b-0 lists a broker twice"),
+                        again -> assertThat(again).contains("a-1 is listed more than once"),
+                        again -> assertThat(again).contains("a-1 is listed more than once"));
+        assertThat(wrong).hasMessageContaining("4 problems").hasMessageContaining("b-0 lists");
     }
 
     @Test
@@ -187,7 +187,7 @@ class PartitionAssignmentTest {
 
         assertThatThrownBy(() -> assignment.toReplicaMap(List.of(), PartitionAssignment.Sizes.UNKNOWN))
                 .isInstanceOf(ReassignmentJsonException.class)
-                .hasMessageContaining("a-1 is missing, but a-2 is there")
+                .hasMessageContaining("a-1 is missing, but a-2 is listed")
                 .hasMessageContaining("b-0 is missing");
     }
 

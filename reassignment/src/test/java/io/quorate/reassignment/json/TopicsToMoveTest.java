@@ -29,11 +29,11 @@ class TopicsToMoveTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             {"topics":[                              | invalid JSON in line 1
-            {"topics":[]}                            | no topic is named
+            {"topics":[]}                            | no topics are listed
             {"topics":["a"]}                         | is not an object
             {"partitions":[]}                        | topics is not
             {"version":2,"topics":[{"topic":"a"}]}   | version is not 1
-            {"topics":[{"topic":"a"},{"topic":"a"}]} | topic a is named twice
+            {"topics":[{"topic":"a"},{"topic":"a"}]} | topic a is listed twice
             """)
     void refusesAnythingElse(String text, String message) throws IOException {
         Path file = Files.writeString(directory.resolve("topics.json"), text);

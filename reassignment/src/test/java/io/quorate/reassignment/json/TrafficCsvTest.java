@@ -93,8 +93,10 @@ class TrafficCsvTest {
         refused("a,0,1,5,2,5\n", ", line 1: \"a,0,1,5,2,5\" has 6 fields");
         refused("a;0;1.234;0\n", ", line 1: bytes_in is \"1.234\", which is ambiguous");
         refused("a,0,\"1,234\",0\n", ", line 1: bytes_in is \"1,234\", which is ambiguous");
-        refused("topic,partition,bytes_in,bytes_out,bytes_in\n", ", line 1: the header has a duplicate column bytes_in");
-        refused("x".repeat(1_000_000), ", line 1: \"" + "x".repeat(80) + "...\" has 1 fields");
+        refused(
+                "topic,partition,bytes_in,bytes_out,bytes_in\n",
+                ", line 1: the header has a duplicate column bytes_in");
+        refused("x".repeat(1_000_000), ", line 1: \"" + "x".repeat(80) + "...\" has 1 field.");
         refused("topic,partition,bytes_in,bytes_out\n", " has no rates");
     }
 

@@ -196,10 +196,10 @@ class ClusterReadingTest {
 
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> ReplicaMap.of(blank))
-                .withMessageContaining("the brokers were not seen");
+                .withMessageContaining("the brokers were not observed");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> ReplicaMap.of(brokersOnly))
-                .withMessageContaining("the topics were not seen");
+                .withMessageContaining("the topics were not observed");
     }
 
     private static List<PlanProblem> problems(ClusterState state, ReassignmentGoal goal) {

@@ -96,7 +96,8 @@ class GoldenPlansTest {
 
     private String describe(ReassignmentGoal... goals) {
         return List.of(goals).stream()
-                .map(goal -> "== " + goal.getClass().getSimpleName() + "\n" + plan(goal).describe())
+                .map(goal -> "== " + goal.getClass().getSimpleName() + "\n"
+                        + plan(goal).describe())
                 .collect(Collectors.joining("\n\n"));
     }
 }

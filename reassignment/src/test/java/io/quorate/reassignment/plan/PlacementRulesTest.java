@@ -268,7 +268,7 @@ class PlacementRulesTest {
         assertThat(none.problems())
                 .hasOnlyElementsOfType(PlanProblem.NoRoom.class)
                 .isNotEmpty();
-        assertThat(none.problems().get(0).describe()).contains("disk space");
+        assertThat(none.problems().get(0).describe()).contains("too little free space");
     }
 
     @Test
@@ -276,7 +276,7 @@ class PlacementRulesTest {
         ReassignmentPlan plan = Clusters.plan(Clusters.of("0,1 / 1,0", 0, 1), new Decommission(Set.of(1)));
 
         assertThat(plan.problems()).containsExactly(new PlanProblem.TooFewBrokers("t", 2, 1));
-        assertThat(plan.problems().get(0).describe()).contains("only 1 brokers");
+        assertThat(plan.problems().get(0).describe()).contains("only 1 broker is");
     }
 
     @Test
@@ -387,7 +387,7 @@ class PlacementRulesTest {
 
         assertThat(plan.warnings())
                 .filteredOn(warning -> warning.kind() == PlanWarning.Kind.SIZES)
-                .anySatisfy(warning -> assertThat(warning.text())
-                        .contains("sizes of 3 partitions are not known; they count as empty"));
+                .anySatisfy(warning ->
+                        assertThat(warning.text()).contains("size of 3 partitions is unknown and counts as 0"));
     }
 }

@@ -18,8 +18,8 @@ class PlanTextTest {
 
         assertThat(plan.describe())
                 .startsWith(
-                        "1 of 3 partitions change. 1 replicas to copy, 1 B; no plan for the same balance copies fewer than 1"
-                                + " and 1 B.\n  t-")
+                        "The plan changes 1 of 3 partitions. 1 replica to copy, 1 B; the lower bound for this balance is"
+                                + " 1 replica and 1 B.\n  t-")
                 .contains("[0] -> [2] (new broker)");
         assertThat(plan.verify(map).describe()).isEqualTo("The plan is valid.");
         assertThat(plan.verify(plan.after()).describe()).startsWith("The plan failed verification:\n- t-");
@@ -54,8 +54,7 @@ class PlanTextTest {
                 ReassignmentRequest.builder(ReassignmentGoal.balanceLeaders()),
                         "each topic's leaders, and the brokers' leader counts.",
                 ReassignmentRequest.builder(ReassignmentGoal.evacuateLeadership(0)), "each topic's leaders",
-                ReassignmentRequest.builder(ReassignmentGoal.decommission(0)),
-                        "as far as the required moves allow.");
+                ReassignmentRequest.builder(ReassignmentGoal.decommission(0)), "as far as the required moves allow.");
 
         balances.forEach((request, text) ->
                 assertThat(Clusters.plan(map, request.build()).describe()).contains(text));
@@ -85,7 +84,7 @@ class PlanTextTest {
                         "At 80 MB/s, the busiest broker needs at least 3 h 29 min",
                         "(up to 38.1 MiB/s on one broker)",
                         "29    1 -> 0",
-                        "and 6 more that change less");
+                        "and 6 more with smaller changes");
     }
 
     @Test

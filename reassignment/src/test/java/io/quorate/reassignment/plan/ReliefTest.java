@@ -88,12 +88,14 @@ class ReliefTest {
         ReassignmentPlan plan = Clusters.plan(map, pinned);
 
         assertThat(plan.isEmpty()).isTrue();
-        assertThat(plan.warnings()).extracting(PlanWarning::text).anyMatch(text -> text.contains("[0, 1] stay above"));
+        assertThat(plan.warnings())
+                .extracting(PlanWarning::text)
+                .anyMatch(text -> text.contains("stays above the limit on brokers 0 and 1"));
         assertThat(Clusters.plan(map, new RelieveDisks(0.8)).problems())
                 .extracting(PlanProblem::describe)
                 .singleElement()
                 .asString()
-                .contains("sizes of disks");
+                .contains("disk sizes");
     }
 
     @Test

@@ -42,7 +42,7 @@ class RequestCheckTest {
                     .extracting(PlanProblem::describe)
                     .singleElement()
                     .asString()
-                    .contains("should have " + factor + " replicas, and only 3 brokers may hold them");
+                    .contains("needs " + factor + " replicas per partition, but only 3 brokers are eligible");
         }
     }
 
@@ -57,10 +57,10 @@ class RequestCheckTest {
                 .extracting(PlanProblem::describe)
                 .singleElement()
                 .asString()
-                .contains("Broker 3", "it has no rack, and others have");
+                .contains("Broker 3", "has no rack, but other brokers do");
         assertThat(Clusters.plan(map, new AddBrokers(Set.of(3))).warnings())
                 .extracting(PlanWarning::text)
-                .anyMatch(text -> text.contains("Brokers [3] have no rack"));
+                .anyMatch(text -> text.contains("broker.rack is not set on broker 3,"));
     }
 
     @Test
@@ -84,9 +84,9 @@ class RequestCheckTest {
         assertThat(Clusters.plan(MAP, request).problems())
                 .extracting(PlanProblem::describe)
                 .satisfiesExactly(
-                        first -> assertThat(first).contains("Broker 1").contains("excluded"),
+                        first -> assertThat(first).contains("Broker 1").contains("the request excludes it"),
                         second -> assertThat(second).contains("Broker 2").contains("offline"),
-                        third -> assertThat(third).contains("Broker 3").contains("takes none"),
+                        third -> assertThat(third).contains("Broker 3").contains("no log dir accepts them"),
                         fourth -> assertThat(fourth).contains("Broker 9").contains("not registered"));
         assertThat(problems(new ReplaceBroker(8, 2))).hasSize(2);
         assertThat(problems(new EvacuateLeadership(Set.of(8)))).hasSize(1);
@@ -136,17 +136,17 @@ class RequestCheckTest {
         assertThat(Clusters.plan(MAP, request).problems())
                 .extracting(PlanProblem::describe)
                 .satisfiesExactlyInAnyOrder(
-                        text -> assertThat(text).contains("no such topic"),
-                        text -> assertThat(text).contains("the topic has 2 partitions"),
+                        text -> assertThat(text).contains("the topic does not exist"),
+                        text -> assertThat(text).contains("the topic has only 2 partitions"),
                         text -> assertThat(text).contains("min.insync.replicas is 2"),
-                        text -> assertThat(text).contains("named twice"),
+                        text -> assertThat(text).contains("listed twice"),
                         text -> assertThat(text).contains("offline"),
-                        text -> assertThat(text).contains("not to receive"),
+                        text -> assertThat(text).contains("no log dir accepts replicas"),
                         text -> assertThat(text).contains("pinned or out of scope"),
-                        text -> assertThat(text).contains("excluded"),
+                        text -> assertThat(text).contains("the request excludes it"),
                         text -> assertThat(text).contains("log dir /e"),
                         text -> assertThat(text).contains("not registered"),
-                        text -> assertThat(text).contains("fullest log dir has 10 free"),
+                        text -> assertThat(text).contains("fullest log dir has 10 B free"),
                         text -> assertThat(text).contains("Broker 0").contains("allows 1"),
                         text -> assertThat(text).contains("Broker 1").contains("allows 1"));
     }
@@ -172,10 +172,10 @@ class RequestCheckTest {
 
         assertThat(why(even, new RepairRacks())).contains("racks");
         assertThat(why(even, new BalanceLeaders())).contains("leaders");
-        assertThat(why(even, new EvacuateLeadership(Set.of(2)))).contains("led");
-        assertThat(why(even, new Decommission(Set.of(2)))).contains("hold no replicas");
+        assertThat(why(even, new EvacuateLeadership(Set.of(2)))).contains("lead no partition");
+        assertThat(why(even, new Decommission(Set.of(2)))).contains("host no replicas");
         assertThat(why(even, new ChangeReplicationFactor(2, Map.of()))).contains("replication factor");
-        assertThat(why(even, target(TargetReplicas.of("t", 0, List.of(0, 1))))).contains("names");
+        assertThat(why(even, target(TargetReplicas.of("t", 0, List.of(0, 1))))).contains("in the target");
         assertThat(why(Clusters.of("0,1 / 1,0", 0, 1), new Rebalance())).contains("share");
         assertThat(why(ReplicaMap.builder(List.of()).build(), new Rebalance())).contains("no partitions");
         assertThat(Clusters.plan(

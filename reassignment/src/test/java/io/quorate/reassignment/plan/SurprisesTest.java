@@ -63,7 +63,7 @@ class SurprisesTest {
                         PlacementBroker.offline(2, null)));
 
         assertThat(Clusters.plan(map, ReassignmentGoal.rebalance()).describe())
-                .contains("Brokers [2] are offline", "All replicas of t-2 are offline");
+                .contains("offline or not listed: [2]", "All replicas of t-2 are offline");
         assertThat(Clusters.plan(map, ReassignmentGoal.decommission(2)).describe())
                 .doesNotContain("offline or not listed");
     }
@@ -73,7 +73,7 @@ class SurprisesTest {
         ReplicaMap map = Clusters.of("0,1 / 1,2 / 2,3 / 3,4 / 4,5 / 5,0", 0, 6, node -> node == 6 ? "b" : "a");
 
         assertThat(Clusters.plan(map, ReassignmentGoal.addBrokers(6)).describe())
-                .contains("Broker 6 gets 6 replicas, and its share is 2", "racks(IGNORE)");
+                .contains("Broker 6 gets 6 replicas, but its share is 2", "racks(IGNORE)");
     }
 
     @Test

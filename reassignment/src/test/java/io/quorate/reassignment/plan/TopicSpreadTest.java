@@ -33,10 +33,10 @@ class TopicSpreadTest {
         }
         assertThat(plan.describe())
                 .contains(
-                        "6 replicas to copy, 30.0 GiB; no plan for the same balance copies fewer than 6 and 30.0 GiB.",
+                        "6 replicas to copy, 30.0 GiB; the lower bound for this balance is 6 replicas and 30.0 GiB.",
                         "The plan balances each topic's replicas and leaders, and the brokers' replica counts.",
                         "       3    0 -> 6   0 -> 2       0 B -> 30.0 GiB",
-                        "The plan copies 30.0 GiB between brokers, 25 % of the 120.0 GiB that they store.",
+                        "The plan copies 30.0 GiB between brokers, 25 % of the 120 GiB that they store.",
                         "At 50 MB/s, the busiest broker needs at least 11 min for its 30.0 GiB.",
                         "Most data is copied for t0 (30.0 GiB, 100 %).");
     }
@@ -159,7 +159,7 @@ class TopicSpreadTest {
 
         assertThat(plan.bound().moves()).isZero();
         assertThat(TrafficRates.of(rates).byBroker(plan.after())).allMatch(broker -> broker.bytesOut() == 2e6);
-        assertThat(plan.describe()).contains("bytes out/s", "3.8 MiB -> 1.9 MiB");
+        assertThat(plan.describe()).contains("bytes out/s", "3.81 MiB -> 1.91 MiB");
     }
 
     @Test
@@ -172,11 +172,11 @@ class TopicSpreadTest {
         assertThat(Clusters.plan(map, withRates(addBrokers(3), foreign).build()).problems())
                 .singleElement()
                 .asString()
-                .contains("none of the 1 rates");
+                .contains("no rate matches a partition of this cluster (1 rate given)");
         assertThat(Clusters.plan(map, withRates(addBrokers(3), partial).build()).describe())
                 .contains(
-                        "The rates lack 7 of 8 partitions",
-                        "The cluster lacks 1 of the 2",
+                        "No traffic rate for 7 of 8 partitions",
+                        "No matching partition for 1 of 2",
                         "still sends 4.0 times its share");
         assertThat(Clusters.plan(
                                 map,

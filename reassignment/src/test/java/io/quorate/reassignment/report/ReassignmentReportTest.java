@@ -35,9 +35,9 @@ class ReassignmentReportTest {
                                 + " fewer replicas.");
         assertThat(text)
                 .containsPattern("partitions changed +3 of 4")
-                .containsPattern("at least \\(bound\\) +2")
+                .containsPattern("lower bound +2")
                 .containsPattern("gap +0")
-                .containsPattern("proof +OVERFLOW: what brokers hold above")
+                .containsPattern("proof +OVERFLOW: brokers must shed what they host above")
                 .containsPattern("data to copy +2.00 GiB")
                 .containsPattern("leaders changed +3")
                 .containsPattern("replicas +1 to 4 -> 2 to 2")
@@ -56,7 +56,7 @@ class ReassignmentReportTest {
     @Test
     void reasonsAreCountedTheMostFrequentFirst() {
         assertThat(report(plan(0)).describe())
-                .containsSubsequence("Why", "2  a broker held", "1  another replica leads");
+                .containsSubsequence("Why", "2  a broker hosted", "1  another replica leads");
     }
 
     @Test
@@ -75,7 +75,9 @@ class ReassignmentReportTest {
                 .doesNotContain("<only>");
         assertThat(report(refused).describe())
                 .containsSubsequence(
-                        "There is no valid plan", "- Broker 3 does not have enough capacity: its disk is full.", "- Could not")
+                        "There is no valid plan",
+                        "- Broker 3 does not have enough capacity: its disk is full.",
+                        "- Could not")
                 .doesNotContain("bound");
         assertThat(report(refused).html()).contains("There is no valid plan", "its disk is full.");
     }
@@ -129,12 +131,12 @@ class ReassignmentReportTest {
                         .stream()
                         .map(goal -> Verdict.goal(Plans.of(goal, before(), before(), 0))))
                 .containsExactly(
-                        "Give new brokers 1, 3 a share",
+                        "Move replicas to new brokers 1, 3",
                         "Move all replicas off broker 2",
-                        "Put broker 2 in the place of broker 1",
-                        "Change the replication factor to 3 replicas",
+                        "Replace broker 1 with broker 2",
+                        "Change the replication factor to 3",
                         "Change replication factors",
-                        "Put 2 topics on brokers 1, 2",
+                        "Move 2 topics to brokers 1, 2",
                         "Spread replicas over racks",
                         "Balance preferred leaders",
                         "Move leadership off broker 1",
@@ -207,7 +209,7 @@ class ReassignmentReportTest {
         ReassignmentReport report =
                 report(Plans.of(new Rebalance(), Plans.map(150, 12, one), Plans.map(150, 12, other), 0));
 
-        assertThat(report.describe()).contains("and 110 more, which change less");
+        assertThat(report.describe()).contains("and 110 more with smaller changes");
         assertThat(report.html())
                 .contains("Copies from rack to rack", "class=\"after outline\"", ">r11<", "Brokers: 150");
     }

@@ -80,8 +80,7 @@ class RunReportTest {
     void whatIsOwedIsBadNewsEvenIfAllPartitionsAreDone() {
         owed = List.of("broker 3 keeps a throttle of 10 MB/s");
 
-        assertThat(text())
-                .contains("Something still has to be restored", "- Cleanup pending: broker 3 keeps a throttle of 10 MB/s");
+        assertThat(text()).contains("Cleanup is pending", "- Cleanup pending: broker 3 keeps a throttle of 10 MB/s");
         assertThat(html()).contains("badge bad", "To do", "Cleanup pending: broker 3 keeps a throttle");
     }
 

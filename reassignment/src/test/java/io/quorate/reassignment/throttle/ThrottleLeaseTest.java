@@ -292,7 +292,7 @@ class ThrottleLeaseTest {
 
         assertThatThrownBy(builder::build)
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("never catch up");
+                .hasMessageContaining("never catches up");
         assertThatThrownBy(() -> lease.changeRate(slow)).isInstanceOf(IllegalArgumentException.class);
         assertThat(lease.rate()).isEqualTo(RATE);
         assertThat(builder.lowestRate(slow).build().rate()).isEqualTo(slow);

@@ -53,7 +53,7 @@ class ThrottleReportTest {
         assertThat(report.describe())
                 .contains("only \"3:1\" is being reassigned")
                 .contains(
-                        "topic still has leader.replication.throttled.replicas=\"*\", and nothing is being reassigned of it")
+                        "topic still has leader.replication.throttled.replicas=\"*\", but none of its partitions is being reassigned")
                 .contains("broker 3 has leader.replication.throttled.rate=\"2\"");
     }
 

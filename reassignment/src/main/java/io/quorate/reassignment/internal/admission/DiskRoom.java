@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.internal.admission;
 
-import io.quorate.internal.Text;
 import io.quorate.cluster.LogDir;
+import io.quorate.internal.Text;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -40,7 +40,9 @@ public final class DiskRoom {
         long needed = onTheWay + bytes;
         needed += Math.max(bytes, needed / 10);
         if (usable.isPresent() && usable.getAsLong() < needed) {
-            return Optional.of("broker " + node + " has a log dir with " + Text.bytes(usable.getAsLong()) + " free, but needs " + Text.bytes(needed) + " for a replica of " + Text.bytes(bytes) + " and " + Text.bytes(onTheWay) + " in flight");
+            return Optional.of("broker " + node + " has a log dir with " + Text.bytes(usable.getAsLong())
+                    + " free, but needs " + Text.bytes(needed) + " for a replica of " + Text.bytes(bytes) + " and "
+                    + Text.bytes(onTheWay) + " in flight");
         }
         if (!own.isEmpty() && own.stream().allMatch(dir -> dir.problem().isPresent())) {
             return Optional.of("broker " + node + " has no working log dir");

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.internal.admission;
 
-import io.quorate.internal.Text;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.OngoingReassignment;
+import io.quorate.internal.Text;
 import io.quorate.reassignment.internal.moves.Ongoing;
 import io.quorate.reassignment.internal.moves.Route;
 import io.quorate.reassignment.plan.PartitionMove;
@@ -40,10 +40,11 @@ public final class Preflight {
                 first = move.partition() + " to " + found.target();
             }
         }
-        offline.forEach((node, count) -> problems.add("Broker " + node + " is offline, but would receive " + Text.count(count, "replica") + ". Start it, or plan again without it."));
+        offline.forEach((node, count) -> problems.add("Broker " + node + " is offline, but would receive "
+                + Text.count(count, "replica") + ". Start it, or plan again without it."));
         if (refusesForeign && others > 0) {
-            problems.add("Another client is reassigning " + Text.count(others, "partition") + " of the plan, for example " + first
-                    + ". Wait for it to finish, and plan again.");
+            problems.add("Another client is reassigning " + Text.count(others, "partition")
+                    + " of the plan, for example " + first + ". Wait for it to finish, and plan again.");
         }
         state.reassignments().gaps().forEach(gap -> problems.add("could not read " + gap.describe()));
         return problems;

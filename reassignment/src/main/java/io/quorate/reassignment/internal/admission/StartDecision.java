@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.internal.admission;
 
-import io.quorate.internal.Text;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.LogDir;
 import io.quorate.cluster.OngoingReassignment;
 import io.quorate.cluster.Partition;
+import io.quorate.internal.Text;
 import io.quorate.reassignment.internal.admission.Admission.Candidate;
 import io.quorate.reassignment.internal.admission.Admission.Urgency;
 import io.quorate.reassignment.internal.moves.MoveTable;
@@ -160,7 +160,8 @@ public record StartDecision(
             return Optional.of("the target needs offline " + Text.named("broker", lost));
         }
         return partition.isOffline() && brokers.wereGoneBefore(partition.replicas())
-                ? Optional.of("no replica to copy from: all are on offline " + Text.named("broker", partition.replicas()))
+                ? Optional.of(
+                        "no replica to copy from: all are on offline " + Text.named("broker", partition.replicas()))
                 : Optional.empty();
     }
 
@@ -176,7 +177,8 @@ public record StartDecision(
             return Optional.of(name + " has no leader to copy from");
         }
         return isDelicate(observed.number()) && !brokers.isSteady(partition.leader(), STEADY)
-                ? Optional.of(name + " has one replica, and its broker " + partition.leader() + " has only just come online")
+                ? Optional.of(
+                        name + " has one replica, and its broker " + partition.leader() + " has only just come online")
                 : Optional.empty();
     }
 

@@ -161,7 +161,8 @@ public final class CsvRows {
     private String[] fields(List<String> fields, Layout layout) {
         boolean isTooLong = fields.stream().skip(layout.width()).anyMatch(field -> !field.isEmpty());
         if (isTooLong || fields.size() <= Collections.max(layout.places())) {
-            throw wrong(quoted(String.join(String.valueOf(separator), fields)) + " has " + Text.count(fields.size(), "field")
+            throw wrong(quoted(String.join(String.valueOf(separator), fields)) + " has "
+                    + Text.count(fields.size(), "field")
                     + (layout.headerLine() > 0 && isTooLong ? ", more than the header" : ""));
         }
         return layout.places().stream().map(fields::get).toArray(String[]::new);

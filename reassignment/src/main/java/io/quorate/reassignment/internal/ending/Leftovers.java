@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.internal.ending;
 
-import io.quorate.internal.Text;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.OngoingReassignment;
+import io.quorate.internal.Text;
 import io.quorate.observe.Section;
 import io.quorate.reassignment.internal.moves.MoveTable;
 import io.quorate.reassignment.internal.moves.Ongoing;
@@ -30,7 +30,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.slf4j.Logger;
@@ -47,9 +46,8 @@ public record Leftovers(ClusterGateway gateway, ThrottleGateway throttles, Reass
     private static final int MAX_NAMES = 20;
 
     private enum Fate {
-        CANCELLED(
-                "These reassignments were cancelled, and the data they had copied is discarded. Plan them again if"
- + " you still need them."),
+        CANCELLED("These reassignments were cancelled, and the data they had copied is discarded. Plan them again if"
+                + " you still need them."),
         CONTINUES("These reassignments were not cancelled, and continue in Kafka without a throttle.");
 
         private final String text;
@@ -73,8 +71,7 @@ public record Leftovers(ClusterGateway gateway, ThrottleGateway throttles, Reass
                     List<String> left = control.retry(
                             2, () -> control.retryOnce(() -> settle(session, wanted, fates)), List::isEmpty);
                     tell(fates, facts);
-                    LOGGER.warn(
-                            "Cleaned up after an unfinished plan (planId: {}, cleanup pending: {})", planId, left);
+                    LOGGER.warn("Cleaned up after an unfinished plan (planId: {}, cleanup pending: {})", planId, left);
                     owed.addAll(left);
                 }
             }
@@ -98,7 +95,11 @@ public record Leftovers(ClusterGateway gateway, ThrottleGateway throttles, Reass
 
     /** Lists partitions for a message; of many, the first. */
     public static String names(Collection<TopicPartition> partitions) {
-        return Text.list(partitions.stream().sorted(Comparator.comparing(TopicPartition::topic).thenComparing(TopicPartition::partition)).toList(), MAX_NAMES);
+        return Text.list(
+                partitions.stream()
+                        .sorted(Comparator.comparing(TopicPartition::topic).thenComparing(TopicPartition::partition))
+                        .toList(),
+                MAX_NAMES);
     }
 
     private List<String> settle(JournalSession session, MoveTable wanted, Map<TopicPartition, Fate> fates) {

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.internal.ending;
 
-import io.quorate.internal.Text;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Topic;
+import io.quorate.internal.Text;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.observe.Section;
 import io.quorate.reassignment.internal.run.CallErrors;
@@ -39,7 +39,8 @@ public final class Unregistration {
                 .filter(partition -> partition.replicas().contains(broker))
                 .count();
         if (held > 0) {
-            reasons.add("The broker hosts replicas of " + Text.count(held, "partition") + "; run a plan with the goal Decommission first");
+            reasons.add("The broker hosts replicas of " + Text.count(held, "partition")
+                    + "; run a plan with the goal Decommission first");
         }
         if (!reasons.isEmpty()) {
             throw new HaltException("unregistering broker " + broker, reasons);

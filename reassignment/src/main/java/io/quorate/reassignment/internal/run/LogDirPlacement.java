@@ -72,8 +72,7 @@ public final class LogDirPlacement {
         List<LogDirMove> ask = new ArrayList<>(context.plan().logDirMoves());
         ask.removeIf(move -> refused.containsKey(move) || current(state, move).equals(Optional.of(move)));
         inFlight.keySet().retainAll(Set.copyOf(ask));
-        List<String> missing =
-                ask.stream().map(move -> move + " is pending").toList();
+        List<String> missing = ask.stream().map(move -> move + " is pending").toList();
         Set<Integer> online = state.onlineBrokers();
         Set<Integer> brokers = ask.stream().map(LogDirMove::broker).collect(Collectors.toCollection(HashSet::new));
         List<String> closed = context.control().windowReasons();

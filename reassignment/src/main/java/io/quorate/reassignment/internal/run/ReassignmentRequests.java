@@ -107,7 +107,8 @@ public final class ReassignmentRequests {
         Started started = new Started(covered.size(), new ArrayList<>(), new ArrayList<>());
         if (covered.size() < steps.size()) {
             started.reasons()
-                    .add(Text.count(steps.size() - covered.size(), "move is", "moves are") + " waiting for the throttle: " + throttle.missing());
+                    .add(Text.count(steps.size() - covered.size(), "move is", "moves are")
+                            + " waiting for the throttle: " + throttle.missing());
         }
         if (!covered.isEmpty()) {
             chooseLogDirs(covered);
@@ -153,7 +154,8 @@ public final class ReassignmentRequests {
         tracker.refused(move);
         // An unknown error may hide anything, even that it was done: the next look tells.
         if (CallErrors.mayPass(error) || AdminErrors.isUnknownServerError(error)) {
-            started.reasons().add("Kafka returned a retriable error: " + table.partition(move) + ": " + error.getMessage());
+            started.reasons()
+                    .add("Kafka returned a retriable error: " + table.partition(move) + ": " + error.getMessage());
         } else {
             started.refused().add(tracker.settle(move, MoveState.REFUSED, error.toString()));
         }

@@ -77,9 +77,9 @@ public final class ThrottleKeeper {
     /** Refuses a rate below the lowest, before anything is done. */
     public static void check(DataRate rate, DataRate lowest) {
         if (rate.compareTo(lowest) < 0) {
-            throw new IllegalArgumentException(
-                    "Throttle " + rate + " is below the minimum of " + lowest + ": a replica never catches up if producers write faster than the throttle. Use a higher rate, or"
- + " lower the minimum with lowestThrottle if you know the write rate.");
+            throw new IllegalArgumentException("Throttle " + rate + " is below the minimum of " + lowest
+                    + ": a replica never catches up if producers write faster than the throttle. Use a higher rate, or"
+                    + " lower the minimum with lowestThrottle if you know the write rate.");
         }
     }
 
@@ -218,7 +218,9 @@ public final class ThrottleKeeper {
         return Stream.concat(
                         keptRates.entrySet().stream().map(rate -> rate.getKey() + "=" + rate.getValue()),
                         keptLists.stream().map(topic -> "topic " + topic + " keeps its throttled replicas"))
-                .map(kept -> kept + ", set by another client or by a run without a journal; remove it with ThrottleJanitor if it is not needed")
+                .map(
+                        kept -> kept
+                                + ", set by another client or by a run without a journal; remove it with ThrottleJanitor if it is not needed")
                 .toList();
     }
 
@@ -235,7 +237,9 @@ public final class ThrottleKeeper {
     /** Returns a sentence for each throttle that could not be restored. */
     public static List<String> owed(ThrottleStatus status) {
         Set<String> owed = new TreeSet<>();
-        status.missing().forEach((resource, why) -> owed.add("the throttle of " + resource.type().name().toLowerCase(Locale.ROOT) + " " + resource.name() + ": " + why));
+        status.missing()
+                .forEach((resource, why) -> owed.add("the throttle of "
+                        + resource.type().name().toLowerCase(Locale.ROOT) + " " + resource.name() + ": " + why));
         return new ArrayList<>(owed);
     }
 

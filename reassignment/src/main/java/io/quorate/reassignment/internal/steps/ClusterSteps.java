@@ -98,13 +98,16 @@ public record ClusterSteps(String clusterId, ClusterGateway gateway) {
                 .filter(found -> found.nodeId() == step.nodeId())
                 .max(Comparator.comparing(found -> found.directoryId().equals(step.directoryId())));
         if (observer.isEmpty()) {
-            return new Look(List.of("controller " + step.nodeId() + " is not an observer of the quorum; is it running?"));
+            return new Look(List.of(
+                    "controller " + step.nodeId() + " is not an observer of the quorum; check that it is running"));
         }
         if (!quorum.get().isCaughtUp(observer.get(), QuorumImpact.TOLERANCE)) {
             return new Look(List.of("controller " + step.nodeId() + " has not caught up with the metadata log"));
         }
         if (!observer.get().directoryId().equals(step.directoryId())) {
-            throw HaltException.stalePlan(List.of("controller " + step.nodeId() + " has a different metadata log: expected directory " + step.directoryId() + ", found " + observer.get().directoryId()));
+            throw HaltException.stalePlan(
+                    List.of("controller " + step.nodeId() + " has a different metadata log: expected directory "
+                            + step.directoryId() + ", found " + observer.get().directoryId()));
         }
         // The new one has caught up, so the quorum lacks a voter for a moment only.
         if (isOld) {

@@ -102,7 +102,7 @@ public record ReplicaSteps(ClusterGateway gateway, RunControl control) {
 
     private Optional<ClusterState> observe(DurabilityStep step, Set<Section> sections, Set<String> topics) {
         AtomicReference<ClusterState> seen = new AtomicReference<>();
-        control.until(step.describe(), missing -> {}, () -> {
+        control.until(activity(step), missing -> {}, () -> {
             ClusterState state = gateway.observe(sections, topics::contains);
             seen.set(state);
             return new Look(RunControl.unseen(state.topics(), state.reassignments()));
@@ -153,5 +153,10 @@ public record ReplicaSteps(ClusterGateway gateway, RunControl control) {
             }
         }
         return map.build();
+    }
+
+    /** Names a step for messages of the form "Stopped while ...". */
+    public static String activity(DurabilityStep step) {
+        return "running the step \"" + step.describe() + "\"";
     }
 }

@@ -53,9 +53,9 @@ class CsvRowsTest {
 
     @Test
     void whatIsNoRowIsRefusedWithFileAndLine() {
-        refused("Racks of production\n1,east\n", "line 1: \"Racks of production\" has 1 fields. Expected broker,rack");
+        refused("Racks of production\n1,east\n", "line 1: \"Racks of production\" has 1 field. Expected broker,rack");
         refused("broker,rack\n\n1,east,west\n", "line 3: \"1,east,west\" has 3 fields, more than the header");
-        refused("rack;broker\neast;1\nwest\n", "line 3: \"west\" has 1 fields");
+        refused("rack;broker\neast;1\nwest\n", "line 3: \"west\" has 1 field");
         refused("1,east\n2,\"west\n", "line 2: a quote is not closed");
     }
 
@@ -76,7 +76,7 @@ class CsvRowsTest {
 
         assertThatThrownBy(() -> new CsvRows(file, "broker,rack").forEach(fields -> {}))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("racks.csv, line 1 is not in UTF-8");
+                .hasMessageContaining("racks.csv, line 1 is not valid UTF-8");
     }
 
     private void refused(String text, String says) {

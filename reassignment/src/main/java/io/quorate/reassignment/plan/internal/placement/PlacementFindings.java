@@ -39,8 +39,10 @@ public final class PlacementFindings {
         String cap = task.topicCap == PlacementTask.NO_CAP
                 ? ""
                 : ", or already hosts the request's limit of " + Text.count(task.topicCap, "replica") + " of the topic";
-        return "each broker that could take a replica of " + name + " (" + Text.bytes(Math.max(0, task.cluster.size(partition))) + ") has too little free space in its fullest log dir (required: the incoming data plus 10 %, and"
- + " twice the largest replica)"
+        return "each broker that could take a replica of " + name + " ("
+                + Text.bytes(Math.max(0, task.cluster.size(partition)))
+                + ") has too little free space in its fullest log dir (required: the incoming data plus 10 %, and"
+                + " twice the largest replica)"
                 + cap + ". Free space, add brokers, or plan fewer topics at a time.";
     }
 
@@ -68,13 +70,15 @@ public final class PlacementFindings {
                 .filter(partition -> cluster.size(partition) < 0)
                 .count();
         if (unknown == cluster.partitionCount() && unknown > 0) {
-            problems.add(new PlanProblem.NotSeen(
-                    "sizes",
-                    "all partition sizes are unknown, so bytes cannot be balanced. Provide sizes, or use BalanceWeight.COUNT."));
+            problems.add(
+                    new PlanProblem.NotSeen(
+                            "sizes",
+                            "all partition sizes are unknown, so bytes cannot be balanced. Provide sizes, or use BalanceWeight.COUNT."));
         } else if (unknown > 0) {
             warn(
                     PlanWarning.Kind.SIZES,
-                    "The size of " + Text.count(unknown, "partition") + " is unknown and counts as 0. Read the log dirs again.");
+                    "The size of " + Text.count(unknown, "partition")
+                            + " is unknown and counts as 0. Read the log dirs again.");
         }
     }
 
@@ -100,12 +104,15 @@ public final class PlacementFindings {
             problems.add(new PlanProblem.RacksNotSpread(
                     named,
                     shared,
-                    "two replicas stay in one rack (up to " + Text.count(widest, "replica") + ", " + Text.count(task.rackCount, "rack") + ")."));
+                    "two replicas stay in one rack (up to " + Text.count(widest, "replica") + ", "
+                            + Text.count(task.rackCount, "rack") + ")."));
         } else if (shared > 0) {
             warn(
                     PlanWarning.Kind.RACKS,
-                    Text.count(shared, "partition has", "partitions have") + " two replicas in one rack (" + String.join(", ", named)
-                            + (shared > named.size() ? ", ..." : "") + "): up to " + Text.count(widest, "replica") + ", " + Text.count(task.rackCount, "rack") + ". " + spreadBy(task, widest));
+                    Text.count(shared, "partition has", "partitions have") + " two replicas in one rack ("
+                            + String.join(", ", named) + (shared > named.size() ? ", ..." : "") + "): up to "
+                            + Text.count(widest, "replica") + ", " + Text.count(task.rackCount, "rack") + ". "
+                            + spreadBy(task, widest));
         }
     }
 

@@ -77,8 +77,6 @@ public final class RackSpread {
         return has[rack];
     }
 
-    
-
     /** A rack that holds more than its even share, or -1. */
     int crowded() {
         int over = 0;

@@ -78,7 +78,7 @@ final class SpreadWarnings {
                         String.format(
                                 Locale.ROOT,
                                 "Eligible brokers end up with %.1f %% to %.1f %% of their share of bytes, outside the tolerance:"
- + " spreading each topic comes first,"
+                                        + " spreading each topic comes first,"
                                         + " partitions cannot be split, and those that are pinned, out of scope or limited do not move.",
                                 100 * usage.getMin(),
                                 100 * usage.getMax()));

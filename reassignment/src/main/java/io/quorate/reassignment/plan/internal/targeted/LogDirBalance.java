@@ -47,7 +47,9 @@ public final class LogDirBalance {
                 ? List.of()
                 : List.of(new PlanWarning(
                         PlanWarning.Kind.BALANCE,
-                        "A log dir stays above its share on " + Text.plural(balance.stay.size(), "broker", "brokers") + " " + Text.and(balance.stay) + ": partitions cannot be split, and pinned partitions do not move."));
+                        "A log dir stays above its share on " + Text.plural(balance.stay.size(), "broker", "brokers")
+                                + " " + Text.and(balance.stay)
+                                + ": partitions cannot be split, and pinned partitions do not move."));
         return new Placement(
                 cluster, balance.shedding.bound(List.copyOf(balance.named)), warnings, List.of(), balance.moves);
     }

@@ -134,8 +134,10 @@ public final class Relief {
         if (!stay.isEmpty()) {
             findings.warn(
                     PlanWarning.Kind.BALANCE,
-                    "Usage stays above the limit on " + Text.plural(stay.size(), "broker", "brokers") + " " + Text.and(stay) + ": the remaining replicas are pinned, too large, or would put other brokers above the limit. Add"
- + " brokers, or raise the limit.");
+                    "Usage stays above the limit on " + Text.plural(stay.size(), "broker", "brokers") + " "
+                            + Text.and(stay)
+                            + ": the remaining replicas are pinned, too large, or would put other brokers above the limit. Add"
+                            + " brokers, or raise the limit.");
         }
         ReplicaMap after = task.request.strategy() == PlacementStrategy.TOTALS_ONLY || slots.moves() == 0
                 ? slots.result()

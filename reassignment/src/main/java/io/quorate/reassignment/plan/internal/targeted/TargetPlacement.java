@@ -91,11 +91,13 @@ public final class TargetPlacement {
             return;
         }
         if (wanted.put(name, target) != null) {
-            problems.add(new PlanProblem.UnknownPartition(name.toString(), "listed twice in the target. List it once."));
+            problems.add(
+                    new PlanProblem.UnknownPartition(name.toString(), "listed twice in the target. List it once."));
         }
         if (!request.inScope(topic.name()) || request.isPinned(topic.name(), target.partition())) {
             problems.add(new PlanProblem.UnknownPartition(
-                    name.toString(), "listed in the target, but pinned or out of scope. Remove it from the target, or let it move."));
+                    name.toString(),
+                    "listed in the target, but pinned or out of scope. Remove it from the target, or let it move."));
         }
         List<Integer> before = cluster.replicas(topic.firstPartition() + target.partition());
         if (target.replicas().size() < Math.min(topic.minInSyncReplicas(), before.size())) {
@@ -113,7 +115,10 @@ public final class TargetPlacement {
         String name = target.topic() + "-" + target.partition();
         boolean stays = before.contains(node);
         if (index < 0) {
-            unusable(node, "cannot host a replica of " + name + ", because it is not registered. Start it, or choose another broker.");
+            unusable(
+                    node,
+                    "cannot host a replica of " + name
+                            + ", because it is not registered. Start it, or choose another broker.");
             return;
         }
         PlacementBroker broker = cluster.brokers().get(index);
@@ -125,7 +130,10 @@ public final class TargetPlacement {
                                     ? "it is offline and Kafka would wait for it indefinitely. Start it, or choose another broker."
                                     : "no log dir accepts replicas. Uncordon its log dirs, or choose another broker."));
         } else if (!stays && request.excluded().contains(node)) {
-            unusable(node, "cannot receive a replica of " + name + ", because the request excludes it. Remove it from the target or from the exclusions.");
+            unusable(
+                    node,
+                    "cannot receive a replica of " + name
+                            + ", because the request excludes it. Remove it from the target or from the exclusions.");
         }
         String dir = target.logDirs().isEmpty()
                 ? TargetReplicas.ANY_LOG_DIR
@@ -152,11 +160,12 @@ public final class TargetPlacement {
     private void disks() {
         for (int broker = 0; broker < cluster.brokers().size(); broker++) {
             if (disks.received(broker) > 0 && !disks.fits(broker, 0)) {
-                problems.add(
-                        new PlanProblem.NoRoom(
-                                cluster.brokers().get(broker).id(),
-                                "it would receive " + Text.bytes(disks.received(broker)) + ", but its fullest log dir has " + Text.bytes(disks.usable(broker)) + " free (required: the incoming data plus 10 %, and twice the largest replica). Move fewer replicas,"
- + " or free disk space."));
+                problems.add(new PlanProblem.NoRoom(
+                        cluster.brokers().get(broker).id(),
+                        "it would receive " + Text.bytes(disks.received(broker)) + ", but its fullest log dir has "
+                                + Text.bytes(disks.usable(broker))
+                                + " free (required: the incoming data plus 10 %, and twice the largest replica). Move fewer replicas,"
+                                + " or free disk space."));
             }
         }
     }
@@ -183,7 +192,8 @@ public final class TargetPlacement {
                 .filter(load -> load.replicas() > cap)
                 .forEach(load -> problems.add(new PlanProblem.NoRoom(
                         load.broker(),
-                        "it would host " + Text.count(load.replicas(), "replica") + ", but the request allows " + cap + "."))));
+                        "it would host " + Text.count(load.replicas(), "replica") + ", but the request allows " + cap
+                                + "."))));
         if (request.racks() != RackRule.STRICT) {
             return;
         }

@@ -120,8 +120,9 @@ public final class CountPlacement {
             if (!exact && repair.outOfBudget() && bound.gap() > 0) {
                 findings.warn(
                         PlanWarning.Kind.BUDGET,
-                        "The exact search stopped after " + Text.count(repair.steps(), "step") + "; at most " + bound.gap() + " of "
-                                + Text.count(bound.moves(), "move") + " could be saved. Increase searchSteps to continue.");
+                        "The exact search stopped after " + Text.count(repair.steps(), "step") + "; at most "
+                                + bound.gap() + " of " + Text.count(bound.moves(), "move")
+                                + " could be saved. Increase searchSteps to continue.");
             }
         }
         findings.racks(slots);

@@ -28,11 +28,11 @@ public final class PlanVerifier {
         ReplicaMap after = plan.after();
         MovementBound recomputed = plan.bound();
         if (!plan.problems().isEmpty() && !plan.isEmpty()) {
-            findings.add("The plan has problems, but still moves " + Text.count(plan.moves().size(), "partition") + ".");
+            findings.add("The plan has problems, but still moves "
+                    + Text.count(plan.moves().size(), "partition") + ".");
         }
         if (!before.brokers().equals(after.brokers()) || before.partitionCount() != after.partitionCount()) {
-            findings.add(
-                    "The plan changes the set of brokers or partitions: after " + after + ", before " + before);
+            findings.add("The plan changes the set of brokers or partitions: after " + after + ", before " + before);
         } else {
             moves(plan, findings);
             if (plan.request().goal() instanceof ReassignmentGoal.EvenLogDirs) {
@@ -61,12 +61,15 @@ public final class PlanVerifier {
             }
         }
         if (moves.size() != next || plan.reasons().size() != next) {
-            findings.add(Text.count(next, "partition changes", "partitions change") + ", but the plan has " + Text.count(moves.size(), "move") + " and " + Text.count(plan.reasons().size(), "reason") + ".");
+            findings.add(Text.count(next, "partition changes", "partitions change") + ", but the plan has "
+                    + Text.count(moves.size(), "move") + " and "
+                    + Text.count(plan.reasons().size(), "reason") + ".");
         }
         boolean idle =
                 next == 0 && plan.logDirMoves().isEmpty() && plan.problems().isEmpty();
         if (plan.whyEmpty().isPresent() != idle) {
-            findings.add(Text.count(next, "partition changes", "partitions change") + ", but whyEmpty() is " + plan.whyEmpty() + ".");
+            findings.add(Text.count(next, "partition changes", "partitions change") + ", but whyEmpty() is "
+                    + plan.whyEmpty() + ".");
         }
     }
 }

@@ -43,7 +43,8 @@ final class VerifierDrift {
             } else if (!was.id().equals(is.id())
                     && !was.id().equals(Uuid.ZERO_UUID)
                     && !is.id().equals(Uuid.ZERO_UUID)) {
-                drift.add("Topic " + was.name() + " was deleted and recreated: expected id " + was.id() + ", found " + is.id() + ".");
+                drift.add("Topic " + was.name() + " was deleted and recreated: expected id " + was.id() + ", found "
+                        + is.id() + ".");
             } else {
                 partitions(was, is);
             }
@@ -53,8 +54,8 @@ final class VerifierDrift {
 
     private void partitions(ReplicaMap.Topic was, ReplicaMap.Topic is) {
         if (was.partitionCount() != is.partitionCount()) {
-            drift.add("Topic " + was.name() + ": expected " + Text.count(was.partitionCount(), "partition") + ", found " + is.partitionCount()
-                    + ".");
+            drift.add("Topic " + was.name() + ": expected " + Text.count(was.partitionCount(), "partition") + ", found "
+                    + is.partitionCount() + ".");
         }
         for (int number = 0; number < Math.min(was.partitionCount(), is.partitionCount()); number++) {
             List<Integer> now = state.replicas(is.firstPartition() + number);
@@ -74,7 +75,9 @@ final class VerifierDrift {
             int index = state.brokerIndex(node);
             if (index < 0 || state.brokers().get(index).status() != PlacementBroker.Status.AVAILABLE) {
                 drift.add("Broker " + node + " should receive replicas, but is "
-                        + (index < 0 ? "not registered" : state.brokers().get(index).status()) + ".");
+                        + (index < 0
+                                ? "not registered"
+                                : state.brokers().get(index).status()) + ".");
             }
         });
     }

@@ -68,7 +68,8 @@ final class VerifierFigures {
         boolean byProof = sums.inBytes == (plan.request().weight() == BalanceWeight.BYTES);
         long most = byProof ? sums.least(plan.bound()) : sums.moved;
         if (!sums.capped && claimed < sums.forced && plan.problems().isEmpty()) {
-            findings.add("The plan's lower bound on " + what + " is " + claimed + ", but the forced moves give " + sums.forced + ".");
+            findings.add("The plan's lower bound on " + what + " is " + claimed + ", but the forced moves give "
+                    + sums.forced + ".");
         }
         if (claimed > most && plan.problems().isEmpty()) {
             findings.add("The plan's lower bound on " + what + " is " + claimed + " ("

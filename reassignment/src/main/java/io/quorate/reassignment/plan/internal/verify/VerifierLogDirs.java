@@ -67,10 +67,13 @@ final class VerifierLogDirs {
                 .sum();
         MovementBound claimed = plan.bound();
         if (claimed.moves() != plan.logDirMoves().size() || claimed.bytes() != bytes) {
-            findings.add("The plan reports " + Text.count(claimed.moves(), "move") + " of " + Text.count(claimed.bytes(), "byte") + ", but a recount gives " + plan.logDirMoves().size() + " of " + bytes + ".");
+            findings.add("The plan reports " + Text.count(claimed.moves(), "move") + " of "
+                    + Text.count(claimed.bytes(), "byte") + ", but a recount gives "
+                    + plan.logDirMoves().size() + " of " + bytes + ".");
         }
         if (claimed.bytesLowerBound() > least || claimed.movesLowerBound() > claimed.moves()) {
-            findings.add("The plan's lower bound on bytes is " + claimed.bytesLowerBound() + ", but its log dirs need at most " + least + ".");
+            findings.add("The plan's lower bound on bytes is " + claimed.bytesLowerBound()
+                    + ", but its log dirs need at most " + least + ".");
         }
         return new MovementBound(moved.size(), claimed.movesLowerBound(), bytes, least, claimed.proof(), claimed.cut());
     }

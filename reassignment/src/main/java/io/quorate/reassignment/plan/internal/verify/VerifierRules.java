@@ -118,8 +118,8 @@ final class VerifierRules {
         if (goal instanceof ReassignmentGoal.ChangeReplicationFactor change && change.factorOf(topic.name()) > 0) {
             wanted = change.factorOf(topic.name());
             if (to.size() < topic.minInSyncReplicas()) {
-                findings.add(name + " would have " + Text.count(to.size(), "replica") + ", below its min.insync.replicas of "
-                        + topic.minInSyncReplicas() + ".");
+                findings.add(name + " would have " + Text.count(to.size(), "replica")
+                        + ", below its min.insync.replicas of " + topic.minInSyncReplicas() + ".");
             }
             if (wanted != from.size()
                     && brokers.isAvailable(from.get(0))
@@ -158,8 +158,8 @@ final class VerifierRules {
         int most = request.limits().replicasPerTopicAndBroker().orElse(Integer.MAX_VALUE);
         for (int node : gainers) {
             if (held.getOrDefault(node, 0) > most) {
-                findings.add("Broker " + node + " would host " + Text.count(held.get(node), "replica") + " of " + topic.name()
-                        + "; the request allows " + most + ".");
+                findings.add("Broker " + node + " would host " + Text.count(held.get(node), "replica") + " of "
+                        + topic.name() + "; the request allows " + most + ".");
             }
         }
     }
@@ -175,8 +175,7 @@ final class VerifierRules {
         incoming.forEach((node, bytes) -> {
             long room = brokers.room(node);
             if (bytes > room) {
-                findings.add(
-                        "Broker " + node + " would receive " + bytes + " bytes, but has room for " + room + ".");
+                findings.add("Broker " + node + " would receive " + bytes + " bytes, but has room for " + room + ".");
             }
         });
     }
