@@ -158,8 +158,9 @@ final class VerifierRules {
         int most = request.limits().replicasPerTopicAndBroker().orElse(Integer.MAX_VALUE);
         for (int node : gainers) {
             if (held.getOrDefault(node, 0) > most) {
-                findings.add("Broker " + node + " would host " + Text.count(held.get(node), "replica") + " of "
-                        + topic.name() + "; the request allows " + most + ".");
+                int count = held.getOrDefault(node, 0);
+                findings.add("Broker " + node + " would host " + Text.count(count, "replica") + " of " + topic.name()
+                        + "; the request allows " + most + ".");
             }
         }
     }
