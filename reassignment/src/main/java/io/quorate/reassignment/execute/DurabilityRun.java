@@ -5,6 +5,7 @@ import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.TopicVisibility;
 import io.quorate.error.KafkaOperationException;
+import io.quorate.internal.Text;
 import io.quorate.observe.Section;
 import io.quorate.reassignment.durability.DurabilityChecklist;
 import io.quorate.reassignment.durability.DurabilityPlan;
@@ -91,7 +92,7 @@ final class DurabilityRun {
     DurabilityResult run() {
         long began = control.time().nanos();
         LOGGER.info(
-                "Making a cluster durable (clusterId: {}, steps: {})",
+                "Durability run started (clusterId: {}, steps: {})",
                 plan.clusterId(),
                 plan.steps().size());
         Outcome outcome;
@@ -100,10 +101,10 @@ final class DurabilityRun {
             outcome = runSteps();
         } catch (RuntimeException | AssertionError | LinkageError | VirtualMachineError e) {
             outcome = Outcome.FAILED;
-            failure = Optional.of(OperationHaltedException.translate("making a cluster durable", e));
+            failure = Optional.of(OperationHaltedException.translate("applying a durability plan", e));
         }
         Duration took = Duration.ofNanos(control.time().nanos() - began);
-        LOGGER.info("Ended making a cluster durable (clusterId: {}, outcome: {})", plan.clusterId(), outcome);
+        LOGGER.info("Durability run ended (clusterId: {}, outcome: {})", plan.clusterId(), outcome);
         try {
             Optional<ClusterState> state = readBack(outcome);
             Optional<DurabilityChecklist> checklist = state.map(seen -> DurabilityChecklist.of(plan.policy(), seen));
@@ -120,7 +121,7 @@ final class DurabilityRun {
             return new DurabilityResult(
                     Outcome.FAILED,
                     Optional.empty(),
-                    failure.or(() -> Optional.of(OperationHaltedException.translate("reading the result back", e))),
+                    failure.or(() -> Optional.of(OperationHaltedException.translate("reading the final state", e))),
                     took);
         }
     }
@@ -181,8 +182,8 @@ final class DurabilityRun {
             done = carryOut(together, first);
         } catch (RuntimeException | AssertionError | LinkageError | VirtualMachineError e) {
             var failure = OperationHaltedException.translate(
-                    first.step().describe()
-                            + (together.size() > 1 ? ", with the next " + (together.size() - 1) + " steps" : ""),
+                    ReplicaSteps.activity(first.step())
+                            + (together.size() > 1 ? ", with the next " + Text.count(together.size() - 1, "step") : ""),
                     e);
             tell(new DurabilityEvent.StepWaiting(first, List.of(String.valueOf(failure.getMessage()))));
             throw failure;
@@ -221,12 +222,13 @@ final class DurabilityRun {
                         first, new StepProgress(Math.max(0, all - left.size()), all, 0, 0)));
                 if (!left.isEmpty() && control.requested() == null) {
                     throw new HaltException(
-                            step.describe(), left.stream().limit(10).toList());
+                            ReplicaSteps.activity(step), left.stream().limit(10).toList());
                 }
             }
         } else {
             var look = new ClusterSteps(plan.clusterId(), gateway).look(steps);
-            return control.until(step.describe(), why -> tell(new DurabilityEvent.StepWaiting(first, why)), look);
+            return control.until(
+                    ReplicaSteps.activity(step), why -> tell(new DurabilityEvent.StepWaiting(first, why)), look);
         }
         return control.requested() == null;
     }
@@ -237,7 +239,7 @@ final class DurabilityRun {
         moving = Optional.of(run.context().reporter());
         ReassignmentResult result = run.run();
         // A run that continues restores these at its end. One that ends here must name them.
-        if (!result.owed().isEmpty()
+        if (!result.pendingCleanup().isEmpty()
                 && (result.outcome() != ReassignmentResult.Outcome.COMPLETED || control.requested() != null)) {
             throw new OperationHaltedException(
                     "moving replicas",
@@ -263,7 +265,7 @@ final class DurabilityRun {
         if (!changed.isEmpty()) {
             throw new StalePlanException(changed);
         } else if (!failed.isEmpty()) {
-            throw new OperationHaltedException(step.describe(), failed, null);
+            throw new OperationHaltedException(ReplicaSteps.activity(step), failed, null);
         }
     }
 

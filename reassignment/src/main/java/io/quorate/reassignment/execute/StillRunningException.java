@@ -2,6 +2,7 @@
 package io.quorate.reassignment.execute;
 
 import io.quorate.error.KafkaOperationException;
+import io.quorate.internal.Text;
 import java.time.Duration;
 
 /** An operation did not finish in the time that the caller wanted to wait. It continues. */
@@ -10,8 +11,8 @@ public final class StillRunningException extends KafkaOperationException {
 
     StillRunningException(Duration waited, String progress) {
         super(
-                "Not done after " + waited + ": " + progress
-                        + ". It continues; await() again, or cancel() to go back to a consistent cluster.",
+                "Still running after " + Text.duration(waited) + ": " + progress
+                        + ". The run continues. Call await() to keep waiting, or cancel() to stop in a consistent state.",
                 null);
     }
 }

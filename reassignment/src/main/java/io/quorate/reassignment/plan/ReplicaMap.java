@@ -2,6 +2,7 @@
 package io.quorate.reassignment.plan;
 
 import io.quorate.cluster.ClusterState;
+import io.quorate.internal.Text;
 import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -321,7 +322,7 @@ public final class ReplicaMap {
 
     @Override
     public String toString() {
-        return "ReplicaMap of " + brokers.size() + " brokers, " + topics.size() + " topics, " + partitionCount()
-                + " partitions, " + slotCount() + " replicas";
+        return "ReplicaMap of " + Text.count(brokers.size(), "broker") + ", " + Text.count(topics.size(), "topic")
+                + ", " + Text.count(partitionCount(), "partition") + ", " + Text.count(slotCount(), "replica");
     }
 }

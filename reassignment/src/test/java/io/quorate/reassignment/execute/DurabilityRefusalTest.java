@@ -70,7 +70,7 @@ class DurabilityRefusalTest {
                                         .leader(1)
                                         .build())
                                 .build()),
-                "deleted and created again");
+                "deleted and recreated");
         assertThat(cluster.truth().minInSyncReplicas("orders")).hasValue(1);
     }
 
@@ -80,7 +80,7 @@ class DurabilityRefusalTest {
                 DurabilityStep.GrowReplicas.class::isInstance,
                 state -> edit(
                         state, ORDERS_0, found -> found.replicas(List.of(1, 4)).isr(List.of(1, 4))),
-                "orders-0: it has replicas [1, 4], and the plan is for [1] -> [1, 2, 3]");
+                "orders-0: found replicas [1, 4], but the plan expects [1] -> [1, 2, 3]");
     }
 
     @Test
@@ -118,7 +118,7 @@ class DurabilityRefusalTest {
                                     List.of(again, quorum.observers().get(0)),
                                     Map.of()));
                 },
-                "controller 2 has another metadata log");
+                "controller 2 has a different metadata log");
         assertThat(cluster.writes()).isZero();
     }
 
@@ -140,8 +140,8 @@ class DurabilityRefusalTest {
         assertThat(result.outcome()).isEqualTo(Outcome.FAILED);
         assertThat(result.failure().orElseThrow())
                 .isInstanceOf(OperationHaltedException.class)
-                .hasMessageContaining("Nothing moved for PT1M")
-                .hasMessageContaining("orders-0 waits for broker 2, which is not online");
+                .hasMessageContaining("No progress for 60 s")
+                .hasMessageContaining("orders-0 is waiting for broker 2, which is offline");
         assertThat(((OperationHaltedException) result.failure().orElseThrow()).reasons())
                 .hasSizeGreaterThan(1);
         assertThat(result.isSuccess()).isFalse();
@@ -183,7 +183,7 @@ class DurabilityRefusalTest {
                                 state -> withQuorum(state, quorum(List.of(1), List.of(3))))
                         .failure()
                         .orElseThrow())
-                .hasMessageContaining("controller 2 does not follow the quorum");
+                .hasMessageContaining("controller 2 is not an observer of the quorum");
         assertThat(cluster.writes()).isZero();
     }
 
@@ -230,7 +230,7 @@ class DurabilityRefusalTest {
                 .hasMessageContaining("Start 1 more");
         assertThatThrownBy(() -> executor.start(foreign))
                 .isInstanceOf(StalePlanException.class)
-                .hasMessageContaining("it is for cluster elsewhere, and this is cluster cluster");
+                .hasMessageContaining("expected cluster elsewhere, found cluster cluster");
         assertThat(cluster.writes()).isZero();
     }
 
@@ -267,7 +267,7 @@ class DurabilityRefusalTest {
         try {
             assertThatThrownBy(() -> run.await(Duration.ZERO))
                     .isInstanceOf(StillRunningException.class)
-                    .hasMessageContaining("It continues");
+                    .hasMessageContaining("The run continues");
             run.close();
         } finally {
             proceed.countDown();

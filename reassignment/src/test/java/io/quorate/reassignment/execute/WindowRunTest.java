@@ -52,7 +52,7 @@ class WindowRunTest {
     private final Rig rig = new Rig().with(builder -> builder.window(NOON)
             .pollInterval(Duration.ofMinutes(1))
             .stallTimeout(Duration.ofMinutes(20))
-            .tellStalledAfter(Duration.ofMinutes(5))
+            .stallWarningAfter(Duration.ofMinutes(5))
             .limits(AdmissionLimits.builder().replicasIntoBroker(1).build()));
 
     @ParameterizedTest
@@ -206,7 +206,7 @@ class WindowRunTest {
     void refusesARateOutsideTheWindowThatIsBelowTheLowest() {
         rig.with(builder -> builder.window(NOON.throttleOutside(DataRate.ofBytesPerSecond(5))));
 
-        assertThatThrownBy(() -> rig.run(cluster, plan)).hasMessageContaining("5 B/s is below 1 MB/s");
+        assertThatThrownBy(() -> rig.run(cluster, plan)).hasMessageContaining("5 B/s is below the minimum of 1 MB/s");
     }
 
     @Test

@@ -32,7 +32,7 @@ class SurprisesTest {
                 .partition(20 * GIB, 0)
                 .build();
         assertThat(Clusters.plan(one, ReassignmentGoal.decommission(0)).describe())
-                .contains("[0] -> [1]", "may fill disks of brokers [1] beyond 85 %");
+                .contains("[0] -> [1]", "may fill disks on brokers [1] beyond 85 %");
     }
 
     @Test
@@ -63,9 +63,9 @@ class SurprisesTest {
                         PlacementBroker.offline(2, null)));
 
         assertThat(Clusters.plan(map, ReassignmentGoal.rebalance()).describe())
-                .contains("Brokers [2] are offline", "All replicas of t-2 are offline");
+                .contains("offline or not listed: [2]", "All replicas of t-2 are offline");
         assertThat(Clusters.plan(map, ReassignmentGoal.decommission(2)).describe())
-                .doesNotContain("Brokers [2] are offline");
+                .doesNotContain("offline or not listed");
     }
 
     @Test
@@ -73,7 +73,7 @@ class SurprisesTest {
         ReplicaMap map = Clusters.of("0,1 / 1,2 / 2,3 / 3,4 / 4,5 / 5,0", 0, 6, node -> node == 6 ? "b" : "a");
 
         assertThat(Clusters.plan(map, ReassignmentGoal.addBrokers(6)).describe())
-                .contains("Broker 6 gets 6 replicas, and its share is 2", "racks(IGNORE)");
+                .contains("Broker 6 gets 6 replicas, but its share is 2", "racks(IGNORE)");
     }
 
     @Test

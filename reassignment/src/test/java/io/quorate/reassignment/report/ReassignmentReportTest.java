@@ -30,14 +30,14 @@ class ReassignmentReportTest {
 
         assertThat(text.lines().limit(2))
                 .containsExactly(
-                        "Give every broker its share: 2 replicas to copy, 2.00 GiB",
-                        "  Proven to be the least: no plan with the same rules and the same spread of topics and load moves"
+                        "Rebalance all brokers: 2 replicas to copy, 2.00 GiB",
+                        "  Proven minimal: no plan with the same rules and the same spread of topics and load moves"
                                 + " fewer replicas.");
         assertThat(text)
                 .containsPattern("partitions changed +3 of 4")
-                .containsPattern("at least \\(bound\\) +2")
+                .containsPattern("lower bound +2")
                 .containsPattern("gap +0")
-                .containsPattern("proof +OVERFLOW: what brokers hold above")
+                .containsPattern("proof +OVERFLOW: brokers must shed what they host above")
                 .containsPattern("data to copy +2.00 GiB")
                 .containsPattern("leaders changed +3")
                 .containsPattern("replicas +1 to 4 -> 2 to 2")
@@ -56,7 +56,7 @@ class ReassignmentReportTest {
     @Test
     void reasonsAreCountedTheMostFrequentFirst() {
         assertThat(report(plan(0)).describe())
-                .containsSubsequence("Why", "2  a broker held", "1  another replica leads");
+                .containsSubsequence("Why", "2  a broker hosted", "1  another replica leads");
     }
 
     @Test
@@ -75,7 +75,9 @@ class ReassignmentReportTest {
                 .doesNotContain("<only>");
         assertThat(report(refused).describe())
                 .containsSubsequence(
-                        "There is no valid plan", "- Broker 3 has no room: its disk is full.", "- Could not")
+                        "There is no valid plan",
+                        "- Broker 3 does not have enough capacity: its disk is full.",
+                        "- Could not")
                 .doesNotContain("bound");
         assertThat(report(refused).html()).contains("There is no valid plan", "its disk is full.");
     }
@@ -85,7 +87,7 @@ class ReassignmentReportTest {
         ReassignmentPlan nothing = Plans.of(new Rebalance(), before(), before(), 0);
 
         assertThat(report(nothing).describe())
-                .startsWith("Give every broker its share: Nothing to do")
+                .startsWith("Rebalance all brokers: Nothing to do")
                 .contains("Every broker has its share already.")
                 .doesNotContain("Why partitions change");
         assertThat(report(nothing).html()).contains("Nothing to do", "Every broker has its share already.");
@@ -104,7 +106,7 @@ class ReassignmentReportTest {
                 Plans.map(2, 0, new int[][] {{0}}),
                 0);
 
-        assertThat(report(reorder).describe()).contains("Only orders change, no data is copied", "no rack");
+        assertThat(report(reorder).describe()).contains("Only the replica order changes, no data is copied", "no rack");
         assertThat(report(reorder).html()).contains("No data is copied.");
         assertThat(report(drop).describe()).contains("1 replica dropped, no data copied");
     }
@@ -129,20 +131,20 @@ class ReassignmentReportTest {
                         .stream()
                         .map(goal -> Verdict.goal(Plans.of(goal, before(), before(), 0))))
                 .containsExactly(
-                        "Give new brokers 1, 3 a share",
-                        "Take every replica off broker 2",
-                        "Put broker 2 in the place of broker 1",
-                        "Give partitions 3 replicas",
+                        "Move replicas to new brokers 1, 3",
+                        "Move all replicas off broker 2",
+                        "Replace broker 1 with broker 2",
+                        "Change the replication factor to 3",
                         "Change replication factors",
-                        "Put 2 topics on brokers 1, 2",
+                        "Move 2 topics to brokers 1, 2",
                         "Spread replicas over racks",
-                        "Make every broker lead its share",
-                        "Take leadership away from broker 1",
+                        "Balance preferred leaders",
+                        "Move leadership off broker 1",
                         "Leave no broker with more than 110 % of its share of bytes",
                         "Leave no disk more than 80 % full",
-                        "Even out the log dirs inside each broker",
-                        "Even out the log dirs inside broker 2",
-                        "Move partitions to where the request says");
+                        "Balance the log dirs of each broker",
+                        "Balance the log dirs of broker 2",
+                        "Move partitions to the requested replicas");
     }
 
     @Test
@@ -192,7 +194,7 @@ class ReassignmentReportTest {
 
         String text = report(Plans.of(new Rebalance(), before, before, 0)).describe();
 
-        assertThat(text).contains("offline", "does not receive").containsPattern("replicas +1 to 2 -> 1 to 2");
+        assertThat(text).contains("offline", "not receiving").containsPattern("replicas +1 to 2 -> 1 to 2");
     }
 
     @Test
@@ -207,7 +209,7 @@ class ReassignmentReportTest {
         ReassignmentReport report =
                 report(Plans.of(new Rebalance(), Plans.map(150, 12, one), Plans.map(150, 12, other), 0));
 
-        assertThat(report.describe()).contains("and 110 more, which change less");
+        assertThat(report.describe()).contains("and 110 more with smaller changes");
         assertThat(report.html())
                 .contains("Copies from rack to rack", "class=\"after outline\"", ">r11<", "Brokers: 150");
     }

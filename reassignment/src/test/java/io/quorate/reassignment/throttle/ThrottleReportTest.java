@@ -53,7 +53,7 @@ class ThrottleReportTest {
         assertThat(report.describe())
                 .contains("only \"3:1\" is being reassigned")
                 .contains(
-                        "topic still has leader.replication.throttled.replicas=\"*\", and nothing is being reassigned of it")
+                        "topic still has leader.replication.throttled.replicas=\"*\", but none of its partitions is being reassigned")
                 .contains("broker 3 has leader.replication.throttled.rate=\"2\"");
     }
 
@@ -94,7 +94,7 @@ class ThrottleReportTest {
                 List.of(), List.of(new Gap("throttle of broker 3", Gap.Kind.UNREACHABLE, "the broker is offline")));
 
         assertThat(blind.describe())
-                .isEqualTo("Could not see throttle of broker 3: UNREACHABLE (the broker is offline)");
+                .isEqualTo("Could not read throttle of broker 3: UNREACHABLE (the broker is offline)");
         assertThat(new ThrottleReport(List.of(), List.of()).describe()).isEqualTo("No throttle was left behind.");
     }
 }

@@ -3,6 +3,7 @@ package io.quorate.reassignment.internal.ending;
 
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.OngoingReassignment;
+import io.quorate.internal.Text;
 import io.quorate.observe.Section;
 import io.quorate.reassignment.internal.moves.MoveTable;
 import io.quorate.reassignment.internal.moves.Ongoing;
@@ -29,7 +30,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.slf4j.Logger;
@@ -46,8 +46,8 @@ public record Leftovers(ClusterGateway gateway, ThrottleGateway throttles, Reass
     private static final int MAX_NAMES = 20;
 
     private enum Fate {
-        CANCELLED(
-                "These reassignments were cancelled, and what they had copied is discarded. Plan them again if they are still wanted."),
+        CANCELLED("These reassignments were cancelled, and the data they had copied is discarded. Plan them again if"
+                + " you still need them."),
         CONTINUES("These reassignments were not cancelled, and continue in Kafka without a throttle.");
 
         private final String text;
@@ -71,8 +71,7 @@ public record Leftovers(ClusterGateway gateway, ThrottleGateway throttles, Reass
                     List<String> left = control.retry(
                             2, () -> control.retryOnce(() -> settle(session, wanted, fates)), List::isEmpty);
                     tell(fates, facts);
-                    LOGGER.warn(
-                            "Cleaned up after a plan that was not finished (planId: {}, still owed: {})", planId, left);
+                    LOGGER.warn("Cleaned up after an unfinished plan (planId: {}, cleanup pending: {})", planId, left);
                     owed.addAll(left);
                 }
             }
@@ -96,12 +95,11 @@ public record Leftovers(ClusterGateway gateway, ThrottleGateway throttles, Reass
 
     /** Lists partitions for a message; of many, the first. */
     public static String names(Collection<TopicPartition> partitions) {
-        String first = partitions.stream()
-                .sorted(Comparator.comparing(TopicPartition::topic).thenComparing(TopicPartition::partition))
-                .limit(MAX_NAMES)
-                .map(TopicPartition::toString)
-                .collect(Collectors.joining(", "));
-        return first + (partitions.size() > MAX_NAMES ? " and " + (partitions.size() - MAX_NAMES) + " more" : "");
+        return Text.list(
+                partitions.stream()
+                        .sorted(Comparator.comparing(TopicPartition::topic).thenComparing(TopicPartition::partition))
+                        .toList(),
+                MAX_NAMES);
     }
 
     private List<String> settle(JournalSession session, MoveTable wanted, Map<TopicPartition, Fate> fates) {
@@ -152,7 +150,7 @@ public record Leftovers(ClusterGateway gateway, ThrottleGateway throttles, Reass
                 session.forget();
             }
         } catch (JournalException e) {
-            LOGGER.warn("The journal of a run that has ended stays", e);
+            LOGGER.warn("Could not delete the journal of a finished run", e);
         }
     }
 
