@@ -41,7 +41,7 @@ public final class RenderedCluster implements AutoCloseable {
     private static final Duration LONG = Duration.ofMinutes(3);
 
     /** Runs the tool and the node in one JVM that ends with ours. */
-    private static final String MAIN = "io.quorate.testkit.cluster.NodeMain";
+    private static final String MAIN = "io.quorate.testkit.cluster.internal.jvm.NodeMain";
 
     /** What was given away and is not bound yet looks free. */
     private static final Set<Integer> GIVEN = ConcurrentHashMap.newKeySet();

@@ -20,6 +20,8 @@ import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
+import com.tngtech.archunit.library.dependencies.SliceAssignment;
+import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -81,11 +83,11 @@ public final class Floors {
             "io.quorate.upgrade.testcluster", "io\\.quorate\\.upgrade\\.testcluster\\..*",
             "org.assertj", "io\\.quorate\\.testkit\\.assertion\\..*",
             "org.junit", "io\\.quorate\\.testkit\\.junit\\..*",
-            "org.testcontainers", "io\\.quorate\\.testkit\\.cluster\\.(Container|Docker).*",
-            "com.github.dockerjava", "io\\.quorate\\.testkit\\.cluster\\.(Container|Docker).*");
+            "org.testcontainers", "io\\.quorate\\.testkit\\.cluster\\.(KafkaContainers|internal\\.container\\..*)",
+            "com.github.dockerjava", "io\\.quorate\\.testkit\\.cluster\\.(KafkaContainers|internal\\.container\\..*)");
 
     @ArchTest
-    static final ArchRule PACKAGES_FORM_NO_CYCLES = slices().matching("io.quorate.(**)")
+    static final ArchRule PACKAGES_FORM_NO_CYCLES = slices().assignedFrom(new Packages())
             .should()
             .beFreeOfCycles()
             // A planner's public entry stays beside its values, which its algorithms use.
@@ -271,6 +273,22 @@ public final class Floors {
             .allowEmptyShould(true);
 
     private Floors() {}
+
+    /** One slice for each package. A package of the testkit includes its own internal ones, which its entry points call. */
+    private static final class Packages implements SliceAssignment {
+        @Override
+        public SliceIdentifier getIdentifierOf(JavaClass type) {
+            String name = type.getPackageName();
+            return name.startsWith("io.quorate.")
+                    ? SliceIdentifier.of(name.replaceFirst("^(io\\.quorate\\.testkit\\.\\w+)\\.internal(\\..*)?$", "$1"))
+                    : SliceIdentifier.ignore();
+        }
+
+        @Override
+        public String getDescription() {
+            return "the packages below io.quorate";
+        }
+    }
 
     private static ArchCondition<JavaClass> notTestForGeneralKafkaErrors() {
         String general =

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.testkit.cluster;
 
+import io.quorate.testkit.cluster.internal.container.DockerEngine;
 import java.util.Optional;
 
 /** How the nodes of a {@link TestCluster} are run. Back ends differ only in which operations they support. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.testkit.cluster;
 
+import io.quorate.testkit.cluster.internal.jvm.NodeJvm;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -20,7 +21,6 @@ import java.nio.channels.spi.SelectorProvider;
  * whatever the release; that is why this is done here and not in Kafka's classes.
  */
 public final class NodeSelectorProvider extends SelectorProvider {
-    static final String ADDRESS = "quorate.source.address";
 
     private final SelectorProvider platform;
     private final InetAddress address;
@@ -35,7 +35,7 @@ public final class NodeSelectorProvider extends SelectorProvider {
         platform = (SelectorProvider) Class.forName("sun.nio.ch.DefaultSelectorProvider")
                 .getMethod("get")
                 .invoke(null);
-        address = InetAddress.getByName(System.getProperty(ADDRESS));
+        address = InetAddress.getByName(System.getProperty(NodeJvm.SOURCE_ADDRESS));
     }
 
     @Override

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.testkit.cluster;
 
+import io.quorate.testkit.cluster.internal.connected.ConnectedTestCluster;
 import io.quorate.testkit.distribution.KafkaDistribution;
 import io.quorate.testkit.link.Links;
 import java.nio.file.Path;

@@ -1,6 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.testkit.cluster;
 
+import io.quorate.testkit.cluster.internal.container.ContainerImage;
+import io.quorate.testkit.cluster.internal.container.ContainerSettings;
+import io.quorate.testkit.cluster.internal.container.ContainerTestCluster;
+import io.quorate.testkit.cluster.internal.jvm.NodeJar;
+import io.quorate.testkit.cluster.internal.jvm.NodeJava;
+import io.quorate.testkit.cluster.internal.jvm.NodeJvm;
+import io.quorate.testkit.cluster.internal.process.ProcessSettings;
+import io.quorate.testkit.cluster.internal.shared.SharedClusters;
+import io.quorate.testkit.cluster.internal.spec.ClusterShape;
+import io.quorate.testkit.cluster.internal.spec.ClusterSpec;
+import io.quorate.testkit.cluster.internal.spec.MetadataStore;
+import io.quorate.testkit.cluster.internal.spec.Wiring;
 import io.quorate.testkit.distribution.KafkaDistribution;
 import io.quorate.testkit.distribution.KafkaRelease;
 import io.quorate.testkit.distribution.QuorateCache;

@@ -3,15 +3,26 @@ package io.quorate.testkit.cluster;
 
 import org.jspecify.annotations.Nullable;
 
-/** A test cluster did not do what it was told. The message holds what its nodes logged last. */
+/** An operation on a test cluster failed. If a node is the cause, the message includes the end of its log. */
 public final class TestClusterException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    TestClusterException(String message) {
+    /**
+     * Creates an exception without a cause.
+     *
+     * @param message what failed
+     */
+    public TestClusterException(String message) {
         this(message, null);
     }
 
-    TestClusterException(String message, @Nullable Throwable cause) {
+    /**
+     * Creates an exception.
+     *
+     * @param message what failed
+     * @param cause the cause, or {@code null}
+     */
+    public TestClusterException(String message, @Nullable Throwable cause) {
         super(message, cause);
     }
 }

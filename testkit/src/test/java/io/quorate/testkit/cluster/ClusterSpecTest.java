@@ -4,6 +4,8 @@ package io.quorate.testkit.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.testkit.cluster.internal.spec.ClusterSpec;
+import io.quorate.testkit.cluster.internal.spec.MetadataStore;
 import io.quorate.testkit.distribution.KafkaDistribution;
 import io.quorate.testkit.security.Security;
 import java.util.Map;

@@ -5,6 +5,7 @@ import static io.quorate.testkit.assertion.KafkaAssertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.testkit.cluster.internal.PortLease;
 import io.quorate.testkit.distribution.KafkaDistribution;
 import io.quorate.testkit.fault.Fault;
 import io.quorate.testkit.fault.Faults;

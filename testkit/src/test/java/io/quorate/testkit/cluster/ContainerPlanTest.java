@@ -4,6 +4,10 @@ package io.quorate.testkit.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.testkit.cluster.internal.container.ContainerImage;
+import io.quorate.testkit.cluster.internal.container.ContainerPlan;
+import io.quorate.testkit.cluster.internal.container.ContainerSettings;
+import io.quorate.testkit.cluster.internal.spec.ClusterSpec;
 import io.quorate.testkit.distribution.KafkaDistribution;
 import io.quorate.testkit.security.Security;
 import java.nio.file.Path;

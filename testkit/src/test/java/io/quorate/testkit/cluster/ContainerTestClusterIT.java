@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.model.Container;
 import com.github.dockerjava.api.model.ContainerNetwork;
+import io.quorate.testkit.cluster.internal.container.ContainerNode;
 import io.quorate.testkit.distribution.KafkaDistribution;
 import io.quorate.testkit.fault.Faults;
 import io.quorate.testkit.fault.Target;

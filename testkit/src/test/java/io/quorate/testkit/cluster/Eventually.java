@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.testkit.cluster;
 
+import io.quorate.testkit.cluster.internal.Await;
 import io.quorate.testkit.time.Time;
 import java.time.Duration;
 import java.util.concurrent.Callable;

@@ -3,6 +3,11 @@ package io.quorate.testkit.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.testkit.cluster.internal.spec.ClusterSpec;
+import io.quorate.testkit.cluster.internal.spec.MetadataStore;
+import io.quorate.testkit.cluster.internal.spec.NodePorts;
+import io.quorate.testkit.cluster.internal.spec.NodeProperties;
+import io.quorate.testkit.cluster.internal.spec.Releases;
 import io.quorate.testkit.distribution.KafkaRelease;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -77,7 +82,7 @@ class NodePropertiesTest {
     void kafkasOwnTimeOutsAreThoseThatNobodySets() {
         assertThat(of(TestCluster.builder().nodes(1).timeouts(Timeouts.KAFKA_DEFAULTS), NodeSpec.combined(1)))
                 .doesNotContainKeys(
-                        Timeouts.FAST.properties(MetadataStore.KRAFT).keySet().toArray(String[]::new))
+                        "broker.session.timeout.ms", "broker.heartbeat.interval.ms", "controller.quorum.election.timeout.ms", "controller.quorum.fetch.timeout.ms", "controller.quorum.election.backoff.max.ms", "replica.fetch.backoff.ms")
                 .containsEntry("group.initial.rebalance.delay.ms", "0");
     }
 

@@ -4,6 +4,8 @@ package io.quorate.testkit.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.testkit.Alone;
+import io.quorate.testkit.cluster.internal.AbandonedFiles;
+import io.quorate.testkit.cluster.internal.jvm.NodeJava;
 import io.quorate.testkit.fault.Faults;
 import io.quorate.testkit.fault.Target;
 import java.io.BufferedReader;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What the testkit's packages share about processes. Not for others: it changes without notice. */
+/** What the back ends share: node life cycle, readiness, ports and files. Internal: it changes without notice. */
 @NullMarked
 package io.quorate.testkit.cluster.internal;
 

@@ -1,0 +1,95 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.testkit.cluster.internal;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.FileVisitResult;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.SimpleFileVisitor;
+import java.nio.file.attribute.BasicFileAttributes;
+import org.jspecify.annotations.Nullable;
+
+/** The directory of a cluster, and what becomes of it. */
+public final class ClusterFiles {
+    private final Path directory;
+    private volatile boolean kept;
+
+    private ClusterFiles(Path directory, boolean kept) {
+        this.directory = directory;
+        this.kept = kept;
+    }
+
+    /** In the directory that the user chose, which stays; or in one of our own, which goes. */
+    public static ClusterFiles in(@Nullable Path chosen) {
+        try {
+            return chosen == null
+                    ? new ClusterFiles(AbandonedFiles.directoryOfThisProcess(), false)
+                    : new ClusterFiles(
+                            Files.createDirectories(chosen.toAbsolutePath().normalize()), true);
+        } catch (IOException e) {
+            throw new UncheckedIOException("Cannot make the directory of a test cluster", e);
+        }
+    }
+
+    /** Those of a cluster that another process has left running. */
+    public static ClusterFiles takenOver(Path directory) {
+        ClusterFiles files = new ClusterFiles(directory, false);
+        files.leaveTo(ProcessId.of(ProcessHandle.current()));
+        return files;
+    }
+
+    /** Lets the files end with that process. */
+    public void leaveTo(ProcessId owner) {
+        AbandonedFiles.own(directory, owner);
+    }
+
+    public Path directory() {
+        return directory;
+    }
+
+    public Path ofNode(int nodeId) {
+        return directory.resolve("node-" + nodeId);
+    }
+
+    public boolean isKept() {
+        return kept;
+    }
+
+    public void keep() {
+        if (!kept) {
+            kept = true;
+            AbandonedFiles.disown(directory);
+        }
+    }
+
+    public void deleteUnlessKept() {
+        if (!kept) {
+            delete(directory);
+        }
+    }
+
+    static void delete(Path directory) {
+        try {
+            Files.walkFileTree(directory, new SimpleFileVisitor<>() {
+                @Override
+                public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {
+                    Files.deleteIfExists(file);
+                    return FileVisitResult.CONTINUE;
+                }
+
+                @Override
+                public FileVisitResult postVisitDirectory(Path visited, @Nullable IOException failure)
+                        throws IOException {
+                    Files.deleteIfExists(visited);
+                    return FileVisitResult.CONTINUE;
+                }
+            });
+        } catch (NoSuchFileException e) {
+            // Gone is what we want.
+        } catch (IOException e) {
+            throw new UncheckedIOException("Cannot delete " + directory, e);
+        }
+    }
+}

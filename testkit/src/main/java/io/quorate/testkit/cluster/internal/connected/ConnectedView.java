@@ -1,0 +1,113 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.testkit.cluster.internal.connected;
+
+import io.quorate.testkit.cluster.Endpoint;
+import io.quorate.testkit.cluster.TestClusterException;
+import io.quorate.testkit.internal.ClientFeature;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.DescribeClusterOptions;
+import org.apache.kafka.clients.admin.QuorumInfo;
+import org.apache.kafka.clients.admin.RaftVoterEndpoint;
+import org.apache.kafka.common.KafkaFuture;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
+
+/** What the admin client says of the nodes of a cluster at one moment: of brokers that ended, as long as it remembers them. */
+record ConnectedView(Map<Integer, Node> brokers, Optional<QuorumInfo> quorum) {
+    private static final Duration ANSWER = Duration.ofSeconds(30);
+
+    /** A follower of the metadata log fetches all the time; the leader alone may have to be asked again. */
+    private static final long FETCHED_LATELY = Duration.ofSeconds(3).toMillis();
+
+    static ConnectedView of(Admin admin) {
+        Map<Integer, Node> brokers = brokers(admin);
+        try {
+            return new ConnectedView(
+                    brokers, Optional.of(get(admin.describeMetadataQuorum().quorumInfo())));
+        } catch (UnsupportedVersionException e) { // ZooKeeper has the metadata
+            return new ConnectedView(brokers, Optional.empty());
+        }
+    }
+
+    /** With the fenced ones, if both client and brokers know how to tell of them, which is since 4.0. */
+    private static Map<Integer, Node> brokers(Admin admin) {
+        if (ClientFeature.FENCED_BROKERS.isAvailable()) {
+            try {
+                return get(admin.describeCluster(new DescribeClusterOptions().includeFencedBrokers(true))
+                                .nodes())
+                        .stream()
+                        .collect(byId());
+            } catch (UnsupportedVersionException e) {
+                // Only those that take part are told, as below.
+            }
+        }
+        return get(admin.describeCluster().nodes()).stream().collect(byId());
+    }
+
+    private static boolean isFenced(Node broker) {
+        return ClientFeature.FENCED_BROKERS.isAvailable() && broker.isFenced();
+    }
+
+    private static java.util.stream.Collector<Node, ?, Map<Integer, Node>> byId() {
+        return Collectors.toMap(Node::id, Function.identity(), (first, second) -> first, TreeMap::new);
+    }
+
+    static <T> T get(KafkaFuture<T> future) {
+        try {
+            return future.get(ANSWER.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof UnsupportedVersionException unsupported) {
+                throw unsupported;
+            }
+            throw new TestClusterException("The cluster did not list its nodes: " + e.getCause(), e);
+        } catch (TimeoutException e) {
+            throw new TestClusterException("The cluster did not list its nodes within " + ANSWER.toSeconds() + " s", e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new TestClusterException("Interrupted while asking a cluster for its nodes", e);
+        }
+    }
+
+    boolean isVoter(int nodeId) {
+        return quorum.stream().flatMap(seen -> seen.voters().stream()).anyMatch(voter -> voter.replicaId() == nodeId);
+    }
+
+    /** Registered and not fenced, or a voter that fetches. */
+    boolean runs(int nodeId) {
+        Node broker = brokers.get(nodeId);
+        return (broker != null && !isFenced(broker))
+                || quorum.filter(seen -> fetches(seen, nodeId)).isPresent();
+    }
+
+    /** By the clock of the leader, which may not be ours. */
+    private static boolean fetches(QuorumInfo quorum, int nodeId) {
+        long now = quorum.voters().stream()
+                .mapToLong(voter -> voter.lastFetchTimestamp().orElse(0))
+                .max()
+                .orElse(0);
+        return quorum.leaderId() == nodeId
+                || quorum.voters().stream()
+                        .anyMatch(voter -> voter.replicaId() == nodeId
+                                && now - voter.lastFetchTimestamp().orElse(0) <= FETCHED_LATELY);
+    }
+
+    Optional<Endpoint> controllerEndpoint(int nodeId) {
+        return quorum.map(seen -> seen.nodes().get(nodeId))
+                .flatMap(node -> node.endpoints().stream().findFirst())
+                .map(endpoint -> new Endpoint(listener(endpoint), endpoint.host(), endpoint.port()));
+    }
+
+    @SuppressWarnings("removal")
+    private static String listener(RaftVoterEndpoint endpoint) {
+        return ClientFeature.VOTER_LISTENERS.isAvailable() ? endpoint.listener() : endpoint.name();
+    }
+}

@@ -1,0 +1,228 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.testkit.cluster.internal.container;
+
+import io.quorate.testkit.cluster.BackEnd;
+import io.quorate.testkit.cluster.Endpoint;
+import io.quorate.testkit.cluster.NodeSpec;
+import io.quorate.testkit.cluster.TestClusterException;
+import io.quorate.testkit.cluster.TestNode;
+import io.quorate.testkit.cluster.internal.ClusterFiles;
+import io.quorate.testkit.cluster.internal.ManagedCluster;
+import io.quorate.testkit.cluster.internal.Membership;
+import io.quorate.testkit.cluster.internal.OpenClusters;
+import io.quorate.testkit.cluster.internal.spec.ClusterSpec;
+import io.quorate.testkit.distribution.KafkaDistribution;
+import io.quorate.testkit.link.Links;
+import io.quorate.testkit.time.Time;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.testcontainers.containers.Network;
+
+/** A cluster whose nodes are containers in one network. */
+public final class ContainerTestCluster extends ManagedCluster<ContainerNode> {
+    private static final Logger LOGGER = LoggerFactory.getLogger(ContainerTestCluster.class);
+
+
+    private final ClusterSpec spec;
+    private final ContainerSettings settings;
+    private final ContainerPlan plan;
+    private final Time time = Time.system();
+    private final Membership membership;
+    private final DockerEngine engine = DockerEngine.connected();
+    private final Network network = Network.newNetwork();
+
+    private ContainerTestCluster(ClusterSpec spec, ContainerSettings settings) {
+        super(ClusterFiles.in(settings.directory()));
+        this.spec = spec;
+        this.settings = settings;
+        this.plan = new ContainerPlan(spec, settings);
+        this.membership = new Membership(time, settings.startTimeout(), Map.of());
+        spec.nodes().forEach(this::place);
+    }
+
+    /** Forms a cluster and starts it; if it does not come up, nothing of it stays but its logs. */
+    public static ContainerTestCluster start(ClusterSpec spec, ContainerSettings settings, List<String> problems) {
+        failIfAny(
+                "This cluster cannot be one of containers",
+                Stream.concat(problems.stream(), new ContainerPlan(spec, settings).problems().stream())
+                        .toList());
+        BackEnd.CONTAINERS.missing().ifPresent(missing -> {
+            throw new TestClusterException("No cluster of containers was started. " + missing
+                    + ". Child processes need neither: leave out backEnd(BackEnd.CONTAINERS).");
+        });
+        ContainerTestCluster cluster = new ContainerTestCluster(spec, settings);
+        cluster.startOrClose(cluster::form);
+        return cluster;
+    }
+
+    private void form() {
+        Instant since = launch(nodes.all());
+        membership.awaitFirst(nodes.all(), since);
+        connect(membership, since);
+    }
+
+    private static void failIfAny(String what, List<String> problems) {
+        if (!problems.isEmpty()) {
+            throw new IllegalArgumentException(what + "; child processes (BackEnd.PROCESSES) know no such limits:\n - "
+                    + String.join("\n - ", problems));
+        }
+    }
+
+    private ContainerNode place(NodeSpec node) {
+        ContainerNode placed =
+                new ContainerNode(node, spec.distribution().release(), files.ofNode(node.nodeId()), engine);
+        nodes.add(placed);
+        return placed;
+    }
+
+    private Instant launch(Collection<ContainerNode> starting) {
+        Instant since = time.now();
+        Map<Integer, NodeSpec> specs =
+                nodes.all().stream().collect(Collectors.toMap(ContainerNode::nodeId, ContainerNode::spec));
+        Map<Integer, Endpoint> clients = nodes.all().stream()
+                .filter(node -> node.clientEndpoint().isPresent())
+                .collect(Collectors.toMap(
+                        ContainerNode::nodeId, node -> node.clientEndpoint().orElseThrow()));
+        for (ContainerNode node : starting) {
+            node.start(settings.image(), network, plan.environment(node.spec(), specs, clients));
+            if (closed) {
+                node.remove(); // closed meanwhile, perhaps because this JVM ends
+                throw new IllegalStateException("The cluster has been closed");
+            }
+        }
+        return since;
+    }
+
+    @Override
+    public synchronized TestNode addNode(NodeSpec added) {
+        failIfClosed();
+        nodes.failIfTaken(added.nodeId());
+        if (added.isController()) {
+            throw new IllegalArgumentException(
+                    "Node " + added.nodeId() + " was not added: containers have a static quorum,"
+                            + " whose voters never change. Add a broker (NodeSpec.broker(" + added.nodeId()
+                            + ")), or use BackEnd.PROCESSES.");
+        }
+        failIfAny("Node " + added.nodeId() + " cannot be a container", plan.problems(added));
+        ContainerNode node = place(added);
+        try {
+            membership.awaitAgain(List.of(node), admin(), launch(List.of(node)));
+            return node;
+        } catch (RuntimeException e) {
+            orWarn(node::remove);
+            nodes.remove(node);
+            keepFiles();
+            throw e;
+        }
+    }
+
+    @Override
+    public synchronized void start(int... nodeIds) {
+        failIfClosed();
+        List<ContainerNode> starting = nodes.stopped(nodeIds);
+        membership.awaitAgain(starting, admin(), launch(starting));
+    }
+
+    @Override
+    public synchronized void stop(int... nodeIds) {
+        failIfClosed();
+        nodes.stop(nodeIds);
+    }
+
+    @Override
+    public synchronized void kill(int... nodeIds) {
+        failIfClosed();
+        nodes.killAndAwait(nodeIds);
+    }
+
+
+
+    @Override
+    public void install(int nodeId, KafkaDistribution distribution) {
+        throw refused(
+                distribution + " was not installed on node " + nodeId + ": the image of a container is what it runs");
+    }
+
+    private static UnsupportedOperationException refused(String what) {
+        return new UnsupportedOperationException(
+                what + ". Child processes can do this: build the cluster with backEnd(BackEnd.PROCESSES).");
+    }
+
+
+    @Override
+    public String clusterId() {
+        return spec.clusterId();
+    }
+
+
+    @Override
+    public String bootstrapControllers() {
+        throw refused("The controllers of containers are reached in their network only, not from this JVM");
+    }
+
+    @Override
+    public Optional<Endpoint> zooKeeper() {
+        return Optional.empty();
+    }
+
+    @Override
+    public Map<String, Object> clientConfig() {
+        return membership.clientConfig(bootstrapServers());
+    }
+
+    @Override
+    public Map<String, Object> principal(String name) {
+        throw new IllegalStateException(
+                "Principal " + name + " was not made: a cluster of containers lets everybody in."
+                        + " Build one of child processes (BackEnd.PROCESSES) with security(...).");
+    }
+
+
+
+
+    @Override
+    public Path directory() {
+        nodes.all().forEach(ContainerNode::logFile);
+        return files.directory();
+    }
+
+    @Override
+    public Links links() {
+        throw refused("The links of containers cannot be disturbed: no proxy is between them");
+    }
+
+
+
+    /** Waits for no other call, so that the end of the JVM can break into a start. */
+    @Override
+    public void close() {
+        if (closed) {
+            return;
+        }
+        closed = true;
+        closedFirst.close();
+        disconnect();
+        nodes.all().forEach(node -> orWarn(node::remove));
+        orWarn(network::close);
+        nodes.close();
+        files.deleteUnlessKept();
+        OpenClusters.remove(this);
+    }
+
+    private static void orWarn(Runnable step) {
+        try {
+            step.run();
+        } catch (RuntimeException e) {
+            // What is left has to go all the same.
+            LOGGER.warn("A part of a cluster of containers did not end", e);
+        }
+    }
+}

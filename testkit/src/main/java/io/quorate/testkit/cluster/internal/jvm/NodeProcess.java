@@ -1,0 +1,136 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.testkit.cluster.internal.jvm;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.quorate.testkit.cluster.TestClusterException;
+import io.quorate.testkit.cluster.internal.Await;
+import io.quorate.testkit.time.Time;
+import java.io.File;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/** One run of a node: a child process, or one that another JVM had started for a shared cluster. */
+public final class NodeProcess {
+    private static final AtomicLong ASKED = new AtomicLong();
+    private static final Duration ANSWER = Duration.ofSeconds(5);
+    private static final Duration EXIT_CODE = Duration.ofSeconds(5);
+    /** What would change the JVM of a node behind our back. */
+    private static final Set<String> NOT_INHERITED =
+            Set.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS", "CLASSPATH");
+
+    private static final Path LINUX = Path.of("/proc");
+
+    private final ProcessHandle process;
+    private final @Nullable Process child;
+
+    private NodeProcess(ProcessHandle process, @Nullable Process child) {
+        this.process = process;
+        this.child = child;
+    }
+
+    public static NodeProcess takeOver(ProcessHandle process) {
+        return new NodeProcess(process, null);
+    }
+
+    public static NodeProcess start(List<String> command, Path directory, Path log) {
+        ProcessBuilder builder = new ProcessBuilder(command)
+                .directory(directory.toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(ProcessBuilder.Redirect.appendTo(new File(log.toString())));
+        builder.environment().keySet().removeIf(name -> name.startsWith("KAFKA_") || NOT_INHERITED.contains(name));
+        // Else the C library keeps an arena for each of a broker's many threads.
+        builder.environment().put("MALLOC_ARENA_MAX", "2");
+        try {
+            Process child = builder.start();
+            return new NodeProcess(child.toHandle(), child);
+        } catch (IOException e) {
+            throw new TestClusterException(
+                    "Cannot start " + command.get(0) + " in " + directory + ": " + e.getMessage(), e);
+        }
+    }
+
+    public boolean isAlive() {
+        return process.isAlive() && (child != null || !isZombie());
+    }
+
+    /** In a container there may be nobody who takes note of the end of a process that has lost its parent. */
+    private boolean isZombie() {
+        try {
+            return Files.exists(LINUX)
+                    && Files.readString(LINUX.resolve(process.pid() + "/stat")).contains(") Z ");
+        } catch (IOException e) {
+            return true; // it has ended meanwhile
+        }
+    }
+
+    public ProcessHandle handle() {
+        return process;
+    }
+
+    public long pid() {
+        return process.pid();
+    }
+
+    /**
+     * Asks the process for numbers by its life line, and reads the answer from a file: see {@link NodeMetric}.
+     *
+     * @param directory where the file may stand
+     */
+    public SortedMap<String, Double> metrics(Path directory, String pattern, String attribute) {
+        if (child == null) {
+            throw new UnsupportedOperationException(pattern + " was not read: another process has started the node."
+                    + " Do not share the cluster (shared(), -Dquorate.testkit.shared)");
+        }
+        Path answer = directory.resolve("metric-" + ASKED.incrementAndGet());
+        try {
+            OutputStream lifeline = child.getOutputStream();
+            synchronized (lifeline) {
+                lifeline.write(
+                        String.join("\t", pattern, attribute, answer + "\n").getBytes(UTF_8));
+                lifeline.flush();
+            }
+            Await.until(Time.system(), ANSWER, () -> Files.exists(answer) || !isAlive());
+            return Files.exists(answer) ? NodeMetric.read(answer) : Collections.emptySortedMap();
+        } catch (IOException e) {
+            return Collections.emptySortedMap(); // it has ended
+        }
+    }
+
+    /** How it has ended, for messages. The system knows of an end a moment before the JDK has the exit code. */
+    public String end() {
+        return child != null && awaitEnd(EXIT_CODE) ? "ended with exit code " + child.exitValue() : "has ended";
+    }
+
+    /** Asks it to end: SIGTERM. {@code Process.destroy} will not do, as it closes the life line too. */
+    public void askToStop() {
+        process.destroy();
+    }
+
+    public void kill() {
+        process.destroyForcibly();
+    }
+
+    /** Waits for its end, and returns whether it came in time. */
+    public boolean awaitEnd(Duration atMost) {
+        if (child == null) {
+            return Await.until(Time.system(), atMost, () -> !isAlive());
+        }
+        try {
+            return child.waitFor(atMost.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new TestClusterException("Interrupted while waiting for process " + process.pid() + " to end", e);
+        }
+    }
+}

@@ -1,0 +1,91 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.testkit.cluster.internal.process;
+
+import io.quorate.testkit.cluster.TestClusterException;
+import io.quorate.testkit.cluster.internal.Membership;
+import io.quorate.testkit.security.internal.ClusterSecurity;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.ScramCredentialInfo;
+import org.apache.kafka.clients.admin.ScramMechanism;
+import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
+import org.apache.kafka.common.KafkaFuture;
+import org.apache.kafka.common.config.ConfigResource;
+
+/** Puts users where brokers keep them, and tells brokers of new certificates. */
+final class Principals {
+    private static final Duration AT_MOST = Duration.ofSeconds(20);
+    private static final int ITERATIONS = 4096;
+
+    private final Optional<ClusterSecurity> security;
+    private final Membership membership;
+    private final String clientListener;
+
+    Principals(Optional<ClusterSecurity> security, Membership membership, String clientListener) {
+        this.security = security;
+        this.membership = membership;
+        this.clientListener = clientListener;
+    }
+
+    /** Returns what a client of this principal is told, when all these let it in. */
+    Map<String, Object> add(String name, Admin admin, List<ProcessNode> brokers) {
+        ClusterSecurity made = security.orElseThrow(() -> new IllegalStateException(
+                "Principal " + name + " was not made: the cluster lets everybody in. Build it with security(...)."));
+        String password = made.add(name);
+        if (made.keepsUsersInMetadata()) {
+            keepScramUser(admin, name, password);
+        }
+        Map<String, Object> identity = made.clientConfig(name);
+        membership.awaitLetIn(brokers, identity);
+        return identity;
+    }
+
+    void renewCertificates(Admin admin, List<ProcessNode> brokers) {
+        ClusterSecurity made = security.orElseThrow(() -> new IllegalStateException(
+                "No certificate was renewed: the cluster has none. Build it with security(Security.tls())."));
+        Path keyStore = made.renewNodeCertificate();
+        brokers.forEach(node -> reloadKeyStore(admin, node.nodeId(), clientListener, keyStore));
+        membership.awaitShown(brokers, made);
+    }
+
+    private static void keepScramUser(Admin admin, String name, String password) {
+        ScramCredentialInfo kind = new ScramCredentialInfo(ScramMechanism.SCRAM_SHA_256, ITERATIONS);
+        await(
+                "The SCRAM credentials of " + name + " were not kept by the cluster",
+                admin.alterUserScramCredentials(List.of(new UserScramCredentialUpsertion(name, kind, password)))
+                        .all());
+    }
+
+    /** A broker reads the file again whenever it is told of it, the same name or not (KIP-226). */
+    private static void reloadKeyStore(Admin admin, int brokerId, String listener, Path keyStore) {
+        ConfigEntry location = new ConfigEntry(
+                "listener.name." + listener.toLowerCase(Locale.ROOT) + ".ssl.keystore.location", keyStore.toString());
+        await(
+                "Broker " + brokerId + " was not told of its new certificate",
+                admin.incrementalAlterConfigs(Map.of(
+                                new ConfigResource(ConfigResource.Type.BROKER, Integer.toString(brokerId)),
+                                List.of(new AlterConfigOp(location, AlterConfigOp.OpType.SET))))
+                        .all());
+    }
+
+    private static void await(String otherwise, KafkaFuture<Void> answer) {
+        try {
+            answer.get(AT_MOST.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (ExecutionException | TimeoutException e) {
+            throw new TestClusterException(otherwise + ": " + e, e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new TestClusterException(otherwise + ": interrupted", e);
+        }
+    }
+}

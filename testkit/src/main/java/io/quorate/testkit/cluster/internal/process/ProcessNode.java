@@ -1,0 +1,334 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.testkit.cluster.internal.process;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.quorate.testkit.cluster.Endpoint;
+import io.quorate.testkit.cluster.NodeSpec;
+import io.quorate.testkit.cluster.TestClusterException;
+import io.quorate.testkit.cluster.internal.LogTail;
+import io.quorate.testkit.cluster.internal.ManagedNode;
+import io.quorate.testkit.cluster.internal.PortLease;
+import io.quorate.testkit.cluster.internal.ProcessId;
+import io.quorate.testkit.cluster.internal.PropertiesFile;
+import io.quorate.testkit.cluster.internal.jvm.NodeJvm;
+import io.quorate.testkit.cluster.internal.jvm.NodeMain;
+import io.quorate.testkit.cluster.internal.jvm.NodeProcess;
+import io.quorate.testkit.cluster.internal.jvm.PausedProcess;
+import io.quorate.testkit.cluster.internal.shared.SharedState;
+import io.quorate.testkit.cluster.internal.spec.NodePorts;
+import io.quorate.testkit.cluster.internal.spec.NodeProperties;
+import io.quorate.testkit.cluster.internal.storage.StorageLayout;
+import io.quorate.testkit.cluster.internal.storage.StorageTemplate;
+import io.quorate.testkit.distribution.KafkaDistribution;
+import io.quorate.testkit.distribution.KafkaRelease;
+import io.quorate.testkit.distribution.QuorateCache;
+import io.quorate.testkit.time.Time;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Queue;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.config.types.Password;
+import org.jspecify.annotations.Nullable;
+
+/** A node of a {@link ProcessTestCluster}: its ports, its files, and its process while it has one. */
+public final class ProcessNode extends ManagedNode {
+
+    /** Keys whose values nobody is to read in a message. */
+    private static final Pattern SECRET = Pattern.compile("password|jaas|secret|credential|\\.key$");
+
+    private final Path directory;
+    private final List<PortLease> leases = new ArrayList<>();
+    private final NodePorts ports;
+    private final NodeHome home;
+
+    /** Over what is built: a value, or none. */
+    private final Map<String, Optional<String>> changed = new ConcurrentHashMap<>();
+
+    private final Queue<Integer> formerPorts = new ArrayDeque<>();
+    private final KafkaDistribution built;
+    private volatile KafkaDistribution distribution;
+    private volatile @Nullable SortedMap<String, String> started;
+    private volatile @Nullable NodeProcess process;
+    private @Nullable PausedProcess paused;
+
+    ProcessNode(
+            NodeSpec spec, NodeHome home, KafkaDistribution distribution, String clientListener, ClusterLinks links) {
+        super(spec);
+        this.home = home;
+        this.directory = home.directory();
+        this.distribution = distribution;
+        this.built = distribution;
+        home.former().ifPresent(former -> formerPorts.addAll(former.ports()));
+        Optional<Endpoint> client = spec.isBroker() ? Optional.of(lease(clientListener)) : Optional.empty();
+        Optional<Endpoint> controller =
+                spec.isController() ? Optional.of(lease(NodeProperties.CONTROLLER_LISTENER)) : Optional.empty();
+        this.ports = links.front(
+                spec.nodeId(),
+                new NodePorts(
+                        client,
+                        controller,
+                        home.former().map(SharedState.Node::directoryId).orElseGet(() -> Uuid.randomUuid()
+                                .toString())),
+                this::lease);
+        this.process = home.former()
+                .flatMap(former -> former.process().find())
+                .map(NodeProcess::takeOver)
+                .orElse(null);
+    }
+
+    private Endpoint lease(String listener) {
+        PortLease lease = formerPorts.isEmpty() ? PortLease.take() : PortLease.takeOver(formerPorts.remove());
+        leases.add(lease);
+        return new Endpoint(listener, "127.0.0.1", lease.port());
+    }
+
+    /** What the next user of a shared cluster has to know, unless this node is not as it was built. */
+    public Optional<SharedState.Node> asBuilt() {
+        NodeProcess current = process;
+        return current == null || !current.isAlive() || isPaused() || distribution != built || !changed.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new SharedState.Node(
+                        ProcessId.of(current.handle()),
+                        leases.stream().map(PortLease::port).toList(),
+                        ports.directoryId()));
+    }
+
+    private synchronized boolean isPaused() {
+        return paused != null;
+    }
+
+
+    @Override
+    public NodePorts ports() {
+        return ports;
+    }
+
+    public KafkaDistribution distribution() {
+        return distribution;
+    }
+
+    public void install(KafkaDistribution other) {
+        this.distribution = other;
+    }
+
+    void configure(Map<String, String> set, Set<String> without) {
+        set.forEach((key, value) -> changed.put(key, Optional.of(value)));
+        without.forEach(key -> changed.put(key, Optional.empty()));
+    }
+
+    /** What it reads if it starts now. */
+    public SortedMap<String, String> properties(NodeProperties built) {
+        SortedMap<String, String> properties = built.of(spec(), joinedLogDirs());
+        changed.forEach((key, value) ->
+                value.ifPresentOrElse(present -> properties.put(key, present), () -> properties.remove(key)));
+        return properties;
+    }
+
+    /** What it read when it started last, if it has been started here. */
+    Optional<SortedMap<String, String>> started() {
+        return Optional.ofNullable(started);
+    }
+
+    public void start(NodeJvm jvm, NodeProperties properties, List<String> classData) {
+        Path file = directory.resolve("server.properties");
+        List<String> arguments = new ArrayList<>(List.of(NodeMain.KAFKA, file.toString()));
+        try {
+            for (Path logDir : logDirs()) {
+                Files.createDirectories(logDir);
+            }
+            SortedMap<String, String> all = properties(properties);
+            QuorateCache.write(file, PropertiesFile.text(all).getBytes(UTF_8)); // for its owner alone
+            started = all;
+            if (!Files.exists(dataDirectory().resolve("meta.properties"))) {
+                boolean keepsLog = all.containsKey(NodeProperties.ROLES);
+                List<String> tool = !keepsLog
+                        ? properties.toolForZooKeeper()
+                        : layOut(properties) ? List.of() : properties.toolForStorage(spec(), file);
+                if (!tool.isEmpty()) {
+                    arguments.add(toolFile(tool).toString());
+                }
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException("Cannot write the files of node " + nodeId() + " in " + directory, e);
+        }
+        process = NodeProcess.start(jvm.command(distribution, classData, arguments), directory, logFile());
+    }
+
+    /** What the tool is told, in a file for its owner alone: there may be a password in it, and command lines are public. */
+    private Path toolFile(List<String> tool) {
+        Path file = directory.resolve("tool.arguments");
+        QuorateCache.write(file, String.join("\n", tool).getBytes(UTF_8));
+        return file;
+    }
+
+    /** Formats the storage without the tool, and returns whether that could be done. */
+    private boolean layOut(NodeProperties properties) {
+        Optional<StorageTemplate> template = template(properties);
+        if (template.isEmpty()) {
+            return false;
+        }
+        if (properties.standsForElection(spec())) {
+            StorageLayout.standForElection(dataDirectory(), nodeId(), ports.directoryId());
+        }
+        StorageLayout.write(
+                dataDirectory(),
+                properties.meta(spec()),
+                template.get(),
+                properties.plainVoters(spec()).orElseThrow(),
+                Time.system().now());
+        return true;
+    }
+
+    private Optional<StorageTemplate> template(NodeProperties properties) {
+        return home.logDirs() == 1 && properties.plainVoters(spec()).isPresent()
+                ? StorageTemplate.of(QuorateCache.ofUser(), distribution)
+                : Optional.empty();
+    }
+
+    /** Since 4.4 the storage tool writes no voters for a node that is only a broker, even if it is told them. */
+    boolean learnsVotersFromTheLog(NodeProperties properties) {
+        return !spec().isController()
+                && release().isAtLeast(4, 4)
+                && template(properties).isEmpty();
+    }
+
+    private String joinedLogDirs() {
+        return logDirs().stream().map(Path::toString).collect(Collectors.joining(","));
+    }
+
+
+    @Override
+    public boolean isRunning() {
+        NodeProcess current = process;
+        return current != null && current.isAlive();
+    }
+
+    @Override
+    public void askToStop() {
+        NodeProcess current = process;
+        if (current != null) {
+            current.askToStop();
+        }
+    }
+
+    @Override
+    public void kill() {
+        NodeProcess current = process;
+        if (current != null) {
+            current.kill();
+        }
+    }
+
+    @Override
+    public synchronized void pause() {
+        NodeProcess current = process;
+        if (current != null && current.isAlive() && (paused == null || paused.pid() != current.pid())) {
+            try {
+                paused = PausedProcess.pause(current.pid());
+            } catch (IllegalStateException e) {
+                throw new TestClusterException("Node " + nodeId() + " was not paused: " + e.getMessage(), e);
+            }
+        }
+    }
+
+    @Override
+    public synchronized void resume() {
+        NodeProcess current = process;
+        PausedProcess hung = paused;
+        paused = null;
+        if (hung != null && current != null && current.isAlive() && current.pid() == hung.pid()) {
+            hung.goOn();
+        }
+    }
+
+    @Override
+    public boolean awaitEnd(Duration atMost) {
+        NodeProcess current = process;
+        return current == null || current.awaitEnd(atMost);
+    }
+
+    @Override
+    public SortedMap<String, Double> metrics(String pattern, String attribute) {
+        NodeProcess current = process;
+        return current == null ? Collections.emptySortedMap() : current.metrics(directory, pattern, attribute);
+    }
+
+
+
+    @Override
+    public String describe() {
+        NodeProcess current = process;
+        String state = current == null
+                ? "was not started"
+                : current.isAlive() ? "runs as process " + current.pid() : current.end();
+        return "Node " + nodeId() + " (" + distribution + ") " + state + "\n  properties: " + properties() + "\n  log: "
+                + logFile() + ", which ends with\n" + home.redact().apply(LogTail.of(logFile()));
+    }
+
+    private Map<String, String> properties() {
+        try {
+            Map<String, String> written = PropertiesFile.read(directory.resolve("server.properties"));
+            written.replaceAll((key, value) -> SECRET.matcher(key).find() ? Password.HIDDEN : value);
+            return written;
+        } catch (IOException e) {
+            return Map.of("none", e.toString());
+        }
+    }
+
+    @Override
+    public void close() {
+        leases.forEach(PortLease::close);
+    }
+
+
+
+
+    @Override
+    public KafkaRelease release() {
+        return distribution.release();
+    }
+
+
+    @Override
+    public OptionalLong pid() {
+        NodeProcess current = process;
+        return current != null && current.isAlive() ? OptionalLong.of(current.pid()) : OptionalLong.empty();
+    }
+
+
+
+    @Override
+    public Path logFile() {
+        return directory.resolve("node.log");
+    }
+
+    @Override
+    public Path dataDirectory() {
+        return directory.resolve("data");
+    }
+
+    @Override
+    public List<Path> logDirs() {
+        return IntStream.rangeClosed(1, home.logDirs())
+                .mapToObj(number -> number == 1 ? dataDirectory() : directory.resolve("data-" + number))
+                .toList();
+    }
+
+}

@@ -1,0 +1,59 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.testkit.cluster.internal.process;
+
+import io.quorate.testkit.cluster.internal.jvm.ClassData;
+import io.quorate.testkit.cluster.internal.jvm.NodeJvm;
+import io.quorate.testkit.cluster.internal.jvm.SharedLife;
+import io.quorate.testkit.cluster.internal.shared.SharedLease;
+import io.quorate.testkit.cluster.internal.spec.Wiring;
+import io.quorate.testkit.distribution.KafkaDistribution;
+import io.quorate.testkit.distribution.QuorateCache;
+import io.quorate.testkit.time.Time;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** How the processes of a cluster are run: what is the same for any shape of cluster. */
+public record ProcessSettings(
+        NodeJvm jvm,
+        @Nullable Path directory,
+        Duration startTimeout,
+        Wiring wiring,
+        int logDirs,
+        Function<KafkaDistribution, List<String>> classData,
+        Optional<SharedLease> lease) {
+
+    /** With an archive of class data for each release, made when it is first needed. */
+    public static ProcessSettings withClassData(
+            QuorateCache cache, NodeJvm jvm, @Nullable Path directory, Duration startTimeout, Wiring wiring) {
+        ClassData classData = new ClassData(cache, Time.system(), jvm, wiring);
+        return new ProcessSettings(
+                jvm,
+                directory,
+                startTimeout,
+                wiring,
+                1,
+                distribution -> classData.arguments(
+                        distribution, dump -> TrainingRun.run(distribution, jvm.recording(dump), startTimeout)),
+                Optional.empty());
+    }
+
+    public ProcessSettings withLogDirs(int newLogDirs) {
+        return new ProcessSettings(jvm, directory, startTimeout, wiring, newLogDirs, classData, lease);
+    }
+
+    /** For a cluster whose nodes live as long as it is shared, and not as long as this process. */
+    public ProcessSettings withLease(SharedLease newLease) {
+        return new ProcessSettings(
+                jvm.with(List.of("-D" + SharedLife.STATE + "=" + newLease.state())),
+                directory,
+                startTimeout,
+                wiring,
+                logDirs,
+                classData,
+                Optional.of(newLease));
+    }
+}

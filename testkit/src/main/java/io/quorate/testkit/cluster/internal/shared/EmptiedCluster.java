@@ -1,0 +1,252 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.testkit.cluster.internal.shared;
+
+import io.quorate.testkit.cluster.Role;
+import io.quorate.testkit.cluster.TestCluster;
+import io.quorate.testkit.cluster.TestClusterException;
+import io.quorate.testkit.cluster.TestNode;
+import io.quorate.testkit.cluster.internal.Await;
+import io.quorate.testkit.internal.ClientFeature;
+import io.quorate.testkit.time.Time;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.ListConfigResourcesOptions;
+import org.apache.kafka.clients.admin.ListTopicsOptions;
+import org.apache.kafka.clients.admin.QuorumInfo;
+import org.apache.kafka.clients.admin.UserScramCredentialAlteration;
+import org.apache.kafka.clients.admin.UserScramCredentialDeletion;
+import org.apache.kafka.common.KafkaFuture;
+import org.apache.kafka.common.acl.AclBindingFilter;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.SecurityDisabledException;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
+import org.apache.kafka.common.quota.ClientQuotaAlteration;
+import org.apache.kafka.common.quota.ClientQuotaFilter;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Takes everything out of a cluster that its last user has put there, through an admin client: dynamic configs of brokers, groups
+ * and client metrics, quotas, ACLs, SCRAM users, and all topics. With the internal topics go groups, their offsets and
+ * transactions; the brokers make them again when they are needed, as in a new cluster.
+ */
+final class EmptiedCluster {
+    private static final ConfigResource OF_ALL_BROKERS = new ConfigResource(ConfigResource.Type.BROKER, "");
+    private static final String FEATURE = "feature.";
+    private static final Duration ANSWER = Duration.ofSeconds(10);
+    private static final Duration ALL = Duration.ofSeconds(20);
+
+    private final Admin admin;
+    private final Collection<Integer> brokers;
+
+    EmptiedCluster(TestCluster cluster) {
+        this.admin = cluster.admin();
+        this.brokers = cluster.nodes().stream()
+                .filter(node -> node.roles().contains(Role.BROKER))
+                .map(TestNode::nodeId)
+                .toList();
+    }
+
+    /** What a new cluster has that cannot be taken out again: the levels of features, and configs that come with these. */
+    Map<String, String> asBuilt() {
+        Map<String, String> all = new TreeMap<>();
+        get(admin.describeFeatures().featureMetadata())
+                .finalizedFeatures()
+                .forEach((name, levels) -> all.put(FEATURE + name, levels.toString()));
+        get(admin.describeConfigs(List.of(OF_ALL_BROKERS)).all()).values().stream()
+                .flatMap(config -> config.entries().stream())
+                .filter(entry -> isSetOn(OF_ALL_BROKERS, entry))
+                .forEach(entry -> all.put(entry.name(), String.valueOf(entry.value())));
+        return all;
+    }
+
+    /** Leaves one user, and returns when every broker has followed. */
+    void empty(String superUser, Map<String, String> asBuilt) {
+        Map<String, String> now = asBuilt();
+        now.keySet().removeIf(key -> !key.startsWith(FEATURE));
+        if (!asBuilt.entrySet().containsAll(now.entrySet())) {
+            throw new TestClusterException("A shared cluster was not emptied: its features were changed, from "
+                    + asBuilt + " to " + now + ", and not all can be changed back");
+        }
+        resetConfigs(asBuilt);
+        removeQuotas();
+        removeAcls();
+        removeUsers(superUser);
+        removeTopics();
+        long offset = written(get(admin.describeMetadataQuorum().quorumInfo()));
+        // The broker that told of configs before may not have heard of the last ones then.
+        if (!Await.until(Time.system(), ALL, () -> haveFollowed(offset) && resetConfigs(asBuilt))) {
+            throw new TestClusterException("The brokers " + brokers
+                    + " had not all let go of the last user's topics and configs within " + ALL.toSeconds() + " s");
+        }
+    }
+
+    /** Returns whether there was nothing to reset. */
+    private boolean resetConfigs(Map<String, String> asBuilt) {
+        List<ConfigResource> resources = new ArrayList<>(named());
+        resources.add(OF_ALL_BROKERS);
+        brokers.forEach(broker -> resources.add(new ConfigResource(ConfigResource.Type.BROKER, broker.toString())));
+        Map<ConfigResource, Collection<AlterConfigOp>> resets = new HashMap<>();
+        get(admin.describeConfigs(resources).all()).forEach((resource, config) -> {
+            List<AlterConfigOp> ops = config.entries().stream()
+                    .filter(entry -> isSetOn(resource, entry))
+                    .filter(entry -> !resource.isDefault() || !Objects.equals(entry.value(), asBuilt.get(entry.name())))
+                    .map(entry -> reset(entry.name(), resource.isDefault() ? asBuilt.get(entry.name()) : null))
+                    .toList();
+            if (!ops.isEmpty()) {
+                resets.put(resource, ops);
+            }
+        });
+        if (!resets.isEmpty()) {
+            get(admin.incrementalAlterConfigs(resets).all());
+        }
+        return resets.isEmpty();
+    }
+
+    private static AlterConfigOp reset(String key, @Nullable String value) {
+        return new AlterConfigOp(
+                new ConfigEntry(key, value), value == null ? AlterConfigOp.OpType.DELETE : AlterConfigOp.OpType.SET);
+    }
+
+    /** What else has configs. Brokers and clients before 4.1 do not tell which have any, so these keep theirs. */
+    private Collection<ConfigResource> named() {
+        if (!ClientFeature.CONFIG_RESOURCES.isAvailable()) {
+            return List.of();
+        }
+        try {
+            return get(admin.listConfigResources(
+                            Set.of(ConfigResource.Type.GROUP, ConfigResource.Type.CLIENT_METRICS),
+                            new ListConfigResourcesOptions())
+                    .all());
+        } catch (TestClusterException e) {
+            if (e.getCause() instanceof UnsupportedVersionException) {
+                return List.of();
+            }
+            throw e;
+        }
+    }
+
+    /** A broker tells the cluster's own value too. */
+    private static boolean isSetOn(ConfigResource resource, ConfigEntry entry) {
+        return switch (entry.source()) {
+            case DYNAMIC_BROKER_CONFIG -> !resource.isDefault();
+            case DYNAMIC_DEFAULT_BROKER_CONFIG -> resource.isDefault();
+            case STATIC_BROKER_CONFIG, DEFAULT_CONFIG, UNKNOWN -> false;
+            default -> resource.type() != ConfigResource.Type.BROKER;
+        };
+    }
+
+    private void removeQuotas() {
+        List<ClientQuotaAlteration> removals =
+                get(admin.describeClientQuotas(ClientQuotaFilter.all()).entities()).entrySet().stream()
+                        .map(quota -> new ClientQuotaAlteration(
+                                quota.getKey(),
+                                quota.getValue().keySet().stream()
+                                        .map(key -> new ClientQuotaAlteration.Op(key, null))
+                                        .toList()))
+                        .toList();
+        if (!removals.isEmpty()) {
+            get(admin.alterClientQuotas(removals).all());
+        }
+    }
+
+    private void removeAcls() {
+        try {
+            get(admin.deleteAcls(List.of(AclBindingFilter.ANY)).all());
+        } catch (TestClusterException e) {
+            if (!(e.getCause() instanceof SecurityDisabledException)) {
+                throw e;
+            }
+        }
+    }
+
+    private void removeUsers(String superUser) {
+        List<UserScramCredentialAlteration> removals = get(
+                        admin.describeUserScramCredentials().all())
+                .values()
+                .stream()
+                .filter(user -> !user.name().equals(superUser))
+                .flatMap(user -> user.credentialInfos().stream()
+                        .<UserScramCredentialAlteration>map(
+                                info -> new UserScramCredentialDeletion(user.name(), info.mechanism())))
+                .toList();
+        if (!removals.isEmpty()) {
+            get(admin.alterUserScramCredentials(removals).all());
+        }
+    }
+
+    private void removeTopics() {
+        Set<String> topics =
+                get(admin.listTopics(new ListTopicsOptions().listInternal(true)).names());
+        if (topics.isEmpty()) {
+            return;
+        }
+        try {
+            get(admin.deleteTopics(topics).all());
+        } catch (TestClusterException e) {
+            if (!(e.getCause() instanceof UnknownTopicOrPartitionException)) {
+                throw e; // else a broker told of one that was deleted a moment ago
+            }
+        }
+    }
+
+    /** How far the leader has written the metadata. */
+    private static long written(QuorumInfo quorum) {
+        return quorum.voters().stream()
+                .filter(voter -> voter.replicaId() == quorum.leaderId())
+                .mapToLong(QuorumInfo.ReplicaState::logEndOffset)
+                .findFirst()
+                .orElseThrow(() -> new TestClusterException("A shared cluster was not emptied: it has no controller"));
+    }
+
+    /** Whether all brokers have read the metadata so far, and none has a replica or a group any more. */
+    private boolean haveFollowed(long offset) {
+        QuorumInfo quorum = get(admin.describeMetadataQuorum().quorumInfo());
+        Set<Integer> followers = Stream.concat(quorum.voters().stream(), quorum.observers().stream())
+                .filter(replica -> replica.logEndOffset() >= offset)
+                .map(QuorumInfo.ReplicaState::replicaId)
+                .collect(Collectors.toSet());
+        return followers.containsAll(brokers)
+                && get(admin.describeLogDirs(brokers).allDescriptions()).values().stream()
+                        .flatMap(logDirs -> logDirs.values().stream())
+                        .allMatch(logDir -> logDir.replicaInfos().isEmpty())
+                && hasNoGroups();
+    }
+
+    /** Coordinators let go of their groups a moment after the replicas of their topic are gone. */
+    @SuppressWarnings({"deprecation", "removal"})
+    private boolean hasNoGroups() {
+        return ClientFeature.GROUP_STATES.isAvailable()
+                ? get(admin.listGroups().valid()).isEmpty()
+                : get(admin.listConsumerGroups().valid()).isEmpty();
+    }
+
+    private <T> T get(KafkaFuture<T> future) {
+        try {
+            return future.get(ANSWER.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (ExecutionException e) {
+            throw new TestClusterException("A shared cluster was not emptied: " + e.getCause(), e.getCause());
+        } catch (TimeoutException e) {
+            throw new TestClusterException(
+                    "A shared cluster was not emptied: no answer within " + ANSWER.toSeconds() + " s", e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new TestClusterException("Interrupted while a shared cluster was emptied", e);
+        }
+    }
+}

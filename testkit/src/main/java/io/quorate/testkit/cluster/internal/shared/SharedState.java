@@ -1,0 +1,88 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.testkit.cluster.internal.shared;
+
+import io.quorate.testkit.cluster.internal.ClusterFiles;
+import io.quorate.testkit.cluster.internal.ProcessId;
+import io.quorate.testkit.cluster.internal.jvm.SharedLife;
+import io.quorate.testkit.cluster.internal.process.ProcessNode;
+import io.quorate.testkit.cluster.internal.spec.ClusterSpec;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/** What the next user of a shared cluster has to know of it. Written as lines of {@code key=value}; pure. */
+public record SharedState(String clusterId, Path directory, Map<Integer, Node> nodes) {
+    /** A process that was left running, the ports that it has leased, in the order in which it leased them, and its log dir. */
+    public record Node(ProcessId process, List<Integer> ports, String directoryId) {}
+
+    public SharedState {
+        nodes = Map.copyOf(nodes);
+    }
+
+    /** Of a cluster that its user is done with; nothing if it is not as it was built. */
+    public static Optional<SharedState> left(ClusterSpec spec, ClusterFiles files, Collection<ProcessNode> nodes) {
+        Map<Integer, Node> asBuilt = new TreeMap<>();
+        nodes.forEach(node -> node.asBuilt().ifPresent(known -> asBuilt.put(node.nodeId(), known)));
+        boolean complete =
+                asBuilt.size() == nodes.size() && nodes.size() == spec.nodes().size();
+        return complete && !files.isKept()
+                ? Optional.of(new SharedState(spec.clusterId(), files.directory(), asBuilt))
+                : Optional.empty();
+    }
+
+    public String text(Instant freeUntil) {
+        List<String> lines = new ArrayList<>(List.of(
+                SharedLife.FREE_UNTIL + freeUntil.toEpochMilli(), "cluster=" + clusterId, "directory=" + directory));
+        new TreeMap<>(nodes)
+                .forEach((nodeId, node) -> lines.add("node." + nodeId + "="
+                        + node.ports().stream().map(String::valueOf).collect(Collectors.joining(",")) + ";"
+                        + node.directoryId() + ";" + node.process()));
+        return String.join("\n", lines) + "\n";
+    }
+
+    public Optional<Node> node(int nodeId) {
+        return Optional.ofNullable(nodes.get(nodeId));
+    }
+
+    /** Whether it all still is. */
+    public boolean isThere() {
+        return Files.isDirectory(directory)
+                && nodes.values().stream()
+                        .allMatch(node -> node.process().find().isPresent());
+    }
+
+    /** Reads it; nothing if the cluster was not given back by whoever used it last. */
+    static Optional<SharedState> of(String text) {
+        Map<String, String> values = text.lines()
+                .map(line -> line.split("=", 2))
+                .filter(parts -> parts.length == 2)
+                .collect(Collectors.toMap(parts -> parts[0], parts -> parts[1]));
+        String clusterId = values.get("cluster");
+        String directory = values.get("directory");
+        if (clusterId == null || directory == null) {
+            return Optional.empty();
+        }
+        Map<Integer, Node> nodes = new TreeMap<>();
+        values.forEach((key, value) -> {
+            if (key.startsWith("node.")) {
+                node(value).ifPresent(node -> nodes.put(Integer.valueOf(key.substring("node.".length())), node));
+            }
+        });
+        return Optional.of(new SharedState(clusterId, Path.of(directory), nodes));
+    }
+
+    private static Optional<Node> node(String value) {
+        String[] parts = value.split(";", 3);
+        List<Integer> ports =
+                Arrays.stream(parts[0].split(",", -1)).map(Integer::valueOf).toList();
+        return ProcessId.parse(parts[2]).map(process -> new Node(process, ports, parts[1]));
+    }
+}
