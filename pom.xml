@@ -301,6 +301,11 @@
         <artifactId>testcontainers</artifactId>
         <version>${testcontainers.version}</version>
       </dependency>
+      <dependency>
+        <groupId>org.testcontainers</groupId>
+        <artifactId>testcontainers-kafka</artifactId>
+        <version>${testcontainers.version}</version>
+      </dependency>
       <!-- that of Testcontainers, whose containers are stopped and paused through it -->
       <dependency>
         <groupId>com.github.docker-java</groupId>

@@ -221,6 +221,9 @@ public final class Floors {
             .and()
             .areDeclaredInClassesThat()
             .resideOutsideOfPackages("io.quorate..internal..", "io.quorate.examples..")
+            .and()
+            // It exists to take the containers of Testcontainers.
+            .areDeclaredInClassesThat(not(simpleName("KafkaContainers")))
             .should(mentionNone(resideInAnyPackage(
                     "io.quorate..internal..",
                     "io.github.resilience4j..",

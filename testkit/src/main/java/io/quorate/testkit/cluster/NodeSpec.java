@@ -10,13 +10,13 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The description of a node to start.
+ * Describes a node to start.
  *
- * @param nodeId its id, 0 or more
+ * @param nodeId the node id, 0 or greater
  * @param roles at least one role
- * @param rack {@code broker.rack}, if it has one
- * @param properties broker properties of this node alone; they win over those of the cluster
- * @param distribution the Kafka that it runs, if it is not that of the cluster
+ * @param rack the {@code broker.rack}, if any
+ * @param properties broker properties for this node only; they override those of the cluster
+ * @param distribution the Kafka to run, if it differs from the cluster's
  */
 public record NodeSpec(
         int nodeId,
@@ -36,7 +36,7 @@ public record NodeSpec(
      */
     public NodeSpec {
         if (nodeId < 0) {
-            throw new IllegalArgumentException("A node id is 0 or more, but this is " + nodeId);
+            throw new IllegalArgumentException("A node id must be 0 or greater, found " + nodeId);
         }
         if (roles.isEmpty()) {
             throw new IllegalArgumentException(
@@ -47,7 +47,7 @@ public record NodeSpec(
     }
 
     /**
-     * Returns a node that is broker and controller.
+     * Describes a node that is both broker and controller.
      *
      * @param nodeId its id
      * @return the node
@@ -57,7 +57,7 @@ public record NodeSpec(
     }
 
     /**
-     * Returns a node that is a broker only.
+     * Describes a node that is only a broker.
      *
      * @param nodeId its id
      * @return the node
@@ -67,7 +67,7 @@ public record NodeSpec(
     }
 
     /**
-     * Returns a node that is a controller only.
+     * Describes a dedicated controller.
      *
      * @param nodeId its id
      * @return the node
@@ -81,21 +81,21 @@ public record NodeSpec(
     }
 
     /**
-     * Returns this node in a rack.
+     * Sets the rack.
      *
-     * @param newRack {@code broker.rack}, or {@code null} for none
-     * @return a node that differs in its rack
+     * @param newRack the {@code broker.rack}, or {@code null} for none
+     * @return a copy with that rack
      */
     public NodeSpec withRack(@Nullable String newRack) {
         return new NodeSpec(nodeId, roles, Optional.ofNullable(newRack), properties, distribution);
     }
 
     /**
-     * Returns this node with one more property of its own.
+     * Sets a broker property for this node only.
      *
-     * @param key a key as Kafka spells it
+     * @param key the name of a Kafka property
      * @param value its value
-     * @return a node that differs in this property
+     * @return a copy with that property
      */
     public NodeSpec withProperty(String key, String value) {
         Map<String, String> all = new LinkedHashMap<>(properties);
@@ -104,42 +104,34 @@ public record NodeSpec(
     }
 
     /**
-     * Returns this node with a release of its own, so that a cluster can be mixed. In a mixed cluster the oldest release
-     * decides which features the nodes agree on: the {@code metadata.version} that they are formatted with, or the
-     * {@code inter.broker.protocol.version} of brokers with ZooKeeper.
+     * Sets the Kafka release of this node, for a mixed-version cluster. The oldest release in the cluster determines
+     * the {@code metadata.version} that the nodes are formatted with, or the {@code inter.broker.protocol.version} of
+     * ZooKeeper brokers.
      *
      * @param version a release, such as {@code 3.9.2}
-     * @return a node that differs in its release
-     * @throws IllegalArgumentException if the text is no release number, or older than 2.1
+     * @return a copy with that release
+     * @throws IllegalArgumentException if the version is invalid or older than 2.1
      */
     public NodeSpec withVersion(String version) {
         return withDistribution(KafkaDistribution.of(version));
     }
 
     /**
-     * Returns this node with a Kafka of its own, as {@link #withVersion} does.
+     * Sets the Kafka distribution of this node. See {@link #withVersion}.
      *
-     * @param kafka the Kafka that it runs
-     * @return a node that differs in its Kafka
+     * @param kafka the Kafka to run
+     * @return a copy with that distribution
      */
     public NodeSpec withDistribution(KafkaDistribution kafka) {
         return new NodeSpec(nodeId, roles, rack, properties, Optional.of(kafka));
     }
 
-    /**
-     * Tells whether the node is a broker.
-     *
-     * @return whether it has the role
-     */
+    /** {@return whether the node has the broker role} */
     public boolean isBroker() {
         return roles.contains(Role.BROKER);
     }
 
-    /**
-     * Tells whether the node is a controller.
-     *
-     * @return whether it has the role
-     */
+    /** {@return whether the node has the controller role} */
     public boolean isController() {
         return roles.contains(Role.CONTROLLER);
     }

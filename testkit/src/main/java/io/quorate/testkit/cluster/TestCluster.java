@@ -14,8 +14,8 @@ import org.apache.kafka.clients.admin.Admin;
 
 /**
  * A running Kafka cluster for a test. It stops on {@link #close()}, or when this JVM exits or is killed. A cluster that
- * you {@link #connect} to keeps running. An operation that the {@link BackEnd} does not support throws an {@link
- * UnsupportedOperationException} and changes nothing.
+ * you {@link #connect} to, or whose containers you pass to {@code KafkaContainers}, keeps running. An operation that
+ * the cluster does not support throws an {@link UnsupportedOperationException} and changes nothing.
  *
  * <pre>{@code
  * try (TestCluster cluster = TestCluster.builder().nodes(3).start()) {
@@ -24,40 +24,36 @@ import org.apache.kafka.clients.admin.Admin;
  * }
  * }</pre>
  *
- * <p>Thread-safe. Methods that change nodes run one after the other.
+ * <p>Thread-safe. Calls that add, start or stop nodes run one at a time.
  */
 public interface TestCluster extends AutoCloseable {
-    /**
-     * Describes a cluster and starts it.
-     *
-     * @return a builder; nothing has to be set
-     */
+    /** {@return a builder for a new cluster; every setting has a default} */
     static TestClusterBuilder builder() {
         return new TestClusterBuilder();
     }
 
     /**
-     * Returns a view of a cluster that exists already, as {@link #connect(Map)} does.
+     * Connects to an existing cluster without security. See {@link #connect(Map)}.
      *
-     * @param bootstrapServers where its brokers are reached, by anybody
+     * @param bootstrapServers the value of {@code bootstrap.servers}
      * @return the cluster
-     * @throws TestClusterException if none answers
+     * @throws TestClusterException if the cluster does not respond
      */
     static TestCluster connect(String bootstrapServers) {
         return connect(Map.of("bootstrap.servers", bootstrapServers));
     }
 
     /**
-     * Returns a view of a cluster that exists already and is run by others: clients, workloads, assertions and
-     * {@code Recovery} work on it, and of the faults those that an admin client can make (leaders that move, clients that are
-     * throttled). What needs a hand on its processes, disks or links throws an {@link UnsupportedOperationException} and changes
-     * nothing. {@link #close()} undoes faults and ends the connection; no node is ever stopped.
+     * Connects to an existing cluster. Clients, workloads, assertions and {@code Recovery} work, and so do the faults
+     * that need only an admin client: moving leaders and throttling clients. Operations on processes, disks or links
+     * throw an {@link UnsupportedOperationException} and change nothing. {@link #close()} undoes open faults and
+     * disconnects; it never stops a node.
      *
-     * @param clientConfig {@code bootstrap.servers}, and what the cluster's security asks for; may win over back-offs that suit
-     *     tests
+     * @param clientConfig {@code bootstrap.servers} and any security settings; it overrides the testkit's short
+     *     backoffs
      * @return the cluster
      * @throws IllegalArgumentException if {@code bootstrap.servers} is missing
-     * @throws TestClusterException if none answers
+     * @throws TestClusterException if the cluster does not respond
      */
     static TestCluster connect(Map<String, ?> clientConfig) {
         return ConnectedTestCluster.to(clientConfig);
@@ -67,80 +63,65 @@ public interface TestCluster extends AutoCloseable {
     String clusterId();
 
     /**
-     * Tells whether the nodes are the test's own: it has their files, and they end with {@link #close()}.
+     * Returns whether the test owns the nodes, so that {@link #close()} stops them.
      *
-     * @return whether; not so for a cluster that was there before
+     * @return {@code false} for an existing cluster and for a shared one
      */
     default boolean isOwn() {
         return true;
     }
 
-    /**
-     * Returns where clients reach the brokers, running or not.
-     *
-     * @return a value for {@code bootstrap.servers}
-     */
+    /** {@return a value for {@code bootstrap.servers}, including brokers that are stopped} */
     String bootstrapServers();
 
-    /**
-     * Returns where the controllers are reached, running or not.
-     *
-     * @return a value for {@code bootstrap.controllers}, empty for brokers with ZooKeeper
-     */
+    /** {@return a value for {@code bootstrap.controllers}, including stopped controllers; empty with ZooKeeper} */
     String bootstrapControllers();
 
     /**
-     * Returns where ZooKeeper is reached, for tools that still ask it. {@link #kill}, {@link #stop} and {@link #start} take
-     * {@link io.quorate.testkit.link.Link#ZOOKEEPER} in place of a node.
+     * Returns the address of ZooKeeper, for tools that need it. {@link #kill}, {@link #stop} and {@link #start} accept
+     * {@link io.quorate.testkit.link.Link#ZOOKEEPER} as a node id.
      *
-     * @return its endpoint, or nothing for a cluster without ({@link Layout#ZOOKEEPER}), or whose nodes ask it no more
+     * @return the endpoint; empty unless the cluster has {@link Layout#ZOOKEEPER} and a node still uses ZooKeeper
      */
     Optional<Endpoint> zooKeeper();
 
     /**
-     * Returns what any client needs to reach the cluster, with back-offs short enough for tests. With security the client
-     * comes as the super user, whom ACLs do not stop.
+     * Returns the properties that any client needs to connect, with backoffs short enough for tests. With security, the
+     * client authenticates as the super user, to whom ACLs do not apply.
      *
-     * @return client properties, a copy
+     * @return a copy of the client properties
      */
     Map<String, Object> clientConfig();
 
     /**
-     * Makes a user or a certificate, unless the cluster has it already, and waits until every running broker lets it in. ACLs
-     * name it {@code User:<name>}; without any it may do nothing, if the cluster has an authoriser.
+     * Creates a user or a client certificate unless it exists, and waits until every running broker accepts it. Its
+     * name in ACLs is {@code User:<name>}. If the cluster has an authorizer, the principal has no permissions until you
+     * add ACLs.
      *
      * @param name letters, digits, dots, underscores and dashes
-     * @return what a client of this principal needs, like {@link #clientConfig()}; passwords in it do not print themselves
-     * @throws IllegalArgumentException if the name has other characters
+     * @return client properties for this principal, like {@link #clientConfig()}; passwords are hidden when printed
+     * @throws IllegalArgumentException if the name contains other characters
      * @throws IllegalStateException if the cluster does not authenticate clients
-     * @throws TestClusterException if a broker does not let it in
+     * @throws TestClusterException if a broker does not accept the principal
      */
     Map<String, Object> principal(String name);
 
     /**
-     * Gives the nodes a new key and a new certificate of the same authority, on disk and without a restart, and waits until
-     * every running broker shows it to whoever connects. Connections that are open stay as they are; controllers take the
-     * new one when they start again.
+     * Gives the nodes a new key and certificate from the same authority, without a restart, and waits until every
+     * running broker presents it to new connections. Open connections are unaffected. Controllers load it at their next
+     * start.
      *
-     * @throws IllegalStateException if the nodes have no certificates of ours
-     * @throws TestClusterException if a broker does not take it
+     * @throws IllegalStateException if the testkit did not issue the nodes' certificates
+     * @throws TestClusterException if a broker does not load the certificate
      */
     default void renewCertificates() {
-        throw new IllegalStateException("No certificate was renewed: this cluster has none that is ours");
+        throw new IllegalStateException("Cannot renew certificates: the testkit did not issue any for this cluster");
     }
 
-    /**
-     * Returns a shared client, which is closed with the cluster.
-     *
-     * @return an admin client of this cluster
-     */
+    /** {@return a shared admin client, which is closed with the cluster} */
     Admin admin();
 
-    /**
-     * Returns the nodes, ordered by id.
-     *
-     * @return all nodes, running or not
-     */
+    /** {@return all nodes, running or not, ordered by id} */
     List<TestNode> nodes();
 
     /**
@@ -153,129 +134,125 @@ public interface TestCluster extends AutoCloseable {
     TestNode node(int nodeId);
 
     /**
-     * Adds a node and waits until it takes part: a broker is registered and not fenced, a controller has caught up with the
-     * metadata log. In a dynamic quorum a new controller is an observer until it is added as a voter
-     * ({@code Admin.addRaftVoter}). A controller beside ZooKeeper is there to take over from it; see {@link #placeNode}.
+     * Adds a node and waits until it is ready: a broker is registered and unfenced, and a controller is fetching the
+     * metadata log. In a dynamic quorum, a new controller is an observer until you call {@code Admin.addRaftVoter}. In
+     * a ZooKeeper cluster, a controller is added for a migration to KRaft; see {@link #placeNode}.
      *
      * @param spec the node
-     * @return the node, running
-     * @throws IllegalArgumentException if the id is taken, or the node is a controller and the quorum is static
-     * @throws TestClusterException if it does not come up
+     * @return the running node
+     * @throws IllegalArgumentException if the id is in use, or the node is a controller and the quorum is static
+     * @throws TestClusterException if the node does not start
      */
     TestNode addNode(NodeSpec spec);
 
     /**
-     * Gives a node its ports and its directory, and does not start it yet: {@link #start} does, and formats its storage. So
-     * several controllers can be placed beside ZooKeeper, which have to know each other when the first one starts. They are told
-     * to take the metadata over from it (KIP-866), as soon as all brokers are {@linkplain #configure told} to let them; the start of
-     * the last such broker waits until they have. When no node is told where ZooKeeper is any more, the cluster is one with KRaft,
-     * and takes Kafka 4. If not overridden, it cannot be done.
+     * Assigns ports and a directory to a node without starting it. {@link #start} formats its storage and starts it.
+     * Requires {@link BackEnd#PROCESSES}.
+     *
+     * <p>Use it to add several controllers to a ZooKeeper cluster, because they must know each other before the first
+     * one starts. They migrate the metadata (KIP-866) once all brokers are {@linkplain #configure configured} for the
+     * migration; starting the last such broker waits until they have done so. When no node is configured with
+     * ZooKeeper, the cluster is a KRaft cluster and can run Kafka 4.
      *
      * @param spec the node
-     * @return the node, stopped
+     * @return the stopped node
      * @throws IllegalArgumentException as for {@link #addNode}
      */
     default TestNode placeNode(NodeSpec spec) {
         throw new UnsupportedOperationException(
-                "Node " + spec.nodeId() + " was not placed: only child processes can be started later. Use addNode.");
+                "Cannot place node " + spec.nodeId() + " without starting it: this requires BackEnd.PROCESSES. Use addNode.");
     }
 
     /**
-     * Stops nodes as an operator would (SIGTERM, controlled shutdown), at the same time, and waits until their processes
-     * have ended. Nodes that do not run are left as they are.
+     * Stops nodes in parallel with SIGTERM (controlled shutdown), and waits until they have exited. Ignores nodes that
+     * are not running.
      *
-     * @param nodeIds which nodes
-     * @throws TestClusterException if one did not end in time; it has been killed then
+     * @param nodeIds the nodes to stop
+     * @throws TestClusterException if a node did not exit in time and had to be killed
      */
     void stop(int... nodeIds);
 
     /**
-     * Kills nodes (SIGKILL) at the same time, and waits until their processes are gone.
+     * Kills nodes in parallel with SIGKILL, and waits until they have exited.
      *
-     * @param nodeIds which nodes
+     * @param nodeIds the nodes to kill
      */
     void kill(int... nodeIds);
 
     /**
-     * Hangs nodes: their connections stay open, and nothing answers. Nodes that do not run are left as they are. It may be
-     * called while another thread waits for nodes to start.
+     * Freezes nodes: their connections stay open, but they do not respond. A paused node is still {@link
+     * NodeState#RUNNING}. Ignores nodes that are not running. May be called while another thread waits for nodes to
+     * start.
      *
-     * @param nodeIds which nodes
-     * @throws TestClusterException if one keeps running
+     * @param nodeIds the nodes to pause
+     * @throws TestClusterException if a node cannot be paused
      */
     void pause(int... nodeIds);
 
     /**
-     * Resumes paused nodes. Others are left as they are.
+     * Resumes paused nodes, and ignores the others.
      *
-     * @param nodeIds which nodes
+     * @param nodeIds the nodes to resume
      */
     void resume(int... nodeIds);
 
     /**
-     * Starts nodes that do not run, at the same time, on the ports and disks they had, and waits until they take part, as
-     * {@link #addNode} does. Nodes that run are left as they are.
+     * Starts stopped nodes in parallel, with their previous ports and data, and waits until they are ready as {@link
+     * #addNode} does. Ignores nodes that are running.
      *
-     * @param nodeIds which nodes
-     * @throws TestClusterException if one does not come up
+     * @param nodeIds the nodes to start
+     * @throws TestClusterException if a node does not start
      */
     void start(int... nodeIds);
 
     /**
-     * Starts the processes of nodes that do not run, as {@link #start} does, and waits for nothing: for nodes that may never
-     * take part, and for who looks at them himself. If not overridden, it cannot be done.
+     * Starts stopped nodes like {@link #start}, but does not wait for them. Use it for a node that may never join, or
+     * to observe the startup yourself. Requires {@link BackEnd#PROCESSES}.
      *
-     * @param nodeIds which nodes
+     * @param nodeIds the nodes to start
      */
     default void launch(int... nodeIds) {
-        throw new UnsupportedOperationException("The nodes " + Arrays.toString(nodeIds)
-                + " were not launched: only child processes can be started without waiting. Use start.");
+        throw new UnsupportedOperationException("Cannot launch nodes " + Arrays.toString(nodeIds) + " without waiting: this requires BackEnd.PROCESSES. Use start.");
     }
 
     /**
-     * Sets properties of one node, which it reads when it starts next; they win over all others, also over what the testkit
-     * would choose. If not overridden, it cannot be done.
+     * Sets properties that a node reads at its next start. They override all others, including the testkit's. Requires
+     * {@link BackEnd#PROCESSES}.
      *
-     * @param nodeId which node
-     * @param set keys with their values
-     * @param without keys that it is to have no value for, so that Kafka's default holds
+     * @param nodeId the node
+     * @param set the properties to set
+     * @param without the keys to remove, so that Kafka's defaults apply
      */
     default void configure(int nodeId, Map<String, String> set, Set<String> without) {
         throw new UnsupportedOperationException(
-                "Node " + nodeId
-                        + " was not configured: only the properties of child processes can be changed. Build the cluster with them.");
+                "Cannot change the properties of node " + nodeId + ": this requires BackEnd.PROCESSES. Set them when you build the cluster.");
     }
 
     /**
-     * Returns the properties that a node reads when it starts next: to look at, or to give them back later by {@link #configure}.
-     * If not overridden, it cannot be done.
+     * Returns the properties that a node will read at its next start, for example to restore them later with {@link
+     * #configure}. Requires {@link BackEnd#PROCESSES}.
      *
-     * @param nodeId which node
-     * @return all keys with their values, passwords too
+     * @param nodeId the node
+     * @return all properties, including passwords
      */
     default Map<String, String> properties(int nodeId) {
-        throw new UnsupportedOperationException("The properties of node " + nodeId
-                + " were not read: only those of child processes are known. Ask Admin.describeConfigs.");
+        throw new UnsupportedOperationException("Cannot read the properties of node " + nodeId + ": this requires BackEnd.PROCESSES. Use Admin.describeConfigs.");
     }
 
     /**
-     * Replaces the binaries of a stopped node; it runs them from its next start on. Other nodes may continue meanwhile. A broker
-     * with ZooKeeper gets, whenever it starts, the {@code inter.broker.protocol.version} of the oldest release that is
-     * installed on any node then, unless a property of the builder sets it; with KRaft, {@code Admin.updateFeatures} raises
-     * {@code metadata.version} when all nodes are new.
+     * Replaces the binaries of a stopped node, effective from its next start. Other nodes can keep running. At each
+     * start, a ZooKeeper broker gets the {@code inter.broker.protocol.version} of the oldest release installed on any
+     * node, unless you set that property on the builder. With KRaft, raise {@code metadata.version} with {@code
+     * Admin.updateFeatures} after all nodes are upgraded.
      *
-     * @param nodeId which node
-     * @param distribution the other Kafka
-     * @throws IllegalStateException if the node runs
-     * @throws IllegalArgumentException if that release cannot be in this cluster
+     * @param nodeId the node
+     * @param distribution the Kafka to install
+     * @throws IllegalStateException if the node is running
+     * @throws IllegalArgumentException if that release is incompatible with this cluster
      */
     void install(int nodeId, KafkaDistribution distribution);
 
-    /**
-     * Returns where the files of the nodes are.
-     *
-     * @return a directory with one directory for each node
-     */
+    /** {@return the directory of the cluster, with one subdirectory per node} */
     Path directory();
 
     /**
@@ -287,16 +264,18 @@ public interface TestCluster extends AutoCloseable {
     Links links();
 
     /**
-     * Closes something when the cluster is closed, before its nodes end; what was handed over last is closed first.
+     * Registers a resource to close with the cluster, before the nodes stop. Resources are closed in reverse order.
      *
-     * @param resource what to close; that it fails is logged and holds up nothing
+     * @param resource the resource; a failure to close it is logged and does not stop the shutdown
      */
     void closeFirst(AutoCloseable resource);
 
-    /** Keeps the files of the nodes after {@link #close()}; else they are deleted, unless their directory was chosen. */
+    /** Keeps the nodes' files after {@link #close()}. By default they are deleted, unless you chose their directory. */
     void keepFiles();
 
-    /** Kills all nodes and deletes their files. Does nothing if the cluster is closed already. */
+    /**
+     * Kills all nodes and deletes their files, if the test {@linkplain #isOwn owns} them. A second call does nothing.
+     */
     @Override
     void close();
 }

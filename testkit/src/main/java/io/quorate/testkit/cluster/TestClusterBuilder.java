@@ -60,7 +60,7 @@ public final class TestClusterBuilder {
     TestClusterBuilder() {}
 
     /**
-     * Chooses a released Kafka; before 3.3 its brokers come with ZooKeeper. If not set, {@value KafkaDistribution#CURRENT}.
+     * Sets the Kafka release. Releases before 3.3 run with ZooKeeper. Default: {@value KafkaDistribution#CURRENT}.
      *
      * @param version a release, 2.1.0 or later
      * @return this
@@ -72,24 +72,24 @@ public final class TestClusterBuilder {
     }
 
     /**
-     * Chooses the jars that the nodes run. If not set, those of the release.
+     * Sets the jars that the nodes run, instead of a {@link #version}.
      *
-     * @param newDistribution a Kafka
+     * @param newDistribution the Kafka to run
      * @return this
      */
     public TestClusterBuilder distribution(KafkaDistribution newDistribution) {
         if (distribution != null) {
             throw new IllegalStateException(
-                    "The cluster is to run " + distribution + " already, so not " + newDistribution);
+                    "Cannot use " + newDistribution + ": the cluster is already set to " + distribution);
         }
         distribution = newDistribution;
         return this;
     }
 
     /**
-     * Sets how many nodes there are, each broker and controller, or broker with ZooKeeper, with ids from 1. If not set, 3.
+     * Sets the number of combined nodes, or of ZooKeeper brokers. Their ids start at 1. Default: 3.
      *
-     * @param count how many, at least 1
+     * @param count at least 1
      * @return this
      */
     public TestClusterBuilder nodes(int count) {
@@ -98,8 +98,8 @@ public final class TestClusterBuilder {
     }
 
     /**
-     * Sets whether nodes have both roles or one, or are brokers with ZooKeeper. If not set, both; ZooKeeper if a node runs a
-     * release before 3.3.
+     * Sets whether nodes have both roles, have one role, or are ZooKeeper brokers. Default: both roles, or ZooKeeper if
+     * a node runs a release before 3.3.
      *
      * @param newLayout the layout
      * @return this
@@ -110,9 +110,9 @@ public final class TestClusterBuilder {
     }
 
     /**
-     * Sets how many brokers a separate layout has. If not set, 3.
+     * Sets the number of brokers for {@link Layout#SEPARATE}. Default: 3.
      *
-     * @param count how many, at least 1
+     * @param count at least 1
      * @return this
      */
     public TestClusterBuilder brokers(int count) {
@@ -121,9 +121,9 @@ public final class TestClusterBuilder {
     }
 
     /**
-     * Sets how many controllers a separate layout has. If not set, 3.
+     * Sets the number of controllers for {@link Layout#SEPARATE}. Default: 3.
      *
-     * @param count how many, at least 1
+     * @param count at least 1
      * @return this
      */
     public TestClusterBuilder controllers(int count) {
@@ -132,7 +132,7 @@ public final class TestClusterBuilder {
     }
 
     /**
-     * Adds one node; the cluster has those added and no others. If not set, the nodes follow from the layout.
+     * Adds a node. If you add any, the cluster has only those. By default, the layout determines the nodes.
      *
      * @param node a node
      * @return this
@@ -143,7 +143,7 @@ public final class TestClusterBuilder {
     }
 
     /**
-     * Sets how the voters are known. If not set, dynamic where the release knows it (3.9 and later), else static, as with
+     * Sets the kind of controller quorum. Default: dynamic for 3.9 and later; static for older releases and for
      * containers.
      *
      * @param newQuorum static or dynamic
@@ -155,7 +155,7 @@ public final class TestClusterBuilder {
     }
 
     /**
-     * Spreads the brokers over racks, in turn. If not set, brokers have no rack.
+     * Assigns the brokers to racks, round-robin. By default, brokers have no rack.
      *
      * @param newRacks values of {@code broker.rack}
      * @return this
@@ -166,9 +166,9 @@ public final class TestClusterBuilder {
     }
 
     /**
-     * Sets a property of every node. If not set, it is what suits tests, or Kafka's default.
+     * Sets a broker property on every node. It overrides the testkit's defaults and Kafka's.
      *
-     * @param key a key as Kafka spells it
+     * @param key the name of a Kafka property
      * @param value its value
      * @return this
      */
@@ -178,7 +178,7 @@ public final class TestClusterBuilder {
     }
 
     /**
-     * Sets how soon nodes notice that one is gone. If not set, {@link Timeouts#FAST}.
+     * Sets how quickly nodes detect a failed peer. Default: {@link Timeouts#FAST}.
      *
      * @param newTimeouts short ones, or Kafka's own
      * @return this
@@ -189,9 +189,9 @@ public final class TestClusterBuilder {
     }
 
     /**
-     * Gives the JVM of every node more arguments, such as {@code -Xmx512m}. If not set, it has a heap of 256 MiB.
+     * Adds JVM arguments for every node, such as {@code -Xmx512m}. The default heap is 256 MiB.
      *
-     * @param arguments arguments of {@code java}; they win over ours
+     * @param arguments arguments of {@code java}; they override the testkit's
      * @return this
      */
     public TestClusterBuilder jvmArguments(String... arguments) {
@@ -200,8 +200,8 @@ public final class TestClusterBuilder {
     }
 
     /**
-     * Sets where the nodes keep their files; they stay there when the cluster is closed. If not set, a new directory for
-     * temporary files, deleted on close.
+     * Sets the directory for the nodes' files, which are then kept after the cluster is closed. Default: a temporary
+     * directory that is deleted on close.
      *
      * @param newDirectory a directory without the files of another cluster
      * @return this
@@ -212,9 +212,9 @@ public final class TestClusterBuilder {
     }
 
     /**
-     * Sets how many log dirs each node has. If not set, 1.
+     * Sets the number of log directories per node. Default: 1.
      *
-     * @param count how many, at least 1
+     * @param count at least 1
      * @return this
      */
     public TestClusterBuilder logDirs(int count) {
@@ -223,8 +223,9 @@ public final class TestClusterBuilder {
     }
 
     /**
-     * Puts a proxy of this JVM in front of every listener, so that links can be cut, slowed down and reset. It takes some
-     * microseconds from each request, and Linux. If not set, nodes and clients connect directly.
+     * Puts a proxy in this JVM in front of every listener, so that links can be cut, delayed and reset. It adds some
+     * microseconds to each request, and requires Linux or a loopback alias per node. By default, nodes and clients
+     * connect directly.
      *
      * @return this
      */
@@ -234,9 +235,9 @@ public final class TestClusterBuilder {
     }
 
     /**
-     * Sets how long a start may take before it fails. If not set, 60 seconds.
+     * Sets how long to wait for nodes to become ready. Default: 60 seconds.
      *
-     * @param timeout how long
+     * @param timeout the timeout
      * @return this
      */
     public TestClusterBuilder startTimeout(Duration timeout) {
@@ -245,7 +246,7 @@ public final class TestClusterBuilder {
     }
 
     /**
-     * Sets what clients must do to be let in. If not set, everybody is, and nothing is encrypted.
+     * Sets how clients and nodes authenticate. Default: no authentication and no encryption.
      *
      * @param newSecurity encryption, authentication and ACLs
      * @return this
@@ -256,10 +257,10 @@ public final class TestClusterBuilder {
     }
 
     /**
-     * Sets the JDK that runs the nodes. Brokers of 2.1 to 4.3 start on Java 17 and on 25, but before 3.9.1 they have no SASL
-     * on Java 24 and later. If not set, the JDK of this process.
+     * Sets the JDK that runs the nodes. Kafka 2.1 to 4.3 starts on Java 17 and 25, but releases before 3.9.1 do not
+     * support SASL on Java 24 and later. Default: the JDK of this process.
      *
-     * @param home the directory of a JDK or of a mere runtime, Java 17 or later
+     * @param home the directory of a JDK or JRE, Java 17 or later
      * @return this
      */
     public TestClusterBuilder javaHome(Path home) {
@@ -268,7 +269,7 @@ public final class TestClusterBuilder {
     }
 
     /**
-     * Sets the id of the cluster, unless it has ZooKeeper: then the first broker makes one. If not set, a random one.
+     * Sets the id of a KRaft cluster. With ZooKeeper, the first broker generates the id. Default: a random id.
      *
      * @param newClusterId 16 bytes in URL-safe base64, as {@code kafka-storage random-uuid} prints it
      * @return this
@@ -279,7 +280,7 @@ public final class TestClusterBuilder {
     }
 
     /**
-     * Sets what the nodes are. If not set, {@link BackEnd#PROCESSES}.
+     * Sets how the nodes are run. Default: {@link BackEnd#PROCESSES}.
      *
      * @param newBackEnd child processes or containers
      * @return this
@@ -290,10 +291,10 @@ public final class TestClusterBuilder {
     }
 
     /**
-     * Sets the image of {@link BackEnd#CONTAINERS}; it must start as the official one does. If not set, what the system property
-     * {@code quorate.testkit.image} says, or else {@code apache/kafka}.
+     * Sets the image for {@link BackEnd#CONTAINERS}. It must start like the official image. Default: the system
+     * property {@code quorate.testkit.image}, or else {@code apache/kafka}.
      *
-     * @param newImage its name; without a tag the release is its tag
+     * @param newImage the image name; if it has no tag, the Kafka version is used as the tag
      * @return this
      */
     public TestClusterBuilder image(String newImage) {
@@ -302,17 +303,17 @@ public final class TestClusterBuilder {
     }
 
     /**
-     * Takes a cluster of the same kind that another test has left, and leaves it to the next: in this JVM, another module or the
-     * next run. Each user finds it empty: no topics, groups or transactions, no ACLs, quotas or users, no dynamic configs (brokers
-     * before 4.1 keep those of groups and of client metrics). It serves one at a time; who asks meanwhile, or for another release
-     * or setting, gets another one.
+     * Reuses an identically configured cluster that an earlier test left running, in this JVM, another module or a
+     * previous run. Each test finds it empty: no topics, groups, transactions, ACLs, quotas, users or dynamic configs
+     * (brokers before 4.1 keep group and client metrics configs). It serves one test at a time. A concurrent test, or
+     * one with another release or setting, gets another cluster.
      *
-     * <p>{@link TestCluster#close()} undoes faults and leaves the nodes running. They end by themselves ten
-     * minutes after the last use, or within seconds if their user is killed. A cluster that is not as it was built (a node was
-     * added, stopped, configured or upgraded), or whose files are to be kept, ends with {@code close()}.
+     * <p>{@link TestCluster#close()} undoes open faults and leaves the nodes running. They exit ten minutes after the
+     * last use, or within seconds if the JVM that is using them is killed. {@code close()} stops a cluster that was
+     * modified (a node was added, stopped, configured or upgraded) or whose files are to be kept.
      *
-     * <p>If not set, the system property {@code quorate.testkit.shared=true} shares all clusters that can be: processes with KRaft, and
-     * without links, a directory or an id of their choice.
+     * <p>The system property {@code quorate.testkit.shared=true} shares every eligible cluster: KRaft processes without
+     * {@link #links()}, {@link #directory} or {@link #clusterId}.
      *
      * @return this
      */
@@ -322,12 +323,12 @@ public final class TestClusterBuilder {
     }
 
     /**
-     * Forms the cluster, starts its nodes and waits until all of them take part. The first start of a release on a machine
-     * also makes an archive of its classes, which takes some seconds more.
+     * Starts the nodes and waits until all are ready. The first start of a release on a machine also creates a class
+     * data archive, which takes a few seconds longer.
      *
      * @return the running cluster
-     * @throws IllegalArgumentException if no such cluster can be; the message holds all reasons
-     * @throws TestClusterException if it does not come up
+     * @throws IllegalArgumentException if the configuration is invalid; the message lists the reasons
+     * @throws TestClusterException if the cluster does not start
      */
     public TestCluster start() {
         ClusterSpec spec = spec();
@@ -335,8 +336,7 @@ public final class TestClusterBuilder {
             return startContainers(spec);
         }
         if (image != null) {
-            throw new IllegalArgumentException("Image " + image
-                    + " is for containers, but the nodes are child processes: add backEnd(BackEnd.CONTAINERS)");
+            throw new IllegalArgumentException("Image " + image + " is set, but the nodes are child processes: add backEnd(BackEnd.CONTAINERS)");
         }
         QuorateCache cache = QuorateCache.ofUser();
         return SharedClusters.start(cache, spec, settings(cache), shared, clusterId);
@@ -352,16 +352,16 @@ public final class TestClusterBuilder {
     private TestCluster startContainers(ClusterSpec spec) {
         List<String> problems = new ArrayList<>();
         if (wiring == Wiring.PROXIED) {
-            problems.add("No proxy can be put between them: leave out links()");
+            problems.add("Network faults are not supported: remove links()");
         }
         if (shared) {
-            problems.add("They end with their test: leave out shared()");
+            problems.add("Containers cannot be shared between tests: remove shared()");
         }
         if (javaHome != null) {
-            problems.add("They run the Java of their image: leave out javaHome(" + javaHome + ")");
+            problems.add("Containers run the Java of their image: remove javaHome(" + javaHome + ")");
         }
         if (distribution != null && !released) {
-            problems.add("They run the Kafka of their image: use version(...) and image(...), not " + distribution);
+            problems.add("Containers run the Kafka of their image: use version(...) and image(...), not " + distribution);
         }
         return ContainerTestCluster.start(
                 spec,
@@ -384,8 +384,7 @@ public final class TestClusterBuilder {
         MetadataStore store = shape == Layout.ZOOKEEPER ? MetadataStore.ZOOKEEPER : MetadataStore.KRAFT;
         if (store == MetadataStore.ZOOKEEPER && (quorum != null || clusterId != null)) {
             throw new IllegalArgumentException(
-                    "quorum(...) and clusterId(...) are for KRaft, but this cluster has ZooKeeper:"
-                            + " it has no voters, and its first broker makes the cluster id");
+                    "quorum(...) and clusterId(...) require KRaft: a ZooKeeper cluster has" + " no voters, and its first broker generates the cluster id");
         }
         // The image formats storage for no other quorum.
         boolean dynamic = oldest.isAtLeast(3, 9) && backEnd != BackEnd.CONTAINERS && store != MetadataStore.ZOOKEEPER;
@@ -404,7 +403,7 @@ public final class TestClusterBuilder {
     private static int positive(String what, int count) {
         if (count < 1) {
             throw new IllegalArgumentException(
-                    "A cluster needs at least 1 of " + what + ", but " + count + " were asked for");
+                    "The number of " + what + " must be at least 1, found " + count);
         }
         return count;
     }

@@ -11,70 +11,43 @@ import java.util.Set;
 import java.util.SortedMap;
 
 /**
- * A node of a {@link TestCluster}, as it is at the moment of each call.
+ * A node of a {@link TestCluster}. Each call returns its current state.
  *
  * <p>Thread-safe.
  */
 public interface TestNode {
-    /**
-     * Returns the id.
-     *
-     * @return {@code node.id}
-     */
+    /** {@return the {@code node.id}} */
     int nodeId();
 
-    /**
-     * Returns the roles.
-     *
-     * @return broker, controller, or both
-     */
+    /** {@return the roles: broker, controller or both} */
     Set<Role> roles();
 
-    /**
-     * Returns the rack.
-     *
-     * @return {@code broker.rack}, if set
-     */
+    /** {@return the {@code broker.rack}, if set} */
     Optional<String> rack();
 
     /** {@return the release that the node runs, or will run when it is started} */
     KafkaRelease release();
 
-    /**
-     * Tells whether the process runs.
-     *
-     * @return its state
-     */
+    /** {@return whether the node is running; a paused node counts as running} */
     NodeState state();
 
-    /**
-     * Returns the id of the process.
-     *
-     * @return the process id, or nothing if no process runs
-     */
+    /** {@return the process id, or empty if the node is not running} */
     OptionalLong pid();
 
-    /**
-     * Returns where clients reach the node.
-     *
-     * @return the listener of a broker, or nothing for a mere controller
-     */
+    /** {@return the listener for clients, or empty for a dedicated controller} */
     Optional<Endpoint> clientEndpoint();
 
-    /**
-     * Returns where other controllers and brokers reach the controller of the node.
-     *
-     * @return the listener of a controller, or nothing for a mere broker
-     */
+    /** {@return the controller listener, or empty if the node is only a broker} */
     Optional<Endpoint> controllerEndpoint();
 
     /**
-     * Returns a number that the node tells of itself by JMX. It is asked in its own process: no port is opened.
+     * Reads a numeric JMX attribute. It is read inside the node's process, so no JMX port is opened.
      *
-     * @param objectName the name of the MBean, such as {@code kafka.controller:type=KafkaController,name=ZkMigrationState}
-     * @param attribute its attribute, such as {@code Value}
-     * @return the number, or nothing if there is none, or the node does not answer
-     * @throws UnsupportedOperationException if the node is no child process of this JVM
+     * @param objectName the name of the MBean, such as {@code
+     *     kafka.controller:type=KafkaController,name=ZkMigrationState}
+     * @param attribute the attribute, such as {@code Value}
+     * @return the value, or empty if it does not exist or the node does not respond
+     * @throws UnsupportedOperationException if the node is not a child process of this JVM
      */
     default OptionalDouble metric(String objectName, String attribute) {
         return metrics(objectName, attribute).values().stream()
@@ -83,33 +56,25 @@ public interface TestNode {
     }
 
     /**
-     * Returns the numbers that all MBeans of a pattern tell, as {@link #metric} does for one.
+     * Reads a numeric attribute of all MBeans that match a pattern, as {@link #metric} does for one.
      *
      * @param pattern such as {@code kafka.network:type=RequestMetrics,name=RequestsPerSec,*}
-     * @param attribute their attribute, such as {@code Count}
-     * @return the number by the name of the MBean; none if there is none, or the node does not answer
-     * @throws UnsupportedOperationException if the node is no child process of this JVM
+     * @param attribute the attribute, such as {@code Count}
+     * @return the values by MBean name; empty if none matches or the node does not respond
+     * @throws UnsupportedOperationException if the node is not a child process of this JVM
      */
     default SortedMap<String, Double> metrics(String pattern, String attribute) {
         throw new UnsupportedOperationException(
-                pattern + " of node " + nodeId() + " was not read: only child processes of this JVM can be asked");
+                "Cannot read " + pattern + " of node " + nodeId() + ": metrics are available only for child processes of this JVM");
     }
 
-    /** {@return what the node has logged, from all its starts} */
+    /** {@return the file with the node's log output from all its starts} */
     Path logFile();
 
-    /**
-     * Returns where the node keeps its data.
-     *
-     * @return its log dir, or the first of several
-     */
+    /** {@return the node's log directory, or the first of several} */
     Path dataDirectory();
 
-    /**
-     * Returns all that the node has in {@code log.dirs}.
-     *
-     * @return its log dirs; the first has the metadata log
-     */
+    /** {@return the directories in {@code log.dirs}; the first holds the metadata log} */
     default List<Path> logDirs() {
         return List.of(dataDirectory());
     }

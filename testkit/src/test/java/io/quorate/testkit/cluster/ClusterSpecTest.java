@@ -79,7 +79,7 @@ class ClusterSpecTest {
                         .node(NodeSpec.combined(1).withVersion("3.9.2"))
                         .node(NodeSpec.broker(2))
                         .spec())
-                .hasMessageContaining("Kafka " + KafkaDistribution.CURRENT + " knows no ZooKeeper")
+                .hasMessageContaining("Kafka " + KafkaDistribution.CURRENT + " does not support ZooKeeper")
                 .hasMessageContaining("NodeSpec.broker(1)");
         assertThatThrownBy(() -> TestCluster.builder()
                         .version("2.1.1")
@@ -153,7 +153,7 @@ class ClusterSpecTest {
                         .nodes(3)
                         .spec())
                 .hasMessageContaining("node(...)");
-        assertThatThrownBy(() -> TestCluster.builder().nodes(0)).hasMessageContaining("at least 1 of nodes");
+        assertThatThrownBy(() -> TestCluster.builder().nodes(0)).hasMessageContaining("The number of nodes must be at least 1, found 0");
     }
 
     @Test

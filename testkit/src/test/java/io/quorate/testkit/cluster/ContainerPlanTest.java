@@ -109,8 +109,8 @@ class ContainerPlanTest {
                 .anyMatch(problem -> problem.contains("Quorum.DYNAMIC"))
                 .anyMatch(problem -> problem.contains("Security"))
                 .anyMatch(problem -> problem.contains("\"-Da=b c\""))
-                .anyMatch(problem -> problem.contains("Property listeners follows"))
-                .anyMatch(problem -> problem.contains("Node 2 is to run Kafka 4.2.0"))
+                .anyMatch(problem -> problem.contains("Property listeners is managed"))
+                .anyMatch(problem -> problem.contains("Node 2 requests Kafka 4.2.0"))
                 .anyMatch(problem -> problem.contains("camelCase"));
     }
 

@@ -23,7 +23,7 @@ class OlderJavaIT {
         if (Runtime.version().feature() >= 24) {
             assertThatThrownBy(builder::start)
                     .isInstanceOf(IllegalArgumentException.class)
-                    .hasMessageContaining("Kafka 3.7.2 has no SASL on Java")
+                    .hasMessageContaining("Kafka 3.7.2 does not support SASL on Java")
                     .hasMessageContaining("javaHome");
         }
         Optional<Path> older = olderJava();

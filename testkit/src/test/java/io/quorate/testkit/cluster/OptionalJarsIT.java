@@ -4,9 +4,11 @@ package io.quorate.testkit.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.architecture.ClassPathWithout;
+import io.quorate.testkit.cluster.internal.container.ContainerNode;
 import java.util.List;
 import java.util.concurrent.Callable;
 import org.junit.jupiter.api.Test;
+import org.testcontainers.utility.DockerImageName;
 
 class OptionalJarsIT {
     private static final String[] OPTIONAL = {
@@ -22,7 +24,20 @@ class OptionalJarsIT {
     void aClusterOfContainersNamesTheJarThatItNeeds() throws Exception {
         assertThat(ClassPathWithout.run(Containers.class, OPTIONAL))
                 .asString()
-                .contains("No cluster of containers was started", "org.testcontainers:testcontainers");
+                .contains("Cannot start a cluster of containers", "org.testcontainers:testcontainers");
+    }
+
+    @Test
+    void containerNodesLinkWithoutTheKafkaModuleOfTestcontainers() throws Exception {
+        assertThat(ClassPathWithout.run(NewContainer.class, "org.testcontainers.kafka.")).isEqualTo("GenericContainer");
+        assertThat(new NewContainer().call()).isEqualTo("RestartableKafkaContainer");
+    }
+
+    static final class NewContainer implements Callable<String> {
+        @Override
+        public String call() {
+            return ContainerNode.newContainer(DockerImageName.parse("example/kafka:1")).getClass().getSimpleName();
+        }
     }
 
     static final class OneNode implements Callable<Integer> {

@@ -238,7 +238,7 @@ class SharedClusterIT {
                 TestCluster.builder().backEnd(BackEnd.CONTAINERS))) {
             assertThatThrownBy(() -> alone.shared().start())
                     .isInstanceOf(IllegalArgumentException.class)
-                    .hasMessageContaining("leave out shared()");
+                    .hasMessageContaining("remove shared()");
         }
     }
 }

@@ -283,7 +283,7 @@ abstract class TestClusterContract {
         TestClusterBuilder builder = builder().nodes(1).directory(directory).property("log.retention.hours", "a while");
         assertThatThrownBy(builder::start)
                 .isInstanceOf(TestClusterException.class)
-                .hasMessageContaining("exit code 1")
+                .hasMessageContaining("exited with code 1")
                 .hasMessageContaining("Invalid value a while for configuration log.retention.hours")
                 .hasMessageContaining(directory.resolve("node-1/node.log").toString());
         assertThat(directory.resolve("node-1/node.log")).exists();

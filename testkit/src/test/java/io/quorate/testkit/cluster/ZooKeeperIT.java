@@ -63,7 +63,7 @@ class ZooKeeperIT {
     void whatNeedsAQuorumIsRefused() {
         assertThatThrownBy(() -> cluster.addNode(NodeSpec.broker(4).withVersion("4.3.1")))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("Kafka 4.3.1 knows no ZooKeeper");
+                .hasMessageContaining("Kafka 4.3.1 does not support ZooKeeper");
         assertThatThrownBy(() -> cluster.addNode(NodeSpec.controller(4).withVersion("2.1.1")))
                 .hasMessageContaining("NodeSpec.broker(4)");
         assertThat(cluster.nodes()).hasSize(3);

@@ -41,7 +41,7 @@ public final class AbandonedFiles {
         try {
             Files.writeString(directory.resolve(OWNER), owner.toString(), UTF_8);
         } catch (IOException e) {
-            throw new UncheckedIOException("Cannot say whose " + directory + " is", e);
+            throw new UncheckedIOException("Cannot record the owner of " + directory, e);
         }
     }
 
@@ -49,7 +49,7 @@ public final class AbandonedFiles {
         try {
             Files.deleteIfExists(directory.resolve(OWNER));
         } catch (IOException e) {
-            throw new UncheckedIOException("Cannot say that " + directory + " is to be kept", e);
+            throw new UncheckedIOException("Cannot mark " + directory + " to be kept", e);
         }
     }
 
@@ -63,7 +63,7 @@ public final class AbandonedFiles {
                 }
             }
         } catch (IOException | UncheckedIOException e) {
-            LOGGER.debug("Files of test clusters whose process is gone were not all deleted", e);
+            LOGGER.debug("Cannot delete all files of abandoned test clusters", e);
         }
     }
 

@@ -12,12 +12,12 @@ public final class ById {
     public static <N> N one(Map<Integer, N> nodes, int nodeId) {
         N node = nodes.get(nodeId);
         if (node == null) {
-            throw new IllegalArgumentException("No node " + nodeId + ": the cluster has the nodes " + nodes.keySet());
+            throw new IllegalArgumentException("No node " + nodeId + ": the cluster has nodes " + nodes.keySet());
         }
         return node;
     }
 
-    static <N> List<N> some(Map<Integer, N> nodes, int... nodeIds) {
+    public static <N> List<N> some(Map<Integer, N> nodes, int... nodeIds) {
         return Arrays.stream(nodeIds).mapToObj(nodeId -> one(nodes, nodeId)).toList();
     }
 }

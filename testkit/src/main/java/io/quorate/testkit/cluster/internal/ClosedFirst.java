@@ -25,7 +25,7 @@ public final class ClosedFirst {
                 resource.close();
             } catch (Exception e) {
                 // The nodes have to end whatever happens, and nobody is told by an exception from here.
-                LOGGER.warn("Something that was to be closed before a test cluster did not close", e);
+                LOGGER.warn("A resource registered with TestCluster.closeFirst failed to close", e);
                 all = false;
             }
         }

@@ -29,7 +29,7 @@ public final class ClusterFiles {
                     : new ClusterFiles(
                             Files.createDirectories(chosen.toAbsolutePath().normalize()), true);
         } catch (IOException e) {
-            throw new UncheckedIOException("Cannot make the directory of a test cluster", e);
+            throw new UncheckedIOException("Cannot create the directory of a test cluster", e);
         }
     }
 

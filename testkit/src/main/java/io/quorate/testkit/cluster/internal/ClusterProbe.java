@@ -96,7 +96,7 @@ final class ClusterProbe {
             return false;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new TestClusterException("Interrupted while asking a test cluster", e);
+            throw new TestClusterException("Interrupted while querying a test cluster", e);
         }
     }
 
@@ -107,7 +107,7 @@ final class ClusterProbe {
             return Optional.empty(); // not yet; the caller bounds how often it asks
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new TestClusterException("Interrupted while asking a test cluster", e);
+            throw new TestClusterException("Interrupted while querying a test cluster", e);
         }
     }
 }

@@ -39,7 +39,7 @@ public final class ManagedNodes<N extends ManagedNode> {
         return ById.one(byId, nodeId);
     }
 
-    List<N> some(int... nodeIds) {
+    public List<N> some(int... nodeIds) {
         return ById.some(byId, nodeIds);
     }
 
@@ -76,7 +76,7 @@ public final class ManagedNodes<N extends ManagedNode> {
     public void failIfTaken(int nodeId) {
         if (byId.containsKey(nodeId)) {
             throw new IllegalArgumentException(
-                    "Node " + nodeId + " was not added: the cluster has the nodes " + byId.keySet());
+                    "Node " + nodeId + " was not added: the id is in use. The cluster has nodes " + byId.keySet());
         }
     }
 
@@ -87,9 +87,7 @@ public final class ManagedNodes<N extends ManagedNode> {
                 .map(ManagedNode::nodeId)
                 .toList();
         if (!running.isEmpty()) {
-            throw new IllegalArgumentException("Controller " + added + " was not added: the controllers " + running
-                    + " run already, and are the voters of a static quorum. Place all of them (placeNode) before you start the"
-                    + " first.");
+            throw new IllegalArgumentException("Controller " + added + " was not added: controllers " + running + " are already running as a static quorum. Call placeNode" + " for all controllers before starting the first.");
         }
     }
 

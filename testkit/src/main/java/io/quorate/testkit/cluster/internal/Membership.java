@@ -88,7 +88,7 @@ public final class Membership {
         await(starting, () -> listening(starting).isPresent());
         Endpoint endpoint = listening(starting)
                 .orElseThrow(
-                        () -> new TestClusterException("A broker listened and does no more.\n" + describe(starting)));
+                        () -> new TestClusterException("A broker stopped listening during startup.\n" + describe(starting)));
         Map<String, Object> config = clientConfig(endpoint.address());
         config.put("metadata.recovery.strategy", "none");
         // It is opened when there is one broker; it must have heard of the others before that one dies.
@@ -186,12 +186,12 @@ public final class Membership {
     private void await(Collection<? extends ManagedNode> starting, BooleanSupplier condition) {
         boolean up = Await.until(time, atMost, () -> {
             starting.stream().filter(node -> !node.isRunning()).findFirst().ifPresent(node -> {
-                throw new TestClusterException("A node ended while it was to start.\n" + node.describe());
+                throw new TestClusterException("A node exited during startup.\n" + node.describe());
             });
             return condition.getAsBoolean();
         });
         if (!up) {
-            throw new TestClusterException("The nodes " + ids(starting, any -> true) + " did not take part within "
+            throw new TestClusterException("Nodes " + ids(starting, any -> true) + " were not ready within "
                     + atMost.toSeconds() + " s.\n" + describe(starting));
         }
     }

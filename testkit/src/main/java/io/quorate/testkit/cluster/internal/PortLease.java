@@ -61,7 +61,7 @@ public final class PortLease implements AutoCloseable {
     public static PortLease takeOver(int port) {
         return tryLock(port)
                 .orElseThrow(
-                        () -> new TestClusterException("Port " + port + " of a shared cluster is leased by others"));
+                        () -> new TestClusterException("Port " + port + " of a shared cluster is reserved by another test"));
     }
 
     private static synchronized Optional<PortLease> tryLock(int port) {
@@ -105,7 +105,7 @@ public final class PortLease implements AutoCloseable {
         try {
             lock.release();
         } catch (IOException e) {
-            throw new UncheckedIOException("Cannot give back port " + port, e);
+            throw new UncheckedIOException("Cannot release port " + port, e);
         }
     }
 }

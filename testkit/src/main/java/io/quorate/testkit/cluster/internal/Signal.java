@@ -31,12 +31,12 @@ public final class Signal {
         try {
             while (!Files.readString(status).contains("State:\tT")) {
                 if (time.nanos() - start > AT_MOST.toNanos()) {
-                    throw new IllegalStateException("Process " + pid + " still runs after SIGSTOP");
+                    throw new IllegalStateException("Process " + pid + " is still running after SIGSTOP");
                 }
                 time.sleep(Duration.ofMillis(5));
             }
         } catch (IOException e) {
-            throw new IllegalStateException("Process " + pid + " ended while it was to be paused", e);
+            throw new IllegalStateException("Process " + pid + " exited while it was being paused", e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IllegalStateException("Interrupted while pausing process " + pid, e);
@@ -50,11 +50,11 @@ public final class Signal {
             process.getOutputStream().close();
             if (!process.waitFor(AT_MOST.toMillis(), TimeUnit.MILLISECONDS)) {
                 process.destroyForcibly();
-                throw new IllegalStateException(command + " did not end within " + AT_MOST.toSeconds() + " s");
+                throw new IllegalStateException(command + " did not finish within " + AT_MOST.toSeconds() + " s");
             }
             if (process.exitValue() != 0) {
                 throw new IllegalStateException(
-                        command + " ended with exit code " + process.exitValue() + ": "
+                        command + " exited with code " + process.exitValue() + ": "
                                 + new String(
                                                 process.getInputStream().readAllBytes(),
                                                 java.nio.charset.StandardCharsets.UTF_8)

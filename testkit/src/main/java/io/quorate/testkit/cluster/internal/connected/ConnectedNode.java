@@ -12,22 +12,46 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.kafka.common.Node;
 
 /** A node of a {@link ConnectedTestCluster}. */
-final class ConnectedNode implements TestNode {
+public final class ConnectedNode implements TestNode {
     private final int nodeId;
     private final String listener;
     private final Optional<Node> broker;
-    private final Supplier<ConnectedView> now;
+    private final Supplier<Set<Role>> roles;
+    private final Supplier<Optional<Endpoint>> controller;
+    private final Supplier<NodeState> state;
+    private final Function<String, UnsupportedOperationException> refusal;
 
-    /** Takes the broker as it was when it was last seen, unless the node is a mere controller. */
-    ConnectedNode(int nodeId, String listener, Optional<Node> broker, Supplier<ConnectedView> now) {
+    /** Takes the broker as it was last observed, or nothing for a dedicated controller. */
+    ConnectedNode(int nodeId, String listener, Optional<Node> broker, Supplier<ConnectedView> now, Function<String, UnsupportedOperationException> refusal) {
         this.nodeId = nodeId;
         this.listener = listener;
         this.broker = broker;
-        this.now = now;
+        this.roles = () -> roles(broker.isPresent(), now.get().isVoter(nodeId));
+        this.controller = () -> now.get().controllerEndpoint(nodeId);
+        this.state = () -> now.get().runs(nodeId) ? NodeState.RUNNING : NodeState.STOPPED;
+        this.refusal = refusal;
+    }
+
+    private ConnectedNode(ConnectedNode live, Supplier<NodeState> state) {
+        Set<Role> knownRoles = live.roles();
+        Optional<Endpoint> knownController = live.controllerEndpoint();
+        this.nodeId = live.nodeId;
+        this.listener = live.listener;
+        this.broker = live.broker;
+        this.roles = () -> knownRoles;
+        this.controller = () -> knownController;
+        this.state = state;
+        this.refusal = live.refusal;
+    }
+
+    /** This node as it is now, with its state from another source. The result never queries the cluster, which may be paused. */
+    public TestNode withState(Supplier<NodeState> source) {
+        return new ConnectedNode(this, source);
     }
 
     @Override
@@ -37,11 +61,15 @@ final class ConnectedNode implements TestNode {
 
     @Override
     public Set<Role> roles() {
+        return roles.get();
+    }
+
+    private static Set<Role> roles(boolean isBroker, boolean isVoter) {
         EnumSet<Role> roles = EnumSet.noneOf(Role.class);
-        if (broker.isPresent()) {
+        if (isBroker) {
             roles.add(Role.BROKER);
         }
-        if (now.get().isVoter(nodeId)) {
+        if (isVoter) {
             roles.add(Role.CONTROLLER);
         }
         return Set.copyOf(roles);
@@ -54,17 +82,17 @@ final class ConnectedNode implements TestNode {
 
     @Override
     public KafkaRelease release() {
-        throw refused("does not tell its release: brokers name the versions of their APIs only");
+        throw refused("determine the Kafka version (brokers report only API versions)");
     }
 
     @Override
     public NodeState state() {
-        return now.get().runs(nodeId) ? NodeState.RUNNING : NodeState.STOPPED;
+        return state.get();
     }
 
     @Override
     public OptionalLong pid() {
-        throw refused("has no process that is ours");
+        throw refused("access the process");
     }
 
     @Override
@@ -74,17 +102,17 @@ final class ConnectedNode implements TestNode {
 
     @Override
     public Optional<Endpoint> controllerEndpoint() {
-        return now.get().controllerEndpoint(nodeId);
+        return controller.get();
     }
 
     @Override
     public Path logFile() {
-        throw refused("has its log where those who run it keep it");
+        throw refused("access the log file");
     }
 
     @Override
     public Path dataDirectory() {
-        throw refused("has its data where those who run it keep them");
+        throw refused("access the data directory");
     }
 
     @Override
@@ -92,8 +120,8 @@ final class ConnectedNode implements TestNode {
         return List.of(dataDirectory());
     }
 
-    private UnsupportedOperationException refused(String why) {
-        return ConnectedTestCluster.refused("Node " + nodeId + " " + why);
+    private UnsupportedOperationException refused(String action) {
+        return refusal.apply(action + " of node " + nodeId);
     }
 
     @Override

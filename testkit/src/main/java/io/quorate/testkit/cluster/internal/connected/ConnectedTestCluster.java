@@ -26,49 +26,53 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.Node;
 
 /** A cluster that was there before the test, and stays: seen through an admin client, and nothing else. */
-public final class ConnectedTestCluster implements TestCluster {
+public class ConnectedTestCluster implements TestCluster {
     private final Map<String, Object> clientConfig;
     private final String bootstrapServers;
+    private final String reason;
     private final Admin admin;
     private final String clusterId;
     private final ClosedFirst closedFirst = new ClosedFirst();
     private final ConcurrentNavigableMap<Integer, Node> brokers = new ConcurrentSkipListMap<>();
     private volatile boolean closed;
 
-    private ConnectedTestCluster(Map<String, Object> clientConfig, String bootstrapServers, Admin admin) {
-        this.clientConfig = Map.copyOf(clientConfig);
-        this.bootstrapServers = bootstrapServers;
-        this.admin = admin;
-        this.clusterId = ConnectedView.get(admin.describeCluster().clusterId());
-    }
-
-    public static ConnectedTestCluster to(Map<String, ?> given) {
+    /** Connects. The reason explains, in messages, why an operation is not supported. */
+    protected ConnectedTestCluster(Map<String, ?> given, String reason) {
         Object servers = given.get("bootstrap.servers");
         if (servers == null || servers.toString().isBlank()) {
-            throw new IllegalArgumentException("Not connected: no bootstrap.servers among " + given.keySet());
+            throw new IllegalArgumentException("Cannot connect: bootstrap.servers is missing from the client properties " + given.keySet());
         }
-        Map<String, Object> config = Membership.clientConfig(servers.toString(), new HashMap<>(given));
-        Admin admin = Admin.create(config);
+        this.reason = reason;
+        this.bootstrapServers = servers.toString();
+        this.clientConfig = Map.copyOf(Membership.clientConfig(bootstrapServers, new HashMap<>(given)));
+        this.admin = Admin.create(clientConfig);
         try {
-            return new ConnectedTestCluster(config, servers.toString(), admin);
+            this.clusterId = ConnectedView.get(admin.describeCluster().clusterId());
         } catch (RuntimeException e) {
             admin.close(Duration.ZERO);
             throw new TestClusterException(
-                    "Not connected: no cluster answers at " + servers
-                            + ". Check that it runs, that its advertised listeners can be reached from here, and that"
-                            + " the client properties fit its security; given were " + given.keySet(),
+                    "Cannot connect to a cluster at " + servers
+                            + ". Check that it is running, that its advertised listeners are reachable, and that"
+                            + " the client properties match its security settings. Properties given: " + given.keySet(),
                     e);
         }
     }
 
-    static UnsupportedOperationException refused(String what) {
-        return new UnsupportedOperationException(what
-                + ": this cluster was there before the test (TestCluster.connect) and is run by others. Ask them, or start a"
-                + " cluster of your own with TestCluster.builder().");
+    public static TestCluster to(Map<String, ?> clientConfig) {
+        return new ConnectedTestCluster(clientConfig, "the testkit did not start this cluster (TestCluster.connect). Ask its"
+                + " operator, or start your own cluster with TestCluster.builder().");
     }
 
-    private static UnsupportedOperationException refused(int[] nodeIds, String what) {
-        return refused("Nodes " + Arrays.toString(nodeIds) + " were not " + what);
+    private UnsupportedOperationException refused(String action) {
+        return new UnsupportedOperationException("Cannot " + action + ": " + reason);
+    }
+
+    private UnsupportedOperationException refused(int[] nodeIds, String action) {
+        return refused(action + " nodes " + Arrays.toString(nodeIds));
+    }
+
+    protected final boolean isClosed() {
+        return closed;
     }
 
     private ConnectedView view() {
@@ -78,7 +82,7 @@ public final class ConnectedTestCluster implements TestCluster {
         return view;
     }
 
-    private void failIfClosed() {
+    protected final void failIfClosed() {
         if (closed) {
             throw new IllegalStateException("The connection to the cluster has been closed");
         }
@@ -121,7 +125,7 @@ public final class ConnectedTestCluster implements TestCluster {
 
     @Override
     public Map<String, Object> principal(String name) {
-        throw refused("Principal " + name + " was not made");
+        throw refused("create principal " + name);
     }
 
     @Override
@@ -140,7 +144,7 @@ public final class ConnectedTestCluster implements TestCluster {
                 .distinct()
                 .sorted()
                 .<TestNode>map(nodeId ->
-                        new ConnectedNode(nodeId, listener(), Optional.ofNullable(brokers.get(nodeId)), this::view))
+                        new ConnectedNode(nodeId, listener(), Optional.ofNullable(brokers.get(nodeId)), this::view, this::refused))
                 .toList();
     }
 
@@ -155,47 +159,47 @@ public final class ConnectedTestCluster implements TestCluster {
 
     @Override
     public TestNode addNode(NodeSpec spec) {
-        throw refused("Node " + spec.nodeId() + " was not added");
+        throw refused("add node " + spec.nodeId());
     }
 
     @Override
     public void stop(int... nodeIds) {
-        throw refused(nodeIds, "stopped");
+        throw refused(nodeIds, "stop");
     }
 
     @Override
     public void kill(int... nodeIds) {
-        throw refused(nodeIds, "killed");
+        throw refused(nodeIds, "kill");
     }
 
     @Override
     public void start(int... nodeIds) {
-        throw refused(nodeIds, "started");
+        throw refused(nodeIds, "start");
     }
 
     @Override
     public void pause(int... nodeIds) {
-        throw refused(nodeIds, "paused");
+        throw refused(nodeIds, "pause");
     }
 
     @Override
     public void resume(int... nodeIds) {
-        throw refused(nodeIds, "resumed");
+        throw refused(nodeIds, "resume");
     }
 
     @Override
     public void install(int nodeId, KafkaDistribution distribution) {
-        throw refused(distribution + " was not installed on node " + nodeId);
+        throw refused("install " + distribution + " on node " + nodeId);
     }
 
     @Override
     public Path directory() {
-        throw refused("The files of the nodes are not known");
+        throw refused("access the files of the nodes");
     }
 
     @Override
     public Links links() {
-        throw refused("The links between the nodes cannot be disturbed");
+        throw refused("inject network faults");
     }
 
     @Override

@@ -68,12 +68,12 @@ record ConnectedView(Map<Integer, Node> brokers, Optional<QuorumInfo> quorum) {
             if (e.getCause() instanceof UnsupportedVersionException unsupported) {
                 throw unsupported;
             }
-            throw new TestClusterException("The cluster did not list its nodes: " + e.getCause(), e);
+            throw new TestClusterException("Cannot describe the cluster: " + e.getCause(), e);
         } catch (TimeoutException e) {
-            throw new TestClusterException("The cluster did not list its nodes within " + ANSWER.toSeconds() + " s", e);
+            throw new TestClusterException("Cannot describe the cluster: no response within " + ANSWER.toSeconds() + " s", e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new TestClusterException("Interrupted while asking a cluster for its nodes", e);
+            throw new TestClusterException("Interrupted while describing the cluster", e);
         }
     }
 

@@ -25,7 +25,7 @@ public record ContainerImage(String name, boolean official) {
     public Optional<String> problem(KafkaRelease release) {
         return official && !release.isAtLeast(3, 7)
                 ? Optional.of("There is no official image of Kafka " + release
-                        + ": the first is 3.7.0. Use it or a later one," + " or name an image with image(...)")
+                        + ": use 3.7.0 or later, or choose another image with image(...)")
                 : Optional.empty();
     }
 

@@ -69,7 +69,7 @@ public final class ContainerNode extends ManagedNode {
                 engine.start(old.getContainerId());
                 return;
             }
-            GenericContainer<?> created = new GenericContainer<>(DockerImageName.parse(image.name()))
+            GenericContainer<?> created = newContainer(DockerImageName.parse(image.name()))
                     .withNetwork(network)
                     .withNetworkAliases(ContainerPlan.alias(nodeId()))
                     .withEnv(environment)
@@ -78,11 +78,21 @@ public final class ContainerNode extends ManagedNode {
             created.start();
         } catch (RuntimeException e) {
             throw new TestClusterException(
-                    "Node " + nodeId() + " was not started as a container of " + image + ": " + e.getMessage()
-                            + "\nIf the image cannot be pulled here, name another with image(...) or the system property "
+                    "Cannot start node " + nodeId() + " from image " + image + ": " + e.getMessage()
+                            + "\nIf the image cannot be pulled here, choose another with image(...) or the system property "
                             + ContainerImage.PROPERTY + ".\n" + describe(),
                     e);
         }
+    }
+
+    /** Releases of the testkit required only the core jar of Testcontainers, so that still has to be enough. */
+    public static GenericContainer<?> newContainer(DockerImageName image) {
+        try {
+            Class.forName("org.testcontainers.kafka.KafkaContainer", false, ContainerNode.class.getClassLoader());
+        } catch (ClassNotFoundException e) {
+            return new GenericContainer<>(image);
+        }
+        return RestartableKafkaContainer.of(image);
     }
 
     /** At the same port each time, so that clients find the node again when it has been started again. */
@@ -108,7 +118,7 @@ public final class ContainerNode extends ManagedNode {
 
     @Override
     public boolean isRunning() {
-        return containerState().map(ContainerState::getRunning).orElse(false);
+        return containerId().filter(engine::isRunning).isPresent();
     }
 
     @Override
@@ -128,19 +138,19 @@ public final class ContainerNode extends ManagedNode {
             }
         } catch (DockerException e) {
             if (isRunning()) { // else it ended by itself meanwhile
-                throw new TestClusterException("Node " + nodeId() + " was not sent " + name + ": " + e.getMessage(), e);
+                throw new TestClusterException("Cannot send " + name + " to node " + nodeId() + ": " + e.getMessage(), e);
             }
         }
     }
 
     @Override
     public void pause() {
-        containerId().filter(id -> isRunning()).ifPresent(engine::pause);
+        containerId().ifPresent(engine::pause);
     }
 
     @Override
     public void resume() {
-        containerId().filter(id -> isRunning()).ifPresent(engine::resume);
+        containerId().ifPresent(engine::resume);
     }
 
     @Override
@@ -185,8 +195,8 @@ public final class ContainerNode extends ManagedNode {
     public String describe() {
         String state = containerState()
                 .map(seen -> Boolean.TRUE.equals(seen.getRunning())
-                        ? "runs as container " + containerId().orElse("")
-                        : "ended with exit code " + seen.getExitCodeLong())
+                        ? "is running in container " + containerId().orElse("")
+                        : "exited with code " + seen.getExitCodeLong())
                 .orElse("has no container");
         GenericContainer<?> current = container;
         return "Node " + nodeId() + " (Kafka " + release + ") " + state + "\n  environment: "
@@ -196,8 +206,7 @@ public final class ContainerNode extends ManagedNode {
 
     private UnsupportedOperationException refused(String what) {
         return new UnsupportedOperationException("Node " + nodeId() + " has no " + what
-                + " on this machine: it is a container. What needs it (faults of disks and clocks) can be done to child"
-                + " processes: build the cluster with backEnd(BackEnd.PROCESSES).");
+                + " on this machine because it runs in a container. Disk and clock faults require" + " child processes: build the cluster with backEnd(BackEnd.PROCESSES).");
     }
 
 

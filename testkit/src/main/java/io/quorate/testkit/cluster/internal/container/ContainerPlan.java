@@ -60,19 +60,19 @@ public final class ContainerPlan {
         List<String> problems = new ArrayList<>();
         KafkaRelease release = cluster.distribution().release();
         if (cluster.store() == MetadataStore.ZOOKEEPER) {
-            problems.add("ZooKeeper is no part of the image: use Layout.COMBINED or SEPARATE, with 3.7.0 or later");
+            problems.add("The image does not include ZooKeeper: use Layout.COMBINED or SEPARATE, with 3.7.0 or later");
         }
         settings.image().problem(release).ifPresent(problems::add);
         if (cluster.quorum() == Quorum.DYNAMIC) {
-            problems.add("The image formats storage for a static quorum only: leave out quorum(Quorum.DYNAMIC)");
+            problems.add("The image formats storage for a static quorum only: remove quorum(Quorum.DYNAMIC)");
         }
         cluster.security()
                 .ifPresent(security ->
-                        problems.add("Security (" + security + ") needs files that no container has: leave it out"));
+                        problems.add("Security (" + security + ") is not supported in containers: remove security(...)"));
         settings.jvmArguments().stream()
                 .filter(argument -> argument.chars().anyMatch(Character::isWhitespace))
                 .forEach(argument -> problems.add(
-                        "JVM argument \"" + argument + "\" has a space in it, which KAFKA_OPTS cannot hold"));
+                        "JVM argument \"" + argument + "\" contains whitespace, which cannot be passed in KAFKA_OPTS"));
         cluster.nodes().forEach(node -> problems.addAll(problems(node)));
         return problems.stream().distinct().toList();
     }
@@ -81,9 +81,9 @@ public final class ContainerPlan {
     public List<String> problems(NodeSpec node) {
         List<String> problems = new ArrayList<>();
         if (node.distribution().isPresent()) {
-            problems.add("Node " + node.nodeId() + " is to run "
+            problems.add("Node " + node.nodeId() + " requests "
                     + node.distribution().get()
-                    + ", but all containers run the image of the cluster: leave out withVersion and withDistribution");
+                    + ", but all containers run the same image: remove withVersion and withDistribution");
         }
         Map<String, String> properties = new HashMap<>(cluster.properties());
         properties.putAll(node.properties());
@@ -91,7 +91,7 @@ public final class ContainerPlan {
                 .stream()
                         .filter(OURS::contains)
                         .forEach(key -> problems.add(
-                                "Property " + key + " follows from the network of the containers: leave it out"));
+                                "Property " + key + " is managed by the testkit in containers: remove it"));
         problems.addAll(KafkaEnvironment.problems(properties));
         return problems;
     }

@@ -51,12 +51,12 @@ public final class ContainerTestCluster extends ManagedCluster<ContainerNode> {
     /** Forms a cluster and starts it; if it does not come up, nothing of it stays but its logs. */
     public static ContainerTestCluster start(ClusterSpec spec, ContainerSettings settings, List<String> problems) {
         failIfAny(
-                "This cluster cannot be one of containers",
+                "This cluster cannot run in containers",
                 Stream.concat(problems.stream(), new ContainerPlan(spec, settings).problems().stream())
                         .toList());
         BackEnd.CONTAINERS.missing().ifPresent(missing -> {
-            throw new TestClusterException("No cluster of containers was started. " + missing
-                    + ". Child processes need neither: leave out backEnd(BackEnd.CONTAINERS).");
+            throw new TestClusterException("Cannot start a cluster of containers. " + missing
+                    + ". To use child processes instead, remove backEnd(BackEnd.CONTAINERS).");
         });
         ContainerTestCluster cluster = new ContainerTestCluster(spec, settings);
         cluster.startOrClose(cluster::form);
@@ -71,7 +71,7 @@ public final class ContainerTestCluster extends ManagedCluster<ContainerNode> {
 
     private static void failIfAny(String what, List<String> problems) {
         if (!problems.isEmpty()) {
-            throw new IllegalArgumentException(what + "; child processes (BackEnd.PROCESSES) know no such limits:\n - "
+            throw new IllegalArgumentException(what + ". These limits do not apply to child processes (BackEnd.PROCESSES):\n - "
                     + String.join("\n - ", problems));
         }
     }
@@ -107,11 +107,10 @@ public final class ContainerTestCluster extends ManagedCluster<ContainerNode> {
         nodes.failIfTaken(added.nodeId());
         if (added.isController()) {
             throw new IllegalArgumentException(
-                    "Node " + added.nodeId() + " was not added: containers have a static quorum,"
-                            + " whose voters never change. Add a broker (NodeSpec.broker(" + added.nodeId()
+                    "Node " + added.nodeId() + " was not added: containers use a static quorum, to which" + " controllers cannot be added. Add a broker (NodeSpec.broker(" + added.nodeId()
                             + ")), or use BackEnd.PROCESSES.");
         }
-        failIfAny("Node " + added.nodeId() + " cannot be a container", plan.problems(added));
+        failIfAny("Node " + added.nodeId() + " cannot run in a container", plan.problems(added));
         ContainerNode node = place(added);
         try {
             membership.awaitAgain(List.of(node), admin(), launch(List.of(node)));
@@ -148,12 +147,12 @@ public final class ContainerTestCluster extends ManagedCluster<ContainerNode> {
     @Override
     public void install(int nodeId, KafkaDistribution distribution) {
         throw refused(
-                distribution + " was not installed on node " + nodeId + ": the image of a container is what it runs");
+                "Cannot install " + distribution + " on node " + nodeId + ": a container runs the Kafka of its image");
     }
 
     private static UnsupportedOperationException refused(String what) {
         return new UnsupportedOperationException(
-                what + ". Child processes can do this: build the cluster with backEnd(BackEnd.PROCESSES).");
+                what + ". This requires child processes: build the cluster with backEnd(BackEnd.PROCESSES).");
     }
 
 
@@ -165,7 +164,7 @@ public final class ContainerTestCluster extends ManagedCluster<ContainerNode> {
 
     @Override
     public String bootstrapControllers() {
-        throw refused("The controllers of containers are reached in their network only, not from this JVM");
+        throw refused("The controllers are reachable only inside the container network, not from this JVM");
     }
 
     @Override
@@ -181,8 +180,7 @@ public final class ContainerTestCluster extends ManagedCluster<ContainerNode> {
     @Override
     public Map<String, Object> principal(String name) {
         throw new IllegalStateException(
-                "Principal " + name + " was not made: a cluster of containers lets everybody in."
-                        + " Build one of child processes (BackEnd.PROCESSES) with security(...).");
+                "Cannot create principal " + name + ": a cluster of containers has no authentication. Build a cluster of" + " child processes (BackEnd.PROCESSES) with security(...).");
     }
 
 
@@ -196,7 +194,7 @@ public final class ContainerTestCluster extends ManagedCluster<ContainerNode> {
 
     @Override
     public Links links() {
-        throw refused("The links of containers cannot be disturbed: no proxy is between them");
+        throw refused("Cannot inject network faults: there is no proxy between containers");
     }
 
 
@@ -222,7 +220,7 @@ public final class ContainerTestCluster extends ManagedCluster<ContainerNode> {
             step.run();
         } catch (RuntimeException e) {
             // What is left has to go all the same.
-            LOGGER.warn("A part of a cluster of containers did not end", e);
+            LOGGER.warn("Cannot remove a container or the network of a test cluster", e);
         }
     }
 }

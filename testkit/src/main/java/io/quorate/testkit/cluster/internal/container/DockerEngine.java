@@ -3,8 +3,19 @@ package io.quorate.testkit.cluster.internal.container;
 
 import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.command.InspectContainerResponse.ContainerState;
+import com.github.dockerjava.api.exception.DockerException;
+import com.github.dockerjava.api.exception.NotFoundException;
+import io.quorate.testkit.cluster.TestClusterException;
+import java.util.Arrays;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.testcontainers.DockerClientFactory;
+import org.testcontainers.containers.GenericContainer;
 
 /** What a container is told that Testcontainers, which removes the containers that it stops, has no call for. */
 public final class DockerEngine {
@@ -20,12 +31,15 @@ public final class DockerEngine {
         return new DockerEngine(DockerClientFactory.instance().client());
     }
 
+    static DockerEngine of(GenericContainer<?> container) {
+        return new DockerEngine(container.getDockerClient());
+    }
+
     public static Optional<String> missing() {
         return DockerClientFactory.instance().isDockerAvailable()
                 ? Optional.empty()
                 : Optional.of(
-                        "Testcontainers finds no Docker engine: start one, or set DOCKER_HOST; seen were DOCKER_HOST="
-                                + System.getenv("DOCKER_HOST") + " and what Testcontainers logged");
+                        "Testcontainers found no Docker engine: start one, or set DOCKER_HOST (currently " + Objects.requireNonNullElse(System.getenv("DOCKER_HOST"), "not set") + "). Its log lists what it tried");
     }
 
     /** Where the ports of containers are reached from here; never a name that stands for two addresses. */
@@ -51,15 +65,52 @@ public final class DockerEngine {
         client.killContainerCmd(containerId).withSignal(signal).exec();
     }
 
+
+
+    /** A paused container is running; a removed one is not. */
+    public boolean isRunning(String containerId) {
+        return is(containerId, ContainerState::getRunning);
+    }
+
+    boolean isPaused(String containerId) {
+        return is(containerId, ContainerState::getPaused);
+    }
+
+    private boolean is(String containerId, Function<ContainerState, @Nullable Boolean> flag) {
+        try {
+            return Boolean.TRUE.equals(flag.apply(state(containerId)));
+        } catch (NotFoundException e) {
+            return false;
+        }
+    }
+
+    /** The ports of the engine's host that lead to the container. */
+    Set<Integer> publishedPorts(String containerId) {
+        return client.inspectContainerCmd(containerId).exec().getNetworkSettings().getPorts().getBindings().values().stream()
+                .filter(Objects::nonNull) // exposed, but not published
+                .flatMap(Arrays::stream)
+                .map(binding -> Integer.valueOf(binding.getHostPortSpec()))
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    /** Does nothing if the container is paused or not running. */
     public void pause(String containerId) {
-        if (!Boolean.TRUE.equals(state(containerId).getPaused())) {
-            client.pauseContainerCmd(containerId).exec();
+        try {
+            if (isRunning(containerId) && !isPaused(containerId)) {
+                client.pauseContainerCmd(containerId).exec();
+            }
+        } catch (DockerException e) {
+            throw new TestClusterException("Cannot pause container " + containerId + ": " + e.getMessage(), e);
         }
     }
 
     public void resume(String containerId) {
-        if (Boolean.TRUE.equals(state(containerId).getPaused())) {
-            client.unpauseContainerCmd(containerId).exec();
+        try {
+            if (isPaused(containerId)) {
+                client.unpauseContainerCmd(containerId).exec();
+            }
+        } catch (DockerException e) {
+            throw new TestClusterException("Cannot resume container " + containerId + ": " + e.getMessage(), e);
         }
     }
 }

@@ -45,11 +45,10 @@ final class KafkaEnvironment {
 
     private static Optional<String> problem(String key, String value) {
         if (!key(name(key)).equals(key)) {
-            return Optional.of("Property " + key + " cannot be given to a container: of the variable " + name(key)
-                    + " the image would make " + key(name(key)));
+            return Optional.of("Property " + key + " cannot be passed to a container: the image would read the variable " + name(key) + " as " + key(name(key)));
         }
         return value.contains("\n") || value.contains("\r")
-                ? Optional.of("The value of property " + key + " has more than one line, which no container takes")
+                ? Optional.of("The value of property " + key + " has more than one line, which cannot be passed to a container")
                 : Optional.empty();
     }
 }

@@ -106,7 +106,7 @@ public final class ClassData {
             Files.move(draft, archive);
         } catch (IOException | TestClusterException e) {
             LOGGER.warn(
-                    "No archive of class data could be made: nodes start slower. It is tried again in {} minutes (archive: {})",
+                    "Cannot create a class data archive, so nodes will start more" + " slowly. Next attempt in {} minutes (archive: {})",
                     UNTIL_AGAIN.toMinutes(),
                     archive,
                     e);
@@ -120,7 +120,7 @@ public final class ClassData {
     /** Of all that the JVM compares before it takes an archive. */
     private String key(KafkaDistribution distribution) {
         StringBuilder text = new StringBuilder(jvm.java().home().toString())
-                .append(jvm.java().build())
+                .append(jvm.java().buildId())
                 .append(jvm.plain().command(distribution, List.of(), List.of()));
         try {
             for (Path jar : distribution.jars()) {

@@ -56,14 +56,14 @@ public final class NodeJar {
                 jar.putNextEntry(entry);
                 try (InputStream in = NodeJar.class.getClassLoader().getResourceAsStream(name)) {
                     if (in == null) {
-                        throw new TestClusterException("The testkit's own jar is not whole: " + name + " is missing");
+                        throw new TestClusterException("The testkit jar is incomplete: " + name + " is missing");
                     }
                     in.transferTo(jar);
                 }
                 jar.closeEntry();
             }
         } catch (IOException e) {
-            throw new UncheckedIOException("Cannot pack the launcher of the nodes", e);
+            throw new UncheckedIOException("Cannot build the launcher jar for the nodes", e);
         }
         return bytes.toByteArray();
     }

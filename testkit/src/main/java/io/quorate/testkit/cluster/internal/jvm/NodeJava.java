@@ -12,7 +12,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** The JDK that runs the nodes: where it is, its feature release, and all that tells its build from others. */
-public record NodeJava(Path home, int feature, String build) {
+public record NodeJava(Path home, int feature, String buildId) {
     private static final int OLDEST = 17;
     private static final int WITHOUT_SUBJECT = 24;
     private static final KafkaRelease SASL_WITHOUT_SUBJECT = KafkaRelease.of("3.9.1");
@@ -31,22 +31,22 @@ public record NodeJava(Path home, int feature, String build) {
         Path told = home.resolve("release");
         if (!Files.isExecutable(home.resolve("bin").resolve("java"))) {
             throw new IllegalArgumentException(
-                    "No Java in " + home + ": expected bin/java there. Give the directory that JAVA_HOME would name.");
+                    "No Java in " + home + ": expected bin/java there. Pass the directory that you would use as JAVA_HOME.");
         }
         String build;
         try {
             build = Files.readString(told, ISO_8859_1);
         } catch (IOException e) {
-            throw new IllegalArgumentException("Cannot tell which Java is in " + home + ": " + e, e);
+            throw new IllegalArgumentException("Cannot determine the Java version in " + home + ": " + e, e);
         }
         Matcher version = VERSION.matcher(build);
         if (!version.find()) {
-            throw new IllegalArgumentException("Cannot tell which Java is in " + home + ": no JAVA_VERSION in " + told);
+            throw new IllegalArgumentException("Cannot determine the Java version in " + home + ": no JAVA_VERSION in " + told);
         }
         int feature = Integer.parseInt(version.group(1));
         if (feature < OLDEST) {
             throw new IllegalArgumentException(
-                    "Nodes run on Java " + OLDEST + " or later, but in " + home + " is Java " + feature);
+                    "Nodes require Java " + OLDEST + " or later, but " + home + " is Java " + feature);
         }
         return new NodeJava(home, feature, build);
     }
@@ -55,7 +55,7 @@ public record NodeJava(Path home, int feature, String build) {
     public Optional<String> saslProblem(KafkaRelease release) {
         return feature < WITHOUT_SUBJECT || release.compareTo(SASL_WITHOUT_SUBJECT) >= 0
                 ? Optional.empty()
-                : Optional.of("Kafka " + release + " has no SASL on Java " + feature
+                : Optional.of("Kafka " + release + " does not support SASL on Java " + feature
                         + " (KAFKA-17078): run the nodes on Java "
                         + OLDEST + " to " + (WITHOUT_SUBJECT - 1) + " with javaHome(...), or use Kafka "
                         + SASL_WITHOUT_SUBJECT + " or later");

@@ -30,7 +30,7 @@ final class NodeMetric {
             Files.writeString(draft, values(parts[0], parts[1]), UTF_8);
             Files.move(draft, answer, StandardCopyOption.ATOMIC_MOVE);
         } catch (IOException e) {
-            System.err.println("Could not answer " + asked + ": " + e);
+            System.err.println("Cannot answer the metrics request " + asked + ": " + e);
         }
     }
 

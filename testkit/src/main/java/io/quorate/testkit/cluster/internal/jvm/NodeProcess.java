@@ -89,8 +89,7 @@ public final class NodeProcess {
      */
     public SortedMap<String, Double> metrics(Path directory, String pattern, String attribute) {
         if (child == null) {
-            throw new UnsupportedOperationException(pattern + " was not read: another process has started the node."
-                    + " Do not share the cluster (shared(), -Dquorate.testkit.shared)");
+            throw new UnsupportedOperationException("Cannot read " + pattern + ": the node was started by another JVM. To read metrics, do not" + " share the cluster (shared(), -Dquorate.testkit.shared)");
         }
         Path answer = directory.resolve("metric-" + ASKED.incrementAndGet());
         try {
@@ -109,7 +108,7 @@ public final class NodeProcess {
 
     /** How it has ended, for messages. The system knows of an end a moment before the JDK has the exit code. */
     public String end() {
-        return child != null && awaitEnd(EXIT_CODE) ? "ended with exit code " + child.exitValue() : "has ended";
+        return child != null && awaitEnd(EXIT_CODE) ? "exited with code " + child.exitValue() : "has exited";
     }
 
     /** Asks it to end: SIGTERM. {@code Process.destroy} will not do, as it closes the life line too. */
@@ -130,7 +129,7 @@ public final class NodeProcess {
             return child.waitFor(atMost.toMillis(), TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new TestClusterException("Interrupted while waiting for process " + process.pid() + " to end", e);
+            throw new TestClusterException("Interrupted while waiting for process " + process.pid() + " to exit", e);
         }
     }
 }

@@ -35,7 +35,7 @@ public final class PausedProcess {
                             .getOutputStream());
         } catch (IOException e) {
             throw new IllegalStateException(
-                    "Process " + pid + " was not paused: no shell could be started to watch it", e);
+                    "Cannot start the watchdog shell for process " + pid, e);
         }
         try {
             Signal.stop(pid);
@@ -67,7 +67,7 @@ public final class PausedProcess {
             try (word) {
                 word.write('\n');
             } catch (IOException e) {
-                throw new IllegalStateException("The shell that watches process " + pid + " has ended", e);
+                throw new IllegalStateException("The watchdog shell for process " + pid + " has exited", e);
             }
         }
     }

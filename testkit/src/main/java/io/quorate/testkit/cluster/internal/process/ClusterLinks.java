@@ -33,12 +33,10 @@ final class ClusterLinks {
         }
         if (!NodeAddress.isUsable()) {
             throw new TestClusterException(
-                    "No cluster with links was started: each node needs a loopback address of its"
-                            + " own, and " + NodeAddress.of(1)
-                            + " cannot be bound here. On Linux it can; elsewhere give the"
-                            + " loopback interface one such alias for each node (ifconfig lo0 alias "
+                    "Cannot start a cluster with links: each node needs its own loopback address, and " + NodeAddress.of(1)
+                            + " cannot be bound here. Linux allows this by default. On other" + " systems, add one loopback alias per node (ifconfig lo0 alias "
                             + NodeAddress.of(1)
-                            + "), or leave out links().");
+                            + "), or remove links().");
         }
         return new ClusterLinks(Links.open());
     }
@@ -91,8 +89,7 @@ final class ClusterLinks {
     Links links() {
         Links open = links;
         if (open == null) {
-            throw new IllegalStateException("The nodes of this cluster are connected directly, so no link can be"
-                    + " disturbed: build it with TestCluster.builder().links()");
+            throw new IllegalStateException("Cannot inject network faults: the nodes of this cluster are" + " connected directly. Build it with TestCluster.builder().links()");
         }
         return open;
     }

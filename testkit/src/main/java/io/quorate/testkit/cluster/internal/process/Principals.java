@@ -40,7 +40,7 @@ final class Principals {
     /** Returns what a client of this principal is told, when all these let it in. */
     Map<String, Object> add(String name, Admin admin, List<ProcessNode> brokers) {
         ClusterSecurity made = security.orElseThrow(() -> new IllegalStateException(
-                "Principal " + name + " was not made: the cluster lets everybody in. Build it with security(...)."));
+                "Cannot create principal " + name + ": the cluster has no authentication. Build it with security(...)."));
         String password = made.add(name);
         if (made.keepsUsersInMetadata()) {
             keepScramUser(admin, name, password);
@@ -52,7 +52,7 @@ final class Principals {
 
     void renewCertificates(Admin admin, List<ProcessNode> brokers) {
         ClusterSecurity made = security.orElseThrow(() -> new IllegalStateException(
-                "No certificate was renewed: the cluster has none. Build it with security(Security.tls())."));
+                "Cannot renew certificates: the cluster does not use TLS. Build it with security(Security.tls())."));
         Path keyStore = made.renewNodeCertificate();
         brokers.forEach(node -> reloadKeyStore(admin, node.nodeId(), clientListener, keyStore));
         membership.awaitShown(brokers, made);
@@ -61,7 +61,7 @@ final class Principals {
     private static void keepScramUser(Admin admin, String name, String password) {
         ScramCredentialInfo kind = new ScramCredentialInfo(ScramMechanism.SCRAM_SHA_256, ITERATIONS);
         await(
-                "The SCRAM credentials of " + name + " were not kept by the cluster",
+                "Cannot store the SCRAM credentials of " + name,
                 admin.alterUserScramCredentials(List.of(new UserScramCredentialUpsertion(name, kind, password)))
                         .all());
     }
@@ -71,7 +71,7 @@ final class Principals {
         ConfigEntry location = new ConfigEntry(
                 "listener.name." + listener.toLowerCase(Locale.ROOT) + ".ssl.keystore.location", keyStore.toString());
         await(
-                "Broker " + brokerId + " was not told of its new certificate",
+                "Cannot reload the key store of broker " + brokerId,
                 admin.incrementalAlterConfigs(Map.of(
                                 new ConfigResource(ConfigResource.Type.BROKER, Integer.toString(brokerId)),
                                 List.of(new AlterConfigOp(location, AlterConfigOp.OpType.SET))))

@@ -243,7 +243,7 @@ public final class ProcessNode extends ManagedNode {
             try {
                 paused = PausedProcess.pause(current.pid());
             } catch (IllegalStateException e) {
-                throw new TestClusterException("Node " + nodeId() + " was not paused: " + e.getMessage(), e);
+                throw new TestClusterException("Cannot pause node " + nodeId() + ": " + e.getMessage(), e);
             }
         }
     }
@@ -277,7 +277,7 @@ public final class ProcessNode extends ManagedNode {
         NodeProcess current = process;
         String state = current == null
                 ? "was not started"
-                : current.isAlive() ? "runs as process " + current.pid() : current.end();
+                : current.isAlive() ? "is running as process " + current.pid() : current.end();
         return "Node " + nodeId() + " (" + distribution + ") " + state + "\n  properties: " + properties() + "\n  log: "
                 + logFile() + ", which ends with\n" + home.redact().apply(LogTail.of(logFile()));
     }

@@ -234,7 +234,7 @@ public final class ProcessTestCluster extends ManagedCluster<ProcessNode> {
         ProcessNode node = nodes.one(nodeId);
         if (node.isRunning()) {
             throw new IllegalStateException(
-                    distribution + " was not installed on node " + nodeId + ", which runs: stop it first");
+                    "Cannot install " + distribution + " on node " + nodeId + " while it is running: stop it first");
         }
         store.spec().failIfUnfit(List.of(distribution), settings.jvm().java());
         node.install(distribution);

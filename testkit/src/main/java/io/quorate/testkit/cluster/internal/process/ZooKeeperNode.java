@@ -124,8 +124,7 @@ final class ZooKeeperNode {
             return hasForgotten(brokerId);
         });
         if (!forgotten) {
-            throw new TestClusterException("Broker " + brokerId + " was not started: for " + atMost.toSeconds()
-                    + " s ZooKeeper did not answer, or still had the session of the broker's former life. "
+            throw new TestClusterException("Broker " + brokerId + " was not started: after " + atMost.toSeconds() + " s, ZooKeeper was not responding or still held the broker's previous session. "
                     + describe());
         }
     }
@@ -173,7 +172,7 @@ final class ZooKeeperNode {
         NodeProcess current = process;
         if (current != null && !current.awaitEnd(GONE)) {
             throw new TestClusterException(
-                    "ZooKeeper is still there " + GONE.toSeconds() + " s after SIGKILL. " + describe());
+                    "ZooKeeper is still running " + GONE.toSeconds() + " s after SIGKILL. " + describe());
         }
     }
 
@@ -181,8 +180,8 @@ final class ZooKeeperNode {
         NodeProcess current = process;
         String state = current == null
                 ? "was not started"
-                : current.isAlive() ? "runs as process " + current.pid() : current.end();
-        return "ZooKeeper (of " + distribution + ") " + state + "\n  log: " + logFile() + ", which ends with\n"
+                : current.isAlive() ? "is running as process " + current.pid() : current.end();
+        return "ZooKeeper (from " + distribution + ") " + state + "\n  log: " + logFile() + ", which ends with\n"
                 + LogTail.of(logFile());
     }
 }

@@ -80,8 +80,8 @@ final class EmptiedCluster {
         Map<String, String> now = asBuilt();
         now.keySet().removeIf(key -> !key.startsWith(FEATURE));
         if (!asBuilt.entrySet().containsAll(now.entrySet())) {
-            throw new TestClusterException("A shared cluster was not emptied: its features were changed, from "
-                    + asBuilt + " to " + now + ", and not all can be changed back");
+            throw new TestClusterException("Cannot empty the shared cluster: its feature levels changed from "
+                    + asBuilt + " to " + now + ", and not every feature can be downgraded");
         }
         resetConfigs(asBuilt);
         removeQuotas();
@@ -91,8 +91,7 @@ final class EmptiedCluster {
         long offset = written(get(admin.describeMetadataQuorum().quorumInfo()));
         // The broker that told of configs before may not have heard of the last ones then.
         if (!Await.until(Time.system(), ALL, () -> haveFollowed(offset) && resetConfigs(asBuilt))) {
-            throw new TestClusterException("The brokers " + brokers
-                    + " had not all let go of the last user's topics and configs within " + ALL.toSeconds() + " s");
+            throw new TestClusterException("Cannot empty the shared cluster: the topics, groups and configs" + " of the previous test were not removed from brokers " + brokers + " within " + ALL.toSeconds() + " s");
         }
     }
 
@@ -211,7 +210,7 @@ final class EmptiedCluster {
                 .filter(voter -> voter.replicaId() == quorum.leaderId())
                 .mapToLong(QuorumInfo.ReplicaState::logEndOffset)
                 .findFirst()
-                .orElseThrow(() -> new TestClusterException("A shared cluster was not emptied: it has no controller"));
+                .orElseThrow(() -> new TestClusterException("Cannot empty the shared cluster: it has no active controller"));
     }
 
     /** Whether all brokers have read the metadata so far, and none has a replica or a group any more. */
@@ -240,13 +239,13 @@ final class EmptiedCluster {
         try {
             return future.get(ANSWER.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException e) {
-            throw new TestClusterException("A shared cluster was not emptied: " + e.getCause(), e.getCause());
+            throw new TestClusterException("Cannot empty the shared cluster: " + e.getCause(), e.getCause());
         } catch (TimeoutException e) {
             throw new TestClusterException(
-                    "A shared cluster was not emptied: no answer within " + ANSWER.toSeconds() + " s", e);
+                    "Cannot empty the shared cluster: no response within " + ANSWER.toSeconds() + " s", e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new TestClusterException("Interrupted while a shared cluster was emptied", e);
+            throw new TestClusterException("Interrupted while emptying the shared cluster", e);
         }
     }
 }

@@ -58,8 +58,7 @@ public final class SharedClusters {
                 && clusterId == null
                 && spec.store() == MetadataStore.KRAFT;
         if (shared && !possible) {
-            throw new IllegalArgumentException("This cluster cannot be shared: leave out shared(), or else links(),"
-                    + " directory(...), clusterId(...) and ZooKeeper, which are for one test alone.");
+            throw new IllegalArgumentException("A cluster with links(), directory(...), clusterId(...) or ZooKeeper" + " cannot be shared: remove that setting, or remove shared().");
         }
         return shared || (possible && Boolean.getBoolean(ALL))
                 ? new SharedClusters(cache, KEPT).take(spec, settings)
@@ -83,7 +82,7 @@ public final class SharedClusters {
             return started;
         } catch (IOException e) {
             lease.end();
-            throw new UncheckedIOException("Cannot write among the files of a shared cluster", e);
+            throw new UncheckedIOException("Cannot record the initial state of a shared cluster", e);
         } catch (RuntimeException e) {
             lease.end();
             throw e;
@@ -103,7 +102,7 @@ public final class SharedClusters {
             new EmptiedCluster(cluster).empty(ClusterSecurity.SUPER_USER, asBuilt);
             return Optional.of(cluster);
         } catch (TestClusterException | IOException e) {
-            LOGGER.info("A shared cluster could not be used again, so another one is started", e);
+            LOGGER.info("Cannot reuse a shared cluster; starting another one", e);
             if (cluster != null) {
                 cluster.discard();
             }

@@ -52,7 +52,7 @@ public final class SharedLease {
         try (DirectoryStream<Path> states = Files.newDirectoryStream(cache.directory("shared"), kind + "-*.state")) {
             states.forEach(known::add);
         } catch (IOException e) {
-            throw new UncheckedIOException("Cannot look for shared clusters in " + cache, e);
+            throw new UncheckedIOException("Cannot list the shared clusters in " + cache, e);
         }
         return known;
     }
@@ -61,7 +61,7 @@ public final class SharedLease {
     static SharedLease create(QuorateCache cache, String kind, Duration kept) {
         Path state = cache.directory("shared").resolve(kind + "-" + UUID.randomUUID() + ".state");
         SharedLease created = tryLock(state, StandardOpenOption.CREATE_NEW, kept)
-                .orElseThrow(() -> new TestClusterException("Somebody else has locked the new file " + state));
+                .orElseThrow(() -> new TestClusterException("Another process has locked the new file " + state));
         created.write("");
         return created;
     }

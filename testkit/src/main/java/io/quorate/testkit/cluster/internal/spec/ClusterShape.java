@@ -47,9 +47,7 @@ public record ClusterShape(
     private static void failIfSet(String with, @Nullable Integer... counts) {
         if (Stream.of(counts).anyMatch(count -> count != null)) {
             throw new IllegalArgumentException(
-                    "The shape of the cluster is given twice: nodes(n) is for Layout.COMBINED and ZOOKEEPER,"
-                            + " brokers(n) and controllers(n) are for Layout.SEPARATE, node(...) stands alone; seen was one of the"
-                            + " others with " + with);
+                    "A node count conflicts with " + with + ". Use nodes(n) with Layout.COMBINED or ZOOKEEPER, brokers(n) and" + " controllers(n) with Layout.SEPARATE, or node(...) without a count.");
         }
     }
 

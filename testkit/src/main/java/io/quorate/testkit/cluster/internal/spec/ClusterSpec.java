@@ -34,7 +34,7 @@ public record ClusterSpec(
         List<String> problems = problems(distribution, store, nodes, quorum);
         problems.addAll(problems(security, distribution, store, nodes));
         if (!problems.isEmpty()) {
-            throw new IllegalArgumentException("This cluster cannot be started:\n - " + String.join("\n - ", problems));
+            throw new IllegalArgumentException("Invalid cluster configuration:\n - " + String.join("\n - ", problems));
         }
     }
 
@@ -71,7 +71,7 @@ public record ClusterSpec(
         List<String> problems = problems(distributions, java);
         if (!problems.isEmpty()) {
             throw new IllegalArgumentException(
-                    "These nodes cannot be in this cluster:\n - " + String.join("\n - ", problems));
+                    "Incompatible Kafka version for this cluster:\n - " + String.join("\n - ", problems));
         }
     }
 
@@ -81,14 +81,12 @@ public record ClusterSpec(
             KafkaRelease release = distributionOf(added).release();
             if (added.isBroker() || !release.isAtLeast(3, 5)) {
                 throw new IllegalArgumentException("Node " + added.nodeId() + " (" + release
-                        + ") was not added: with ZooKeeper every node is just a broker, or a mere controller of 3.5 or later"
-                        + " that is to take over from it. Add NodeSpec.broker(" + added.nodeId()
+                        + ") was not added: a ZooKeeper cluster accepts only brokers, and dedicated" + " controllers of 3.5 or later for a migration to KRaft. Add NodeSpec.broker(" + added.nodeId()
                         + "), or NodeSpec.controller(" + added.nodeId() + ").withVersion(\"3.9.2\").");
             }
         } else if (added.isController() && quorum == Quorum.STATIC) {
             throw new IllegalArgumentException("Node " + added.nodeId()
-                    + " was not added: the voters of a static quorum never change, so it takes no new controller. Add a"
-                    + " broker (NodeSpec.broker(" + added.nodeId() + ")), or build the cluster with Quorum.DYNAMIC.");
+                    + " was not added: controllers cannot be added to a static quorum. Add a broker (NodeSpec.broker(" + added.nodeId() + ")), or build the cluster with Quorum.DYNAMIC.");
         }
     }
 
@@ -115,7 +113,7 @@ public record ClusterSpec(
         return store.problem(release)
                 .or(() -> tooOld
                         ? Optional.of("Kafka " + release
-                                + " knows no dynamic quorum (KIP-853): use 3.9.0 or later, or Quorum.STATIC")
+                                + " does not support a dynamic quorum (KIP-853): use 3.9.0 or later, or Quorum.STATIC")
                         : Optional.empty());
     }
 
@@ -135,8 +133,8 @@ public record ClusterSpec(
                 .sorted()
                 .forEach(release -> problems.add("Kafka " + release
                         + (isKraft
-                                ? " cannot have its first SCRAM users with KRaft (KIP-900): use 3.5.0 or later, or"
-                                : " lets nobody add SCRAM users by Admin (KIP-554): use 2.7.0 or later, or")
+                                ? " cannot bootstrap SCRAM users in KRaft mode (KIP-900): use 3.5.0 or later, or"
+                                : " cannot create SCRAM users through the Admin API (KIP-554): use 2.7.0 or later, or")
                         + " Security.saslPlain()"));
         return problems;
     }
@@ -156,14 +154,14 @@ public record ClusterSpec(
         Set<Integer> ids = new HashSet<>();
         for (NodeSpec node : nodes) {
             if (!ids.add(node.nodeId())) {
-                problems.add("Node id " + node.nodeId() + " is used twice: ids are shared by brokers and controllers");
+                problems.add("Node id " + node.nodeId() + " is used twice: ids must be unique across brokers and controllers");
             }
         }
         if (store == MetadataStore.ZOOKEEPER) {
             nodes.stream()
                     .filter(NodeSpec::isController)
                     .forEach(node -> problems.add("Node " + node.nodeId()
-                            + " is a controller, but with ZooKeeper every node is just a broker: use NodeSpec.broker("
+                            + " is a controller, but a ZooKeeper cluster starts with brokers only: use NodeSpec.broker("
                             + node.nodeId() + ")"));
         } else if (nodes.stream().noneMatch(NodeSpec::isController)) {
             problems.add("No node is a controller: add one with the role CONTROLLER");

@@ -20,7 +20,7 @@ public enum MetadataStore {
         if (this == ZOOKEEPER && release.isAtLeast(4, 0)) {
             return Optional.of(
                     "Kafka " + release
-                            + " knows no ZooKeeper: use Layout.COMBINED or SEPARATE for the cluster, or 3.9 or earlier for the node");
+                            + " does not support ZooKeeper: use Layout.COMBINED or SEPARATE" + " for the cluster, or 3.9 or earlier for the node");
         }
         return Optional.empty();
     }

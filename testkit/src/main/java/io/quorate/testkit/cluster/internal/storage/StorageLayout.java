@@ -54,7 +54,7 @@ public final class StorageLayout {
             // The last, as it says that the rest is there.
             Files.writeString(dataDirectory.resolve("meta.properties"), meta, UTF_8);
         } catch (IOException e) {
-            throw new UncheckedIOException("Cannot lay out " + dataDirectory, e);
+            throw new UncheckedIOException("Cannot format the log directory " + dataDirectory, e);
         }
     }
 
@@ -68,7 +68,7 @@ public final class StorageLayout {
             Files.writeString(log.resolve("quorum-state"), """
                     {"leaderId":-1,"leaderEpoch":1,"votedId":%d,"votedDirectoryId":"%s","data_version":1}""".formatted(nodeId, directoryId), UTF_8);
         } catch (IOException e) {
-            throw new UncheckedIOException("Cannot lay out " + dataDirectory, e);
+            throw new UncheckedIOException("Cannot format the log directory " + dataDirectory, e);
         }
     }
 
@@ -194,7 +194,7 @@ public final class StorageLayout {
             body.write(out);
             return bytes.toByteArray();
         } catch (IOException e) {
-            throw new UncheckedIOException("Memory does not fail so", e);
+            throw new UncheckedIOException("Cannot write to an in-memory buffer", e);
         }
     }
 

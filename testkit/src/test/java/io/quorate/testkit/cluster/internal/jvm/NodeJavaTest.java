@@ -36,7 +36,7 @@ class NodeJavaTest {
         Files.createDirectories(home.resolve("bin"));
         Files.createFile(home.resolve("bin/java"));
         assertThat(home.resolve("bin/java").toFile().setExecutable(true)).isTrue();
-        assertThatThrownBy(() -> NodeJava.of(home)).hasMessageContaining("Cannot tell which Java");
+        assertThatThrownBy(() -> NodeJava.of(home)).hasMessageContaining("Cannot determine the Java version");
         Files.writeString(home.resolve("release"), "IMPLEMENTOR=\"x\"\n");
         assertThatThrownBy(() -> NodeJava.of(home)).hasMessageContaining("no JAVA_VERSION");
         Files.writeString(home.resolve("release"), "IMPLEMENTOR=\"x\"\nJAVA_VERSION=\"1.8.0_392\"\n");

@@ -1,0 +1,73 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.testkit.cluster;
+
+import io.quorate.testkit.cluster.internal.container.AdoptedCluster;
+import java.util.List;
+import java.util.Map;
+import org.testcontainers.containers.GenericContainer;
+import org.testcontainers.kafka.ConfluentKafkaContainer;
+import org.testcontainers.kafka.KafkaContainer;
+
+/**
+ * Turns Kafka containers that you started with Testcontainers into a {@link TestCluster}.
+ *
+ * <pre>{@code
+ * try (TestCluster cluster = KafkaContainers.connect(kafka); Faults faults = Faults.on(cluster)) {
+ *     faults.pause(Target.node(1));
+ *     ...
+ * }
+ * }</pre>
+ *
+ * <p>Everything that works after {@link TestCluster#connect(Map)} works here, and nodes can also be {@linkplain TestCluster#pause
+ * paused} and resumed. Stopping, killing and all other operations on a node throw an {@link UnsupportedOperationException} and
+ * change nothing: a restarted container would get another port. {@link TestCluster#close()} undoes open faults and resumes paused
+ * containers. It never stops a container.
+ *
+ * <p>Requires {@code org.testcontainers:testcontainers-kafka} 2.x or {@code org.testcontainers:kafka} 1.21.
+ */
+public final class KafkaContainers {
+    private KafkaContainers() {}
+
+    /**
+     * Connects to a container of {@code apache/kafka}.
+     *
+     * @param container a running container whose client listener requires no authentication
+     * @return the cluster
+     * @throws IllegalStateException if the container is not running, or is paused
+     * @throws TestClusterException if its broker does not respond
+     */
+    public static TestCluster connect(KafkaContainer container) {
+        AdoptedCluster.requireRunning(container);
+        return connect(Map.of("bootstrap.servers", container.getBootstrapServers()), container);
+    }
+
+    /**
+     * Connects to a container of {@code confluentinc/cp-kafka}.
+     *
+     * @param container a running container whose client listener requires no authentication
+     * @return the cluster
+     * @throws IllegalStateException if the container is not running, or is paused
+     * @throws TestClusterException if its broker does not respond
+     */
+    public static TestCluster connect(ConfluentKafkaContainer container) {
+        AdoptedCluster.requireRunning(container);
+        return connect(Map.of("bootstrap.servers", container.getBootstrapServers()), container);
+    }
+
+    /**
+     * Connects to one cluster that runs in containers of any class. Use it for a listener with security, for several brokers, and
+     * for the deprecated {@code org.testcontainers.containers.KafkaContainer}. A container is matched to its broker by the port
+     * that the broker advertises. A node whose container is not passed cannot be paused.
+     *
+     * @param clientConfig {@code bootstrap.servers} and any security settings
+     * @param containers the running containers of the brokers, at least one
+     * @return the cluster, with the nodes that it has now
+     * @throws IllegalArgumentException if {@code bootstrap.servers} or the containers are missing, or if a container does not
+     *     publish the advertised port of exactly one broker
+     * @throws IllegalStateException if a container is not running, or is paused
+     * @throws TestClusterException if the cluster does not respond
+     */
+    public static TestCluster connect(Map<String, ?> clientConfig, GenericContainer<?>... containers) {
+        return AdoptedCluster.of(clientConfig, List.of(containers));
+    }
+}
