@@ -283,7 +283,8 @@ public final class Floors {
         public SliceIdentifier getIdentifierOf(JavaClass type) {
             String name = type.getPackageName();
             return name.startsWith("io.quorate.")
-                    ? SliceIdentifier.of(name.replaceFirst("^(io\\.quorate\\.testkit\\.\\w+)\\.internal(\\..*)?$", "$1"))
+                    ? SliceIdentifier.of(
+                            name.replaceFirst("^(io\\.quorate\\.testkit\\.\\w+)\\.internal(\\..*)?$", "$1"))
                     : SliceIdentifier.ignore();
         }
 

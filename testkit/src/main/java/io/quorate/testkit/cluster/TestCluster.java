@@ -159,8 +159,8 @@ public interface TestCluster extends AutoCloseable {
      * @throws IllegalArgumentException as for {@link #addNode}
      */
     default TestNode placeNode(NodeSpec spec) {
-        throw new UnsupportedOperationException(
-                "Cannot place node " + spec.nodeId() + " without starting it: this requires BackEnd.PROCESSES. Use addNode.");
+        throw new UnsupportedOperationException("Cannot place node " + spec.nodeId()
+                + " without starting it: this requires BackEnd.PROCESSES. Use addNode.");
     }
 
     /**
@@ -212,7 +212,8 @@ public interface TestCluster extends AutoCloseable {
      * @param nodeIds the nodes to start
      */
     default void launch(int... nodeIds) {
-        throw new UnsupportedOperationException("Cannot launch nodes " + Arrays.toString(nodeIds) + " without waiting: this requires BackEnd.PROCESSES. Use start.");
+        throw new UnsupportedOperationException("Cannot launch nodes " + Arrays.toString(nodeIds)
+                + " without waiting: this requires BackEnd.PROCESSES. Use start.");
     }
 
     /**
@@ -224,8 +225,8 @@ public interface TestCluster extends AutoCloseable {
      * @param without the keys to remove, so that Kafka's defaults apply
      */
     default void configure(int nodeId, Map<String, String> set, Set<String> without) {
-        throw new UnsupportedOperationException(
-                "Cannot change the properties of node " + nodeId + ": this requires BackEnd.PROCESSES. Set them when you build the cluster.");
+        throw new UnsupportedOperationException("Cannot change the properties of node " + nodeId
+                + ": this requires BackEnd.PROCESSES. Set them when you build the cluster.");
     }
 
     /**
@@ -236,7 +237,8 @@ public interface TestCluster extends AutoCloseable {
      * @return all properties, including passwords
      */
     default Map<String, String> properties(int nodeId) {
-        throw new UnsupportedOperationException("Cannot read the properties of node " + nodeId + ": this requires BackEnd.PROCESSES. Use Admin.describeConfigs.");
+        throw new UnsupportedOperationException("Cannot read the properties of node " + nodeId
+                + ": this requires BackEnd.PROCESSES. Use Admin.describeConfigs.");
     }
 
     /**

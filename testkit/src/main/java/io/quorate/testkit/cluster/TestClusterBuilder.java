@@ -336,7 +336,8 @@ public final class TestClusterBuilder {
             return startContainers(spec);
         }
         if (image != null) {
-            throw new IllegalArgumentException("Image " + image + " is set, but the nodes are child processes: add backEnd(BackEnd.CONTAINERS)");
+            throw new IllegalArgumentException(
+                    "Image " + image + " is set, but the nodes are child processes: add backEnd(BackEnd.CONTAINERS)");
         }
         QuorateCache cache = QuorateCache.ofUser();
         return SharedClusters.start(cache, spec, settings(cache), shared, clusterId);
@@ -361,7 +362,8 @@ public final class TestClusterBuilder {
             problems.add("Containers run the Java of their image: remove javaHome(" + javaHome + ")");
         }
         if (distribution != null && !released) {
-            problems.add("Containers run the Kafka of their image: use version(...) and image(...), not " + distribution);
+            problems.add(
+                    "Containers run the Kafka of their image: use version(...) and image(...), not " + distribution);
         }
         return ContainerTestCluster.start(
                 spec,
@@ -383,8 +385,8 @@ public final class TestClusterBuilder {
         Layout shape = layout != null ? layout : oldest.isAtLeast(3, 3) ? Layout.COMBINED : Layout.ZOOKEEPER;
         MetadataStore store = shape == Layout.ZOOKEEPER ? MetadataStore.ZOOKEEPER : MetadataStore.KRAFT;
         if (store == MetadataStore.ZOOKEEPER && (quorum != null || clusterId != null)) {
-            throw new IllegalArgumentException(
-                    "quorum(...) and clusterId(...) require KRaft: a ZooKeeper cluster has" + " no voters, and its first broker generates the cluster id");
+            throw new IllegalArgumentException("quorum(...) and clusterId(...) require KRaft: a ZooKeeper cluster has"
+                    + " no voters, and its first broker generates the cluster id");
         }
         // The image formats storage for no other quorum.
         boolean dynamic = oldest.isAtLeast(3, 9) && backEnd != BackEnd.CONTAINERS && store != MetadataStore.ZOOKEEPER;
@@ -402,8 +404,7 @@ public final class TestClusterBuilder {
 
     private static int positive(String what, int count) {
         if (count < 1) {
-            throw new IllegalArgumentException(
-                    "The number of " + what + " must be at least 1, found " + count);
+            throw new IllegalArgumentException("The number of " + what + " must be at least 1, found " + count);
         }
         return count;
     }

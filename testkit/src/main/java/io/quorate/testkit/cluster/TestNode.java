@@ -64,8 +64,8 @@ public interface TestNode {
      * @throws UnsupportedOperationException if the node is not a child process of this JVM
      */
     default SortedMap<String, Double> metrics(String pattern, String attribute) {
-        throw new UnsupportedOperationException(
-                "Cannot read " + pattern + " of node " + nodeId() + ": metrics are available only for child processes of this JVM");
+        throw new UnsupportedOperationException("Cannot read " + pattern + " of node " + nodeId()
+                + ": metrics are available only for child processes of this JVM");
     }
 
     /** {@return the file with the node's log output from all its starts} */

@@ -21,14 +21,28 @@ class ClusterMessagesTest {
         Stream<ThrowingCallable> calls = Stream.of(
                 () -> builder("4.3.1").nodes(0),
                 () -> builder("4.3.1").brokers(2).spec(),
-                () -> builder("3.8.1").quorum(Quorum.DYNAMIC).node(NodeSpec.broker(1)).node(NodeSpec.broker(1)).spec(),
-                () -> builder("4.3.1").layout(Layout.ZOOKEEPER).node(NodeSpec.combined(1)).spec(),
+                () -> builder("3.8.1")
+                        .quorum(Quorum.DYNAMIC)
+                        .node(NodeSpec.broker(1))
+                        .node(NodeSpec.broker(1))
+                        .spec(),
+                () -> builder("4.3.1")
+                        .layout(Layout.ZOOKEEPER)
+                        .node(NodeSpec.combined(1))
+                        .spec(),
                 () -> builder("3.4.1").security(Security.saslScram()).spec(),
                 () -> builder("2.8.2").quorum(Quorum.STATIC).spec(),
                 () -> builder("3.8.1").spec().failIfNotToAdd(NodeSpec.controller(4)),
                 () -> builder("2.8.2").spec().failIfNotToAdd(NodeSpec.controller(4)),
-                () -> builder("4.3.1").backEnd(BackEnd.CONTAINERS).links().shared().quorum(Quorum.DYNAMIC)
-                        .property("listeners", "X://:1").property("camelCase", "1").jvmArguments("-Da=b c").start(),
+                () -> builder("4.3.1")
+                        .backEnd(BackEnd.CONTAINERS)
+                        .links()
+                        .shared()
+                        .quorum(Quorum.DYNAMIC)
+                        .property("listeners", "X://:1")
+                        .property("camelCase", "1")
+                        .jvmArguments("-Da=b c")
+                        .start(),
                 () -> TestCluster.connect(Map.of("client.id", "x")));
 
         assertGolden(

@@ -153,7 +153,8 @@ class ClusterSpecTest {
                         .nodes(3)
                         .spec())
                 .hasMessageContaining("node(...)");
-        assertThatThrownBy(() -> TestCluster.builder().nodes(0)).hasMessageContaining("The number of nodes must be at least 1, found 0");
+        assertThatThrownBy(() -> TestCluster.builder().nodes(0))
+                .hasMessageContaining("The number of nodes must be at least 1, found 0");
     }
 
     @Test

@@ -80,7 +80,10 @@ class KafkaContainersIT {
     void aWorkloadLosesNothingAcrossAPause() throws Exception {
         try (TestCluster cluster = KafkaContainers.connect(kafka());
                 Faults faults = Faults.on(cluster)) {
-            cluster.admin().createTopics(List.of(new NewTopic("paused", 1, (short) 1))).all().get();
+            cluster.admin()
+                    .createTopics(List.of(new NewTopic("paused", 1, (short) 1)))
+                    .all()
+                    .get();
             Recovery.of(cluster).await(TIMEOUT);
             try (Workload workload = Workload.builder(cluster.clientConfig())
                     .topics("paused")
@@ -120,7 +123,9 @@ class KafkaContainersIT {
         try (TestCluster next = KafkaContainers.connect(kafka())) {
             next.pause(1);
             cluster.close();
-            assertThat(status(kafka())).as("after closing the earlier cluster again").isEqualTo("paused");
+            assertThat(status(kafka()))
+                    .as("after closing the earlier cluster again")
+                    .isEqualTo("paused");
         }
     }
 
@@ -154,10 +159,10 @@ class KafkaContainersIT {
     @Test
     void aConfluentContainerIsNotMistakenForAnotherAndMayBeStoppedFirst() {
         try (ConfluentKafkaContainer confluent =
-                start(new ConfluentKafkaContainer(IMAGE.asCompatibleSubstituteFor("confluentinc/cp-kafka"))
-                        .withCopyToContainer(
-                                Transferable.of("#!/bin/bash\nexec /etc/kafka/docker/run\n", 0755),
-                                "/etc/confluent/docker/run"));
+                        start(new ConfluentKafkaContainer(IMAGE.asCompatibleSubstituteFor("confluentinc/cp-kafka"))
+                                .withCopyToContainer(
+                                        Transferable.of("#!/bin/bash\nexec /etc/kafka/docker/run\n", 0755),
+                                        "/etc/confluent/docker/run"));
                 TestCluster cluster = KafkaContainers.connect(confluent)) {
             assertThatThrownBy(() -> KafkaContainers.connect(cluster.clientConfig(), kafka()))
                     .isInstanceOf(IllegalArgumentException.class)

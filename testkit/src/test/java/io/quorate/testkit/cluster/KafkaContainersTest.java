@@ -20,7 +20,8 @@ class KafkaContainersTest {
                 .hasMessageContaining("has not been started")
                 .hasMessageContaining("Call start() first");
         assertThatThrownBy(() -> KafkaContainers.connect(confluent)).hasMessageContaining("has not been started");
-        assertThatThrownBy(() -> KafkaContainers.connect(Map.of(), apache)).hasMessageContaining("has not been started");
+        assertThatThrownBy(() -> KafkaContainers.connect(Map.of(), apache))
+                .hasMessageContaining("has not been started");
     }
 
     @Test

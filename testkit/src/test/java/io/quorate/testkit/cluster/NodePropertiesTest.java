@@ -82,7 +82,12 @@ class NodePropertiesTest {
     void kafkasOwnTimeOutsAreThoseThatNobodySets() {
         assertThat(of(TestCluster.builder().nodes(1).timeouts(Timeouts.KAFKA_DEFAULTS), NodeSpec.combined(1)))
                 .doesNotContainKeys(
-                        "broker.session.timeout.ms", "broker.heartbeat.interval.ms", "controller.quorum.election.timeout.ms", "controller.quorum.fetch.timeout.ms", "controller.quorum.election.backoff.max.ms", "replica.fetch.backoff.ms")
+                        "broker.session.timeout.ms",
+                        "broker.heartbeat.interval.ms",
+                        "controller.quorum.election.timeout.ms",
+                        "controller.quorum.fetch.timeout.ms",
+                        "controller.quorum.election.backoff.max.ms",
+                        "replica.fetch.backoff.ms")
                 .containsEntry("group.initial.rebalance.delay.ms", "0");
     }
 

@@ -29,14 +29,17 @@ class OptionalJarsIT {
 
     @Test
     void containerNodesLinkWithoutTheKafkaModuleOfTestcontainers() throws Exception {
-        assertThat(ClassPathWithout.run(NewContainer.class, "org.testcontainers.kafka.")).isEqualTo("GenericContainer");
+        assertThat(ClassPathWithout.run(NewContainer.class, "org.testcontainers.kafka."))
+                .isEqualTo("GenericContainer");
         assertThat(new NewContainer().call()).isEqualTo("RestartableKafkaContainer");
     }
 
     static final class NewContainer implements Callable<String> {
         @Override
         public String call() {
-            return ContainerNode.newContainer(DockerImageName.parse("example/kafka:1")).getClass().getSimpleName();
+            return ContainerNode.newContainer(DockerImageName.parse("example/kafka:1"))
+                    .getClass()
+                    .getSimpleName();
         }
     }
 

@@ -87,7 +87,9 @@ public final class ManagedNodes<N extends ManagedNode> {
                 .map(ManagedNode::nodeId)
                 .toList();
         if (!running.isEmpty()) {
-            throw new IllegalArgumentException("Controller " + added + " was not added: controllers " + running + " are already running as a static quorum. Call placeNode" + " for all controllers before starting the first.");
+            throw new IllegalArgumentException("Controller " + added + " was not added: controllers " + running
+                    + " are already running as a static quorum. Call placeNode"
+                    + " for all controllers before starting the first.");
         }
     }
 

@@ -87,8 +87,8 @@ public final class Membership {
     public Admin connect(Collection<? extends ManagedNode> starting) {
         await(starting, () -> listening(starting).isPresent());
         Endpoint endpoint = listening(starting)
-                .orElseThrow(
-                        () -> new TestClusterException("A broker stopped listening during startup.\n" + describe(starting)));
+                .orElseThrow(() ->
+                        new TestClusterException("A broker stopped listening during startup.\n" + describe(starting)));
         Map<String, Object> config = clientConfig(endpoint.address());
         config.put("metadata.recovery.strategy", "none");
         // It is opened when there is one broker; it must have heard of the others before that one dies.
@@ -165,7 +165,8 @@ public final class Membership {
      * The same while ZooKeeper has the metadata, or may get it back. Brokers know of no quorum then, so controllers are asked
      * themselves.
      */
-    public void awaitBeside(BooleanSupplier settled, Collection<? extends ManagedNode> starting, Admin admin, Instant since) {
+    public void awaitBeside(
+            BooleanSupplier settled, Collection<? extends ManagedNode> starting, Admin admin, Instant since) {
         List<? extends ManagedNode> brokers =
                 starting.stream().filter(node -> node.spec().isBroker()).toList();
         awaitQuorum(starting);
@@ -180,7 +181,8 @@ public final class Membership {
     public void awaitQuorum(Collection<? extends ManagedNode> starting) {
         await(starting, () -> starting.stream()
                 .filter(node -> node.spec().isController())
-                .allMatch(node -> node.metric(RAFT, "current-leader").orElse(-1) >= 0 && node.metric(RAFT, "high-watermark").orElse(-1) >= 0));
+                .allMatch(node -> node.metric(RAFT, "current-leader").orElse(-1) >= 0
+                        && node.metric(RAFT, "high-watermark").orElse(-1) >= 0));
     }
 
     private void await(Collection<? extends ManagedNode> starting, BooleanSupplier condition) {

@@ -60,8 +60,8 @@ public final class PortLease implements AutoCloseable {
     /** A port at which a node listens that another process had started. */
     public static PortLease takeOver(int port) {
         return tryLock(port)
-                .orElseThrow(
-                        () -> new TestClusterException("Port " + port + " of a shared cluster is reserved by another test"));
+                .orElseThrow(() ->
+                        new TestClusterException("Port " + port + " of a shared cluster is reserved by another test"));
     }
 
     private static synchronized Optional<PortLease> tryLock(int port) {

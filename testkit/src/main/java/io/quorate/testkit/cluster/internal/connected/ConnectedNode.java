@@ -27,7 +27,12 @@ public final class ConnectedNode implements TestNode {
     private final Function<String, UnsupportedOperationException> refusal;
 
     /** Takes the broker as it was last observed, or nothing for a dedicated controller. */
-    ConnectedNode(int nodeId, String listener, Optional<Node> broker, Supplier<ConnectedView> now, Function<String, UnsupportedOperationException> refusal) {
+    ConnectedNode(
+            int nodeId,
+            String listener,
+            Optional<Node> broker,
+            Supplier<ConnectedView> now,
+            Function<String, UnsupportedOperationException> refusal) {
         this.nodeId = nodeId;
         this.listener = listener;
         this.broker = broker;

@@ -40,7 +40,8 @@ public class ConnectedTestCluster implements TestCluster {
     protected ConnectedTestCluster(Map<String, ?> given, String reason) {
         Object servers = given.get("bootstrap.servers");
         if (servers == null || servers.toString().isBlank()) {
-            throw new IllegalArgumentException("Cannot connect: bootstrap.servers is missing from the client properties " + given.keySet());
+            throw new IllegalArgumentException(
+                    "Cannot connect: bootstrap.servers is missing from the client properties " + given.keySet());
         }
         this.reason = reason;
         this.bootstrapServers = servers.toString();
@@ -59,8 +60,10 @@ public class ConnectedTestCluster implements TestCluster {
     }
 
     public static TestCluster to(Map<String, ?> clientConfig) {
-        return new ConnectedTestCluster(clientConfig, "the testkit did not start this cluster (TestCluster.connect). Ask its"
-                + " operator, or start your own cluster with TestCluster.builder().");
+        return new ConnectedTestCluster(
+                clientConfig,
+                "the testkit did not start this cluster (TestCluster.connect). Ask its"
+                        + " operator, or start your own cluster with TestCluster.builder().");
     }
 
     private UnsupportedOperationException refused(String action) {
@@ -143,8 +146,8 @@ public class ConnectedTestCluster implements TestCluster {
         return Stream.concat(brokers.keySet().stream(), voters)
                 .distinct()
                 .sorted()
-                .<TestNode>map(nodeId ->
-                        new ConnectedNode(nodeId, listener(), Optional.ofNullable(brokers.get(nodeId)), this::view, this::refused))
+                .<TestNode>map(nodeId -> new ConnectedNode(
+                        nodeId, listener(), Optional.ofNullable(brokers.get(nodeId)), this::view, this::refused))
                 .toList();
     }
 

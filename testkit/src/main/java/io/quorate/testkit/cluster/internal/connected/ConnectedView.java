@@ -70,7 +70,8 @@ record ConnectedView(Map<Integer, Node> brokers, Optional<QuorumInfo> quorum) {
             }
             throw new TestClusterException("Cannot describe the cluster: " + e.getCause(), e);
         } catch (TimeoutException e) {
-            throw new TestClusterException("Cannot describe the cluster: no response within " + ANSWER.toSeconds() + " s", e);
+            throw new TestClusterException(
+                    "Cannot describe the cluster: no response within " + ANSWER.toSeconds() + " s", e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new TestClusterException("Interrupted while describing the cluster", e);

@@ -44,8 +44,9 @@ public final class AdoptedCluster extends ConnectedTestCluster {
 
     public static TestCluster of(Map<String, ?> clientConfig, List<GenericContainer<?>> containers) {
         if (containers.isEmpty()) {
-            throw new IllegalArgumentException("Cannot connect: no container was given. Pass the containers of the brokers,"
-                    + " or use TestCluster.connect(...).");
+            throw new IllegalArgumentException(
+                    "Cannot connect: no container was given. Pass the containers of the brokers,"
+                            + " or use TestCluster.connect(...).");
         }
         containers.forEach(AdoptedCluster::requireRunning);
         AdoptedCluster cluster = new AdoptedCluster(clientConfig);
@@ -64,8 +65,9 @@ public final class AdoptedCluster extends ConnectedTestCluster {
     public static void requireRunning(GenericContainer<?> container) {
         String id = Objects.requireNonNull(container, "container").getContainerId();
         if (id == null) {
-            throw new IllegalStateException("Cannot connect: the container has not been started, or has been stopped. Call"
-                    + " start() first. With @Container, connect in @BeforeAll or later, not in a field initializer.");
+            throw new IllegalStateException(
+                    "Cannot connect: the container has not been started, or has been stopped. Call"
+                            + " start() first. With @Container, connect in @BeforeAll or later, not in a field initializer.");
         }
         DockerEngine engine = DockerEngine.of(container);
         if (!engine.isRunning(id)) {
@@ -91,14 +93,17 @@ public final class AdoptedCluster extends ConnectedTestCluster {
     private TestNode brokerOf(Adopted container) {
         Set<Integer> ports = container.engine().publishedPorts(container.id());
         List<TestNode> matches = nodes.values().stream()
-                .filter(node -> node.clientEndpoint().filter(endpoint -> ports.contains(endpoint.port())).isPresent())
+                .filter(node -> node.clientEndpoint()
+                        .filter(endpoint -> ports.contains(endpoint.port()))
+                        .isPresent())
                 .toList();
         if (matches.size() != 1) {
             List<String> advertised = nodes.values().stream()
                     .flatMap(node -> node.clientEndpoint().stream())
                     .map(Endpoint::address)
                     .toList();
-            throw new IllegalArgumentException("Cannot match container " + container.id() + " to one broker: it publishes"
+            throw new IllegalArgumentException("Cannot match container " + container.id()
+                    + " to one broker: it publishes"
                     + " the ports " + ports + ", but the brokers advertise " + advertised + ". Pass only the broker"
                     + " containers of this cluster. If clients connect through a proxy, use TestCluster.connect(...).");
         }

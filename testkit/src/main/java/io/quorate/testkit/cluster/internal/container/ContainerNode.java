@@ -138,7 +138,8 @@ public final class ContainerNode extends ManagedNode {
             }
         } catch (DockerException e) {
             if (isRunning()) { // else it ended by itself meanwhile
-                throw new TestClusterException("Cannot send " + name + " to node " + nodeId() + ": " + e.getMessage(), e);
+                throw new TestClusterException(
+                        "Cannot send " + name + " to node " + nodeId() + ": " + e.getMessage(), e);
             }
         }
     }
@@ -157,7 +158,6 @@ public final class ContainerNode extends ManagedNode {
     public boolean awaitEnd(Duration atMost) {
         return Await.until(Time.system(), atMost, () -> !isRunning());
     }
-
 
     /** Ends and removes the container and its volumes; its log stays in the file. */
     public void remove() {
@@ -206,30 +206,24 @@ public final class ContainerNode extends ManagedNode {
 
     private UnsupportedOperationException refused(String what) {
         return new UnsupportedOperationException("Node " + nodeId() + " has no " + what
-                + " on this machine because it runs in a container. Disk and clock faults require" + " child processes: build the cluster with backEnd(BackEnd.PROCESSES).");
+                + " on this machine because it runs in a container. Disk and clock faults require"
+                + " child processes: build the cluster with backEnd(BackEnd.PROCESSES).");
     }
-
 
     @Override
     public NodePorts ports() {
         return ports;
     }
 
-
-
-
     @Override
     public KafkaRelease release() {
         return release;
     }
 
-
     @Override
     public OptionalLong pid() {
         throw refused("process");
     }
-
-
 
     /** {@inheritDoc} It is as long as it was at the time of the call. */
     @Override
@@ -247,5 +241,4 @@ public final class ContainerNode extends ManagedNode {
     public List<Path> logDirs() {
         throw refused("log dirs");
     }
-
 }

@@ -67,8 +67,8 @@ public final class ContainerPlan {
             problems.add("The image formats storage for a static quorum only: remove quorum(Quorum.DYNAMIC)");
         }
         cluster.security()
-                .ifPresent(security ->
-                        problems.add("Security (" + security + ") is not supported in containers: remove security(...)"));
+                .ifPresent(security -> problems.add(
+                        "Security (" + security + ") is not supported in containers: remove security(...)"));
         settings.jvmArguments().stream()
                 .filter(argument -> argument.chars().anyMatch(Character::isWhitespace))
                 .forEach(argument -> problems.add(
@@ -97,7 +97,8 @@ public final class ContainerPlan {
     }
 
     /** The environment of one container; the endpoints are where clients reach the brokers, by their ids. */
-    public Map<String, String> environment(NodeSpec node, Map<Integer, NodeSpec> nodes, Map<Integer, Endpoint> clients) {
+    public Map<String, String> environment(
+            NodeSpec node, Map<Integer, NodeSpec> nodes, Map<Integer, Endpoint> clients) {
         Map<Integer, NodePorts> ports = nodes.values().stream()
                 .collect(Collectors.toMap(
                         NodeSpec::nodeId, any -> inside(any, Optional.ofNullable(clients.get(any.nodeId())))));

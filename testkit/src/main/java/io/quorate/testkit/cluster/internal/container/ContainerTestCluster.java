@@ -30,7 +30,6 @@ import org.testcontainers.containers.Network;
 public final class ContainerTestCluster extends ManagedCluster<ContainerNode> {
     private static final Logger LOGGER = LoggerFactory.getLogger(ContainerTestCluster.class);
 
-
     private final ClusterSpec spec;
     private final ContainerSettings settings;
     private final ContainerPlan plan;
@@ -71,8 +70,9 @@ public final class ContainerTestCluster extends ManagedCluster<ContainerNode> {
 
     private static void failIfAny(String what, List<String> problems) {
         if (!problems.isEmpty()) {
-            throw new IllegalArgumentException(what + ". These limits do not apply to child processes (BackEnd.PROCESSES):\n - "
-                    + String.join("\n - ", problems));
+            throw new IllegalArgumentException(
+                    what + ". These limits do not apply to child processes (BackEnd.PROCESSES):\n - "
+                            + String.join("\n - ", problems));
         }
     }
 
@@ -107,7 +107,8 @@ public final class ContainerTestCluster extends ManagedCluster<ContainerNode> {
         nodes.failIfTaken(added.nodeId());
         if (added.isController()) {
             throw new IllegalArgumentException(
-                    "Node " + added.nodeId() + " was not added: containers use a static quorum, to which" + " controllers cannot be added. Add a broker (NodeSpec.broker(" + added.nodeId()
+                    "Node " + added.nodeId() + " was not added: containers use a static quorum, to which"
+                            + " controllers cannot be added. Add a broker (NodeSpec.broker(" + added.nodeId()
                             + ")), or use BackEnd.PROCESSES.");
         }
         failIfAny("Node " + added.nodeId() + " cannot run in a container", plan.problems(added));
@@ -142,8 +143,6 @@ public final class ContainerTestCluster extends ManagedCluster<ContainerNode> {
         nodes.killAndAwait(nodeIds);
     }
 
-
-
     @Override
     public void install(int nodeId, KafkaDistribution distribution) {
         throw refused(
@@ -155,12 +154,10 @@ public final class ContainerTestCluster extends ManagedCluster<ContainerNode> {
                 what + ". This requires child processes: build the cluster with backEnd(BackEnd.PROCESSES).");
     }
 
-
     @Override
     public String clusterId() {
         return spec.clusterId();
     }
-
 
     @Override
     public String bootstrapControllers() {
@@ -179,12 +176,10 @@ public final class ContainerTestCluster extends ManagedCluster<ContainerNode> {
 
     @Override
     public Map<String, Object> principal(String name) {
-        throw new IllegalStateException(
-                "Cannot create principal " + name + ": a cluster of containers has no authentication. Build a cluster of" + " child processes (BackEnd.PROCESSES) with security(...).");
+        throw new IllegalStateException("Cannot create principal " + name
+                + ": a cluster of containers has no authentication. Build a cluster of"
+                + " child processes (BackEnd.PROCESSES) with security(...).");
     }
-
-
-
 
     @Override
     public Path directory() {
@@ -196,8 +191,6 @@ public final class ContainerTestCluster extends ManagedCluster<ContainerNode> {
     public Links links() {
         throw refused("Cannot inject network faults: there is no proxy between containers");
     }
-
-
 
     /** Waits for no other call, so that the end of the JVM can break into a start. */
     @Override

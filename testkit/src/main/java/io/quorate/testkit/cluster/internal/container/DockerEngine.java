@@ -38,8 +38,9 @@ public final class DockerEngine {
     public static Optional<String> missing() {
         return DockerClientFactory.instance().isDockerAvailable()
                 ? Optional.empty()
-                : Optional.of(
-                        "Testcontainers found no Docker engine: start one, or set DOCKER_HOST (currently " + Objects.requireNonNullElse(System.getenv("DOCKER_HOST"), "not set") + "). Its log lists what it tried");
+                : Optional.of("Testcontainers found no Docker engine: start one, or set DOCKER_HOST (currently "
+                        + Objects.requireNonNullElse(System.getenv("DOCKER_HOST"), "not set")
+                        + "). Its log lists what it tried");
     }
 
     /** Where the ports of containers are reached from here; never a name that stands for two addresses. */
@@ -65,8 +66,6 @@ public final class DockerEngine {
         client.killContainerCmd(containerId).withSignal(signal).exec();
     }
 
-
-
     /** A paused container is running; a removed one is not. */
     public boolean isRunning(String containerId) {
         return is(containerId, ContainerState::getRunning);
@@ -86,7 +85,14 @@ public final class DockerEngine {
 
     /** The ports of the engine's host that lead to the container. */
     Set<Integer> publishedPorts(String containerId) {
-        return client.inspectContainerCmd(containerId).exec().getNetworkSettings().getPorts().getBindings().values().stream()
+        return client
+                .inspectContainerCmd(containerId)
+                .exec()
+                .getNetworkSettings()
+                .getPorts()
+                .getBindings()
+                .values()
+                .stream()
                 .filter(Objects::nonNull) // exposed, but not published
                 .flatMap(Arrays::stream)
                 .map(binding -> Integer.valueOf(binding.getHostPortSpec()))

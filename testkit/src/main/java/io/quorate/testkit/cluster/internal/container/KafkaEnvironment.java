@@ -45,10 +45,13 @@ final class KafkaEnvironment {
 
     private static Optional<String> problem(String key, String value) {
         if (!key(name(key)).equals(key)) {
-            return Optional.of("Property " + key + " cannot be passed to a container: the image would read the variable " + name(key) + " as " + key(name(key)));
+            return Optional.of(
+                    "Property " + key + " cannot be passed to a container: the image would read the variable "
+                            + name(key) + " as " + key(name(key)));
         }
         return value.contains("\n") || value.contains("\r")
-                ? Optional.of("The value of property " + key + " has more than one line, which cannot be passed to a container")
+                ? Optional.of("The value of property " + key
+                        + " has more than one line, which cannot be passed to a container")
                 : Optional.empty();
     }
 }

@@ -106,7 +106,8 @@ public final class ClassData {
             Files.move(draft, archive);
         } catch (IOException | TestClusterException e) {
             LOGGER.warn(
-                    "Cannot create a class data archive, so nodes will start more" + " slowly. Next attempt in {} minutes (archive: {})",
+                    "Cannot create a class data archive, so nodes will start more"
+                            + " slowly. Next attempt in {} minutes (archive: {})",
                     UNTIL_AGAIN.toMinutes(),
                     archive,
                     e);

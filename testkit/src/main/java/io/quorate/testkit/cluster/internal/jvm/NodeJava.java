@@ -30,8 +30,8 @@ public record NodeJava(Path home, int feature, String buildId) {
     public static NodeJava of(Path home) {
         Path told = home.resolve("release");
         if (!Files.isExecutable(home.resolve("bin").resolve("java"))) {
-            throw new IllegalArgumentException(
-                    "No Java in " + home + ": expected bin/java there. Pass the directory that you would use as JAVA_HOME.");
+            throw new IllegalArgumentException("No Java in " + home
+                    + ": expected bin/java there. Pass the directory that you would use as JAVA_HOME.");
         }
         String build;
         try {
@@ -41,7 +41,8 @@ public record NodeJava(Path home, int feature, String buildId) {
         }
         Matcher version = VERSION.matcher(build);
         if (!version.find()) {
-            throw new IllegalArgumentException("Cannot determine the Java version in " + home + ": no JAVA_VERSION in " + told);
+            throw new IllegalArgumentException(
+                    "Cannot determine the Java version in " + home + ": no JAVA_VERSION in " + told);
         }
         int feature = Integer.parseInt(version.group(1));
         if (feature < OLDEST) {

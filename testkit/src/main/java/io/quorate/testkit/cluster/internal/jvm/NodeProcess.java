@@ -89,7 +89,9 @@ public final class NodeProcess {
      */
     public SortedMap<String, Double> metrics(Path directory, String pattern, String attribute) {
         if (child == null) {
-            throw new UnsupportedOperationException("Cannot read " + pattern + ": the node was started by another JVM. To read metrics, do not" + " share the cluster (shared(), -Dquorate.testkit.shared)");
+            throw new UnsupportedOperationException(
+                    "Cannot read " + pattern + ": the node was started by another JVM. To read metrics, do not"
+                            + " share the cluster (shared(), -Dquorate.testkit.shared)");
         }
         Path answer = directory.resolve("metric-" + ASKED.incrementAndGet());
         try {

@@ -34,8 +34,7 @@ public final class PausedProcess {
                             .start()
                             .getOutputStream());
         } catch (IOException e) {
-            throw new IllegalStateException(
-                    "Cannot start the watchdog shell for process " + pid, e);
+            throw new IllegalStateException("Cannot start the watchdog shell for process " + pid, e);
         }
         try {
             Signal.stop(pid);

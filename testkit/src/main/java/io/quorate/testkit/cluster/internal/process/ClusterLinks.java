@@ -33,8 +33,10 @@ final class ClusterLinks {
         }
         if (!NodeAddress.isUsable()) {
             throw new TestClusterException(
-                    "Cannot start a cluster with links: each node needs its own loopback address, and " + NodeAddress.of(1)
-                            + " cannot be bound here. Linux allows this by default. On other" + " systems, add one loopback alias per node (ifconfig lo0 alias "
+                    "Cannot start a cluster with links: each node needs its own loopback address, and "
+                            + NodeAddress.of(1)
+                            + " cannot be bound here. Linux allows this by default. On other"
+                            + " systems, add one loopback alias per node (ifconfig lo0 alias "
                             + NodeAddress.of(1)
                             + "), or remove links().");
         }
@@ -89,7 +91,8 @@ final class ClusterLinks {
     Links links() {
         Links open = links;
         if (open == null) {
-            throw new IllegalStateException("Cannot inject network faults: the nodes of this cluster are" + " connected directly. Build it with TestCluster.builder().links()");
+            throw new IllegalStateException("Cannot inject network faults: the nodes of this cluster are"
+                    + " connected directly. Build it with TestCluster.builder().links()");
         }
         return open;
     }

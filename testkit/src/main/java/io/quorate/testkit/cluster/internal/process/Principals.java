@@ -39,8 +39,8 @@ final class Principals {
 
     /** Returns what a client of this principal is told, when all these let it in. */
     Map<String, Object> add(String name, Admin admin, List<ProcessNode> brokers) {
-        ClusterSecurity made = security.orElseThrow(() -> new IllegalStateException(
-                "Cannot create principal " + name + ": the cluster has no authentication. Build it with security(...)."));
+        ClusterSecurity made = security.orElseThrow(() -> new IllegalStateException("Cannot create principal " + name
+                + ": the cluster has no authentication. Build it with security(...)."));
         String password = made.add(name);
         if (made.keepsUsersInMetadata()) {
             keepScramUser(admin, name, password);

@@ -114,7 +114,6 @@ public final class ProcessNode extends ManagedNode {
         return paused != null;
     }
 
-
     @Override
     public NodePorts ports() {
         return ports;
@@ -213,7 +212,6 @@ public final class ProcessNode extends ManagedNode {
         return logDirs().stream().map(Path::toString).collect(Collectors.joining(","));
     }
 
-
     @Override
     public boolean isRunning() {
         NodeProcess current = process;
@@ -270,8 +268,6 @@ public final class ProcessNode extends ManagedNode {
         return current == null ? Collections.emptySortedMap() : current.metrics(directory, pattern, attribute);
     }
 
-
-
     @Override
     public String describe() {
         NodeProcess current = process;
@@ -297,22 +293,16 @@ public final class ProcessNode extends ManagedNode {
         leases.forEach(PortLease::close);
     }
 
-
-
-
     @Override
     public KafkaRelease release() {
         return distribution.release();
     }
-
 
     @Override
     public OptionalLong pid() {
         NodeProcess current = process;
         return current != null && current.isAlive() ? OptionalLong.of(current.pid()) : OptionalLong.empty();
     }
-
-
 
     @Override
     public Path logFile() {
@@ -330,5 +320,4 @@ public final class ProcessNode extends ManagedNode {
                 .mapToObj(number -> number == 1 ? dataDirectory() : directory.resolve("data-" + number))
                 .toList();
     }
-
 }

@@ -227,8 +227,6 @@ public final class ProcessTestCluster extends ManagedCluster<ProcessNode> {
         nodes.killAndAwait(store.besides(nodeIds, ZooKeeperNode::end));
     }
 
-
-
     @Override
     public synchronized void install(int nodeId, KafkaDistribution distribution) {
         ProcessNode node = nodes.one(nodeId);
@@ -240,12 +238,10 @@ public final class ProcessTestCluster extends ManagedCluster<ProcessNode> {
         node.install(distribution);
     }
 
-
     @Override
     public String clusterId() {
         return store.clusterId();
     }
-
 
     @Override
     public String bootstrapControllers() {
@@ -275,9 +271,6 @@ public final class ProcessTestCluster extends ManagedCluster<ProcessNode> {
         principals.renewCertificates(admin(), nodes.runningBrokers());
     }
 
-
-
-
     @Override
     public Path directory() {
         return files.directory();
@@ -287,8 +280,6 @@ public final class ProcessTestCluster extends ManagedCluster<ProcessNode> {
     public Links links() {
         return links.links();
     }
-
-
 
     /** {@inheritDoc} A shared cluster is given back. */
     @Override

@@ -51,7 +51,8 @@ final class TrainingRun {
             cluster.admin().close();
             cluster.stop(1); // the archive is written at its end
         } catch (ExecutionException | TimeoutException e) {
-            throw new TestClusterException("Cannot create a topic on the broker that records the class data archive", e);
+            throw new TestClusterException(
+                    "Cannot create a topic on the broker that records the class data archive", e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new TestClusterException("Interrupted while creating the class data archive", e);

@@ -124,8 +124,8 @@ final class ZooKeeperNode {
             return hasForgotten(brokerId);
         });
         if (!forgotten) {
-            throw new TestClusterException("Broker " + brokerId + " was not started: after " + atMost.toSeconds() + " s, ZooKeeper was not responding or still held the broker's previous session. "
-                    + describe());
+            throw new TestClusterException("Broker " + brokerId + " was not started: after " + atMost.toSeconds()
+                    + " s, ZooKeeper was not responding or still held the broker's previous session. " + describe());
         }
     }
 

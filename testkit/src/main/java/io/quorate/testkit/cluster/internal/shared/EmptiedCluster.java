@@ -80,8 +80,8 @@ final class EmptiedCluster {
         Map<String, String> now = asBuilt();
         now.keySet().removeIf(key -> !key.startsWith(FEATURE));
         if (!asBuilt.entrySet().containsAll(now.entrySet())) {
-            throw new TestClusterException("Cannot empty the shared cluster: its feature levels changed from "
-                    + asBuilt + " to " + now + ", and not every feature can be downgraded");
+            throw new TestClusterException("Cannot empty the shared cluster: its feature levels changed from " + asBuilt
+                    + " to " + now + ", and not every feature can be downgraded");
         }
         resetConfigs(asBuilt);
         removeQuotas();
@@ -91,7 +91,9 @@ final class EmptiedCluster {
         long offset = written(get(admin.describeMetadataQuorum().quorumInfo()));
         // The broker that told of configs before may not have heard of the last ones then.
         if (!Await.until(Time.system(), ALL, () -> haveFollowed(offset) && resetConfigs(asBuilt))) {
-            throw new TestClusterException("Cannot empty the shared cluster: the topics, groups and configs" + " of the previous test were not removed from brokers " + brokers + " within " + ALL.toSeconds() + " s");
+            throw new TestClusterException("Cannot empty the shared cluster: the topics, groups and configs"
+                    + " of the previous test were not removed from brokers " + brokers + " within " + ALL.toSeconds()
+                    + " s");
         }
     }
 
@@ -210,7 +212,8 @@ final class EmptiedCluster {
                 .filter(voter -> voter.replicaId() == quorum.leaderId())
                 .mapToLong(QuorumInfo.ReplicaState::logEndOffset)
                 .findFirst()
-                .orElseThrow(() -> new TestClusterException("Cannot empty the shared cluster: it has no active controller"));
+                .orElseThrow(
+                        () -> new TestClusterException("Cannot empty the shared cluster: it has no active controller"));
     }
 
     /** Whether all brokers have read the metadata so far, and none has a replica or a group any more. */

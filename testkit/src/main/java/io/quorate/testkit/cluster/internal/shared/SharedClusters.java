@@ -58,7 +58,8 @@ public final class SharedClusters {
                 && clusterId == null
                 && spec.store() == MetadataStore.KRAFT;
         if (shared && !possible) {
-            throw new IllegalArgumentException("A cluster with links(), directory(...), clusterId(...) or ZooKeeper" + " cannot be shared: remove that setting, or remove shared().");
+            throw new IllegalArgumentException("A cluster with links(), directory(...), clusterId(...) or ZooKeeper"
+                    + " cannot be shared: remove that setting, or remove shared().");
         }
         return shared || (possible && Boolean.getBoolean(ALL))
                 ? new SharedClusters(cache, KEPT).take(spec, settings)
@@ -113,5 +114,4 @@ public final class SharedClusters {
     private static Path asBuilt(TestCluster cluster) {
         return cluster.directory().resolve("as-built.properties");
     }
-
 }

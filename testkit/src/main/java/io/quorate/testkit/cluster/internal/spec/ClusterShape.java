@@ -46,8 +46,9 @@ public record ClusterShape(
 
     private static void failIfSet(String with, @Nullable Integer... counts) {
         if (Stream.of(counts).anyMatch(count -> count != null)) {
-            throw new IllegalArgumentException(
-                    "A node count conflicts with " + with + ". Use nodes(n) with Layout.COMBINED or ZOOKEEPER, brokers(n) and" + " controllers(n) with Layout.SEPARATE, or node(...) without a count.");
+            throw new IllegalArgumentException("A node count conflicts with " + with
+                    + ". Use nodes(n) with Layout.COMBINED or ZOOKEEPER, brokers(n) and"
+                    + " controllers(n) with Layout.SEPARATE, or node(...) without a count.");
         }
     }
 

@@ -81,12 +81,14 @@ public record ClusterSpec(
             KafkaRelease release = distributionOf(added).release();
             if (added.isBroker() || !release.isAtLeast(3, 5)) {
                 throw new IllegalArgumentException("Node " + added.nodeId() + " (" + release
-                        + ") was not added: a ZooKeeper cluster accepts only brokers, and dedicated" + " controllers of 3.5 or later for a migration to KRaft. Add NodeSpec.broker(" + added.nodeId()
+                        + ") was not added: a ZooKeeper cluster accepts only brokers, and dedicated"
+                        + " controllers of 3.5 or later for a migration to KRaft. Add NodeSpec.broker(" + added.nodeId()
                         + "), or NodeSpec.controller(" + added.nodeId() + ").withVersion(\"3.9.2\").");
             }
         } else if (added.isController() && quorum == Quorum.STATIC) {
             throw new IllegalArgumentException("Node " + added.nodeId()
-                    + " was not added: controllers cannot be added to a static quorum. Add a broker (NodeSpec.broker(" + added.nodeId() + ")), or build the cluster with Quorum.DYNAMIC.");
+                    + " was not added: controllers cannot be added to a static quorum. Add a broker (NodeSpec.broker("
+                    + added.nodeId() + ")), or build the cluster with Quorum.DYNAMIC.");
         }
     }
 
@@ -154,7 +156,8 @@ public record ClusterSpec(
         Set<Integer> ids = new HashSet<>();
         for (NodeSpec node : nodes) {
             if (!ids.add(node.nodeId())) {
-                problems.add("Node id " + node.nodeId() + " is used twice: ids must be unique across brokers and controllers");
+                problems.add("Node id " + node.nodeId()
+                        + " is used twice: ids must be unique across brokers and controllers");
             }
         }
         if (store == MetadataStore.ZOOKEEPER) {

@@ -18,9 +18,8 @@ public enum MetadataStore {
                     + " needs ZooKeeper: use Layout.ZOOKEEPER for the cluster, or 3.3.0 or later for the node");
         }
         if (this == ZOOKEEPER && release.isAtLeast(4, 0)) {
-            return Optional.of(
-                    "Kafka " + release
-                            + " does not support ZooKeeper: use Layout.COMBINED or SEPARATE" + " for the cluster, or 3.9 or earlier for the node");
+            return Optional.of("Kafka " + release + " does not support ZooKeeper: use Layout.COMBINED or SEPARATE"
+                    + " for the cluster, or 3.9 or earlier for the node");
         }
         return Optional.empty();
     }

@@ -151,7 +151,12 @@ public final class NodeProperties {
     private void kraft(NodeSpec node, SortedMap<String, String> all) {
         all.put("listener.security.protocol.map", CLIENT_LISTENER + ":PLAINTEXT," + CONTROLLER_LISTENER + ":PLAINTEXT");
         all.put("node.id", Integer.toString(node.nodeId()));
-        all.put(ROLES, node.roles().stream().sorted().map(role -> role.name().toLowerCase(Locale.ROOT)).collect(Collectors.joining(",")));
+        all.put(
+                ROLES,
+                node.roles().stream()
+                        .sorted()
+                        .map(role -> role.name().toLowerCase(Locale.ROOT))
+                        .collect(Collectors.joining(",")));
         all.put("controller.listener.names", CONTROLLER_LISTENER);
         if (cluster.quorum() == Quorum.STATIC) {
             all.put(

@@ -40,7 +40,8 @@ public final class StorageLayout {
     public record Voter(int nodeId, String directoryId, Endpoint endpoint) {}
 
     /** Lays out the log dir of one node; no voters for a static quorum. */
-    public static void write(Path dataDirectory, String meta, StorageTemplate template, List<Voter> voters, Instant now) {
+    public static void write(
+            Path dataDirectory, String meta, StorageTemplate template, List<Voter> voters, Instant now) {
         try {
             Files.createDirectories(dataDirectory);
             if (!template.isSnapshot()) {
