@@ -37,7 +37,7 @@ import org.testcontainers.utility.DockerImageName;
 /** Containers that a user starts. Skipped without a Docker engine; docs/testkit/containers.md says how to run it. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class KafkaContainersIT {
-    private static final Duration TIMEOUT = Duration.ofSeconds(180);
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
     private static final DockerImageName IMAGE = DockerImageName.parse(
             ContainerImage.of(null, KafkaRelease.of(KafkaDistribution.CURRENT)).name());
 
