@@ -4,6 +4,8 @@ package io.quorate.testkit.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.testkit.cluster.internal.spec.ClusterSpec;
+import io.quorate.testkit.cluster.internal.spec.MetadataStore;
 import io.quorate.testkit.distribution.KafkaDistribution;
 import io.quorate.testkit.security.Security;
 import java.util.Map;
@@ -77,7 +79,7 @@ class ClusterSpecTest {
                         .node(NodeSpec.combined(1).withVersion("3.9.2"))
                         .node(NodeSpec.broker(2))
                         .spec())
-                .hasMessageContaining("Kafka " + KafkaDistribution.CURRENT + " knows no ZooKeeper")
+                .hasMessageContaining("Kafka " + KafkaDistribution.CURRENT + " does not support ZooKeeper")
                 .hasMessageContaining("NodeSpec.broker(1)");
         assertThatThrownBy(() -> TestCluster.builder()
                         .version("2.1.1")
@@ -151,7 +153,8 @@ class ClusterSpecTest {
                         .nodes(3)
                         .spec())
                 .hasMessageContaining("node(...)");
-        assertThatThrownBy(() -> TestCluster.builder().nodes(0)).hasMessageContaining("at least 1 of nodes");
+        assertThatThrownBy(() -> TestCluster.builder().nodes(0))
+                .hasMessageContaining("The number of nodes must be at least 1, found 0");
     }
 
     @Test

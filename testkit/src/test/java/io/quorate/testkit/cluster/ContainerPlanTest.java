@@ -4,6 +4,10 @@ package io.quorate.testkit.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.testkit.cluster.internal.container.ContainerImage;
+import io.quorate.testkit.cluster.internal.container.ContainerPlan;
+import io.quorate.testkit.cluster.internal.container.ContainerSettings;
+import io.quorate.testkit.cluster.internal.spec.ClusterSpec;
 import io.quorate.testkit.distribution.KafkaDistribution;
 import io.quorate.testkit.security.Security;
 import java.nio.file.Path;
@@ -105,8 +109,8 @@ class ContainerPlanTest {
                 .anyMatch(problem -> problem.contains("Quorum.DYNAMIC"))
                 .anyMatch(problem -> problem.contains("Security"))
                 .anyMatch(problem -> problem.contains("\"-Da=b c\""))
-                .anyMatch(problem -> problem.contains("Property listeners follows"))
-                .anyMatch(problem -> problem.contains("Node 2 is to run Kafka 4.2.0"))
+                .anyMatch(problem -> problem.contains("Property listeners is managed"))
+                .anyMatch(problem -> problem.contains("Node 2 requests Kafka 4.2.0"))
                 .anyMatch(problem -> problem.contains("camelCase"));
     }
 

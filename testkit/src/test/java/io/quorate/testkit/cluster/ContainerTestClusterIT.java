@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.model.Container;
 import com.github.dockerjava.api.model.ContainerNetwork;
+import io.quorate.testkit.cluster.internal.container.ContainerNode;
 import io.quorate.testkit.distribution.KafkaDistribution;
 import io.quorate.testkit.fault.Faults;
 import io.quorate.testkit.fault.Target;
@@ -17,7 +18,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.testcontainers.DockerClientFactory;
 
-/** The contract, by containers; skipped where there is no Docker engine. docs/testkit.md says how to run it by hand. */
+/** The contract, by containers; skipped where there is no Docker engine. docs/testkit/containers.md says how to run it by hand. */
 class ContainerTestClusterIT extends TestClusterContract {
     ContainerTestClusterIT() {
         super(BackEnd.CONTAINERS);

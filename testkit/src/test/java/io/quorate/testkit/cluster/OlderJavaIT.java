@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.quorate.testkit.cluster.internal.jvm.NodeJava;
 import io.quorate.testkit.security.Security;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -22,7 +23,7 @@ class OlderJavaIT {
         if (Runtime.version().feature() >= 24) {
             assertThatThrownBy(builder::start)
                     .isInstanceOf(IllegalArgumentException.class)
-                    .hasMessageContaining("Kafka 3.7.2 has no SASL on Java")
+                    .hasMessageContaining("Kafka 3.7.2 does not support SASL on Java")
                     .hasMessageContaining("javaHome");
         }
         Optional<Path> older = olderJava();
