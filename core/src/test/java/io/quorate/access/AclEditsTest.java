@@ -105,7 +105,7 @@ class AclEditsTest {
 
         assertThatThrownBy(() -> plan(Seen.acls(List.of()), wrong, List.of()))
                 .hasMessageContainingAll(
-                        "whole user names",
+                        "full user names",
                         "without spaces",
                         "group shop-* contains a * that is not a wildcard",
                         "denies nothing",

@@ -179,7 +179,7 @@ class ClusterBackupTest {
             quoteCharacter = '`',
             value = {
                 "\"schemaVersion\" : 2  | \"schemaVersion\" : 3    | unsupported schemaVersion 3; this version of Quorate reads only 2",
-                "\"clusterId\" : \"cluster\" | \"clusterId\" : 7  | clusterId is not a text but 7",
+                "\"clusterId\" : \"cluster\" | \"clusterId\" : 7  | clusterId is not a string but 7",
                 "2026-11-20T12:00:00Z   | yesterday                | observedAt is not a timestamp but yesterday",
                 "\"kraft.version\" : 1  | \"kraft.version\" : 4294967296 | features.content.kraft.version is not a"
                         + " whole",
@@ -191,15 +191,15 @@ class ClusterBackupTest {
                         + " UNSUPPORTED",
                 "\"1\" : [ 2, 1 ]       | \"2\" : [ 2, 1 ]         | topics.content.orders.partitions has no partition"
                         + " 1",
-                "\"offset\" : 7         | \"offset\" : \"7\"       | offsets.content.[0].offset is not a whole number",
-                "\"partition\" : 0,     | \"topic\" : \"again\",   | the field topic is there twice",
+                "\"offset\" : 7         | \"offset\" : \"7\"       | offsets.content.[0].offset is not an integer",
+                "\"partition\" : 0,     | \"topic\" : \"again\",   | duplicate field topic",
                 "\"partition\" : 1,     | \"partition\" : 0,       | is a duplicate entry for orders-0",
                 "\"kind\" : \"UNREACHABLE\" | \"kind\" : \"LOST\"  | topicConfigs.gaps.[0].kind is not a gap kind",
-                "\"rack\" : \"a\"       | \"rack\" : true         | brokers.content.1.rack is not a text but true",
+                "\"rack\" : \"a\"       | \"rack\" : true         | brokers.content.1.rack is not a string but true",
                 "\"2\" : { }            | \"two\" : { }            | brokers.content.two is not a node id",
-                "\"user\" : null        | \"user\" : 7             | entity.user is not a text but 7",
+                "\"user\" : null        | \"user\" : 7             | entity.user is not a string but 7",
                 "1024.5                 | \"much\"                 | producer_byte_rate is not a number but much",
-                "\"redacted\" :         | \"hidden\" :             | ssl.keystore.password.redacted is not a text",
+                "\"redacted\" :         | \"hidden\" :             | ssl.keystore.password.redacted is not a string",
             })
     void refusesADocumentThatIsNotABackupAndSaysWhere(String right, String wrong, String where) throws IOException {
         Path file = directory.resolve("backup.json");

@@ -96,7 +96,7 @@ class ClientsIT {
         assertThat(run("groups", "describe", group, "--bootstrap-servers", servers))
                 .contains("commit 3", "total lag: 0");
         String[] reset = {"groups", "reset", group, "--to", "earliest", "--bootstrap-servers", servers};
-        assertThat(run(reset)).contains("3 -> 0", "reads 3 again", "Nothing was changed");
+        assertThat(run(reset)).contains("3 -> 0", "rereads 3", "Nothing was changed");
         String[] done = Arrays.copyOf(reset, reset.length + 1);
         done[reset.length] = "--yes";
         assertThat(run(done)).contains("Partitions reset: 1");

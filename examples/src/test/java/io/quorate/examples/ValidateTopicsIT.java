@@ -115,7 +115,7 @@ class ValidateTopicsIT {
                 "topics: []|--consent=orders|is not SUBJECT=RISK",
                 "topics: []|--consent=orders=SAFE|is not SUBJECT=RISK",
                 "'topics: [{name: a, partitons: 3}]'|--mode=validate|has no 'partitons'",
-                "'topics: ['|--mode=validate|no YAML"
+                "'topics: ['|--mode=validate|invalid YAML"
             })
     void badArgumentsAndFilesEndWith2AndSayWhatIsWrong(String yaml, String option, String message) throws Exception {
         Examples.Ended ended = Examples.call(

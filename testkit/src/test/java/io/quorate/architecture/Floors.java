@@ -72,6 +72,7 @@ public final class Floors {
         "io.quorate.testkit.assertion..",
         "io.quorate.testkit.junit..",
         "io.quorate.testkit.fault..",
+        "io.quorate.testkit.delivery..",
         "io.quorate.examples..",
     };
 

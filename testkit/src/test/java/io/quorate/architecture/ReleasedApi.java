@@ -45,6 +45,7 @@ public abstract class ReleasedApi {
             "io.quorate.health.HealthSection",
             "io.quorate.observe.Section",
             "io.quorate.reassignment.plan.PlanWarning$Kind",
+            "io.quorate.testkit.delivery.DeliveryFault",
             "io.quorate.testkit.fault.FaultKind",
             "io.quorate.testkit.load.Anomaly$Kind",
             "io.quorate.testkit.security.SecurityKind",

@@ -105,7 +105,7 @@ class SlipsTest {
             access: [{user: a, acls: {deny: 'READ, WRITE', topic: b}}] | [READ, WRITE]
             access: [{user: a, acls: {allow: ALL, cluster: }}]        | names no resource
             access: [{user: a, acls: {allow: ALL, cluster: 0}}]       | names no resource
-            access: [{user: a, acls: {deny: ALL, topic: '*.b'}}]      | no wildcard
+            access: [{user: a, acls: {deny: ALL, topic: '*.b'}}]      | not a wildcard
             access: [{user: a, acls: {deny: ALL, topic: b*, pattern: prefixed}}] | remove 'pattern'
             access: [{user: 'User:a', write: b}]                      | write 'a'
             access: {'user:a': {write: b}}                            | write 'a'
@@ -118,7 +118,7 @@ class SlipsTest {
             access: [{user: a, write: 'b, c'}]                        | write [b, c]
             access: [{user: a, groups: 'b,c'}]                        | write [b,c]
             access: [{user: a, write: b c}]                           | matches no topic
-            access: [{user: a, write: '*.b'}]                         | no wildcard
+            access: [{user: a, write: '*.b'}]                         | not a wildcard
             access: [{user: a, write: .*}]                            | write '*'
             access: [{user: a, write: false}]                         | remove the key
             quotas: [{user: 'User:a', requestPercentage: 1}]          | write 'a'
@@ -139,7 +139,7 @@ class SlipsTest {
             access: [{user: a, acls: {deny: READ, cluster: true}}]    | topic: '*'
             users: a, b                                               | an entry for each user
             owns: a.*, b.*                                            | write [a.*, b.*]
-            owns: '*.a'                                               | no wildcard
+            owns: '*.a'                                               | not a wildcard
             topics: {a: {retention: 6M}}                              | write 180d or 6m
             topics: {a: {retention: P6M}}                             | write 180d or 6m
             topics: {a: {retention: -P1D}}                            | must be a duration

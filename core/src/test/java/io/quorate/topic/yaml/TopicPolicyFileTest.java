@@ -204,7 +204,7 @@ class TopicPolicyFileTest {
         }
         Path latin1 = Files.write(dir.resolve("topics.yaml"), text.getBytes(ISO_8859_1));
         assertThatThrownBy(() -> TopicPolicyFile.read(latin1))
-                .hasMessageContaining("topics.yaml: line 2 is not in UTF-8");
+                .hasMessageContaining("topics.yaml: line 2 is not valid UTF-8");
     }
 
     @Test
@@ -309,7 +309,7 @@ class TopicPolicyFileTest {
                 "topics: [{name: a.b},@ {name: a_b}]|f:2: topic a_b is already declared in f:1, as a.b, which differs",
                 "rules: highly-available@---@rules: {}|f:3: 'rules' is already declared in f:1; keep one",
                 "rules: highly-available@topics:@- name: a@- {name: b, replicationFactor: 2}|f:4: b declares replication factor 2",
-                "topics:@- name: a@  b: [|f:3: no YAML:",
+                "topics:@- name: a@  b: [|f:3: invalid YAML:",
                 "topics:@- name: a@  <<: 3|f:3: a topic has unknown key '<<'",
                 "defaults:@  partitions: few@topics: [{name: a}, {name: b}]|f:2: partitions must be a number"
             })

@@ -108,7 +108,7 @@ class FileJournalTest {
             assertThatThrownBy(() -> Records.read(session))
                     .isInstanceOf(JournalException.class)
                     .hasMessageContaining("line 2 of")
-                    .hasMessageContaining("its checksum is wrong");
+                    .hasMessageContaining("checksum mismatch");
         }
     }
 

@@ -37,6 +37,10 @@ public final class CrashLoop implements Fault {
     }
 
     static CrashLoop start(TestCluster cluster, int nodeId, Duration alive, Consumer<Fault> whenClosed) {
+        if (!cluster.isOwn()) {
+            throw new UnsupportedOperationException(
+                    "Cannot kill node " + nodeId + " repeatedly: the testkit did not start this cluster.");
+        }
         CrashLoop loop = new CrashLoop(cluster, nodeId, alive, whenClosed);
         loop.thread.start();
         return loop;

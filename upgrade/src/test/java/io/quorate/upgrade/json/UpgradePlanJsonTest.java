@@ -81,7 +81,7 @@ class UpgradePlanJsonTest {
     void readsOneWholeDocument() throws IOException {
         String text = write(PlanSamples.racked());
 
-        assertThatThrownBy(() -> read(text + text)).hasMessageContaining("there is more after its end");
+        assertThatThrownBy(() -> read(text + text)).hasMessageContaining("unexpected content after the end");
         assertThatThrownBy(() -> read(text.substring(0, text.length() / 2)))
                 .isInstanceOf(UpgradePlanJsonException.class)
                 .hasMessageContaining("it is not JSON");
