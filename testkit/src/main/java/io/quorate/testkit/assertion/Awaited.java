@@ -12,10 +12,10 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import org.apache.kafka.common.KafkaFuture;
 
-/** Looks until what it sees fits, no longer than told, and remembers what it saw last. */
+/** Polls until a condition holds or the timeout expires, and reports the last observation. */
 record Awaited(Time time, Duration atMost) {
     private static final Duration PAUSE = Duration.ofMillis(50);
-    private static final Duration ONE_ANSWER = Duration.ofSeconds(10);
+    static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
 
     static Awaited byDefault() {
         return new Awaited(Time.system(), Duration.ofSeconds(30));
@@ -24,17 +24,17 @@ record Awaited(Time time, Duration atMost) {
     Awaited within(Duration other) {
         if (other.isNegative()) {
             throw new IllegalArgumentException(
-                    "An assertion cannot wait for less than no time, but was given " + other);
+                    "The timeout of an assertion must not be negative, found " + other);
         }
         return new Awaited(time, other);
     }
 
-    /** Returns nothing if it came to fit in time, and what was seen last if not. */
+    /** Returns nothing if the condition held in time, and otherwise the last observation. */
     <T> Optional<String> until(Observation<T> observation, Predicate<T> fits, Function<T, String> text) {
         long began = time.nanos();
-        int looks = 0;
+        int polls = 0;
         while (true) {
-            looks++;
+            polls++;
             String last;
             try {
                 T seen = observation.observe();
@@ -43,9 +43,9 @@ record Awaited(Time time, Duration atMost) {
                 }
                 last = text.apply(seen);
             } catch (ExecutionException e) {
-                last = "no answer but " + e.getCause();
+                last = "an error: " + e.getCause();
             } catch (TimeoutException e) {
-                last = "no answer within " + ONE_ANSWER.toSeconds() + " s";
+                last = "no response within " + REQUEST_TIMEOUT.toSeconds() + " s";
             } catch (InterruptedException e) {
                 return interrupted();
             }
@@ -53,9 +53,9 @@ record Awaited(Time time, Duration atMost) {
             if (waited >= atMost.toNanos()) {
                 return Optional.of(String.format(
                         Locale.ROOT,
-                        "%nbut after %.1f s, looking %d times, last seen was%n  %s",
+                        "%nbut after %.1f s (%s) found%n  %s",
                         waited / 1e9,
-                        looks,
+                        Seen.count(polls, "poll"),
                         last));
             }
             try {
@@ -68,14 +68,14 @@ record Awaited(Time time, Duration atMost) {
 
     private static Optional<String> interrupted() {
         Thread.currentThread().interrupt();
-        return Optional.of("\nbut the thread was interrupted while it waited for that");
+        return Optional.of("\nbut the thread was interrupted while waiting");
     }
 
     static <T> T get(KafkaFuture<T> future) throws ExecutionException, InterruptedException, TimeoutException {
-        return future.get(ONE_ANSWER.toMillis(), TimeUnit.MILLISECONDS);
+        return future.get(REQUEST_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    /** One look at the cluster. */
+    /** One poll of the cluster. */
     @FunctionalInterface
     interface Observation<T> {
         T observe() throws ExecutionException, InterruptedException, TimeoutException;

@@ -21,9 +21,9 @@ public abstract class AwaitingAssert<S extends AwaitingAssert<S>> extends Abstra
     }
 
     /**
-     * Sets how long each assertion from here on may wait.
+     * Sets the timeout of each following assertion.
      *
-     * @param atMost the longest time; zero looks once. If not set, 30 seconds
+     * @param atMost the timeout, 30 seconds by default; zero polls once
      * @return this
      * @throws IllegalArgumentException if it is negative
      */
@@ -36,7 +36,7 @@ public abstract class AwaitingAssert<S extends AwaitingAssert<S>> extends Abstra
         return awaited;
     }
 
-    /** Waits until what is observed fits, and else fails with it as text. */
+    /** Polls until the condition holds, or fails with the last observation. */
     <T> S await(String expected, Awaited.Observation<T> observation, Predicate<T> fits, Function<T, String> text) {
         isNotNull();
         awaited.until(observation, fits, text).ifPresent(seen -> failWithMessage("%s", "Expected " + expected + seen));

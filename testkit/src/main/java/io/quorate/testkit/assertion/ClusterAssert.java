@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.testkit.assertion;
 
+import java.util.Map;
+import java.util.function.Supplier;
 import java.util.Collection;
 import java.util.List;
 import java.util.NavigableSet;
@@ -17,8 +19,11 @@ import org.apache.kafka.common.TopicPartitionInfo;
 
 /** Assertions about a cluster, which wait until they hold. */
 public final class ClusterAssert extends AwaitingAssert<ClusterAssert> {
-    ClusterAssert(Admin actual) {
+    private final Supplier<Map<String, Object>> clientConfig;
+
+    ClusterAssert(Admin actual, Supplier<Map<String, Object>> clientConfig) {
         super(actual, Awaited.byDefault(), ClusterAssert.class);
+        this.clientConfig = clientConfig;
     }
 
     /**
@@ -30,10 +35,10 @@ public final class ClusterAssert extends AwaitingAssert<ClusterAssert> {
     public ClusterAssert hasBrokersOnline(int... nodeIds) {
         NavigableSet<Integer> expected = Seen.sorted(nodeIds);
         return await(
-                "the brokers online to be " + expected,
+                "the online brokers to be " + expected,
                 this::brokers,
                 expected::equals,
-                online -> "brokers online: " + online);
+                online -> "online brokers: " + online);
     }
 
     /**
@@ -45,10 +50,10 @@ public final class ClusterAssert extends AwaitingAssert<ClusterAssert> {
     public ClusterAssert hasBrokersOffline(int... nodeIds) {
         NavigableSet<Integer> expected = Seen.sorted(nodeIds);
         return await(
-                "the brokers " + expected + " not to be online",
+                "brokers " + expected + " to be offline",
                 this::brokers,
                 online -> expected.stream().noneMatch(online::contains),
-                online -> "brokers online: " + online);
+                online -> "online brokers: " + online);
     }
 
     /**
@@ -61,7 +66,7 @@ public final class ClusterAssert extends AwaitingAssert<ClusterAssert> {
                 "every partition to have a leader and all of its replicas in sync",
                 () -> partitionsThatAreNot(Seen::isFullyInSync),
                 List::isEmpty,
-                behind -> behind.size() + " partitions have not, among them\n  " + some(behind));
+                behind -> Seen.count(behind.size(), "offline or under-replicated partition") + ":\n  " + Seen.some(behind, "\n  "));
     }
 
     /**
@@ -74,57 +79,57 @@ public final class ClusterAssert extends AwaitingAssert<ClusterAssert> {
                 "every partition to have a leader",
                 () -> partitionsThatAreNot(Seen::isLed),
                 List::isEmpty,
-                offline -> offline.size() + " partitions have none, among them\n  " + some(offline));
+                offline -> Seen.count(offline.size(), "offline partition") + ":\n  " + Seen.some(offline, "\n  "));
     }
 
     /**
-     * Verifies that no replica is being moved.
+     * Verifies that no partition reassignment is in progress.
      *
      * @return this
      */
     public ClusterAssert hasNoOngoingReassignments() {
         return await(
-                "no reassignment to be ongoing",
+                "no ongoing reassignments",
                 () -> Awaited.get(actual.listPartitionReassignments().reassignments()),
                 ongoing -> ongoing.isEmpty(),
-                ongoing -> "ongoing: " + ongoing);
+                ongoing -> "ongoing reassignments: " + ongoing);
     }
 
     /**
-     * Goes on to a topic.
+     * Continues with assertions about a topic.
      *
-     * @param name its name
-     * @return the topic's assertions, which wait as long as these
+     * @param name the topic
+     * @return the topic's assertions, with the same timeout
      */
     public TopicAssert topic(String name) {
-        return new TopicAssert(actual, awaited(), name);
+        return new TopicAssert(actual, awaited(), name, clientConfig);
     }
 
     /**
-     * Goes on to a partition.
+     * Continues with assertions about a partition.
      *
-     * @param topic its topic
-     * @param partition its number
-     * @return the partition's assertions, which wait as long as these
+     * @param topic the topic
+     * @param partition the partition number
+     * @return the partition's assertions, with the same timeout
      */
     public PartitionAssert partition(String topic, int partition) {
         return new PartitionAssert(actual, awaited(), topic, partition);
     }
 
     /**
-     * Goes on to a consumer group.
+     * Continues with assertions about a consumer group.
      *
-     * @param groupId its id
-     * @return the group's assertions, which wait as long as these
+     * @param groupId the group id
+     * @return the group's assertions, with the same timeout
      */
     public GroupAssert group(String groupId) {
         return new GroupAssert(actual, awaited(), groupId);
     }
 
     /**
-     * Goes on to the metadata quorum.
+     * Continues with assertions about the metadata quorum.
      *
-     * @return the quorum's assertions, which wait as long as these
+     * @return the quorum's assertions, with the same timeout
      */
     public QuorumAssert quorum() {
         return new QuorumAssert(actual, awaited());
@@ -148,9 +153,5 @@ public final class ClusterAssert extends AwaitingAssert<ClusterAssert> {
                         .map(one -> Seen.partition(topic.name(), one)))
                 .sorted()
                 .toList();
-    }
-
-    private static String some(List<String> lines) {
-        return lines.stream().limit(10).collect(Collectors.joining("\n  "));
     }
 }

@@ -1,6 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.testkit.assertion;
 
+import java.util.ArrayList;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.common.errors.GroupIdNotFoundException;
+import org.jspecify.annotations.Nullable;
 import io.quorate.testkit.internal.ClientFeature;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -18,7 +26,7 @@ import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 
-/** Assertions about one consumer group, classic or of the consumer protocol, which wait until they hold. */
+/** Assertions about one consumer group, with the classic or the consumer protocol, which wait until they hold. */
 public final class GroupAssert extends AwaitingAssert<GroupAssert> {
     private static final Comparator<TopicPartition> ORDER =
             Comparator.comparing(TopicPartition::topic).thenComparing(TopicPartition::partition);
@@ -31,7 +39,7 @@ public final class GroupAssert extends AwaitingAssert<GroupAssert> {
     }
 
     /**
-     * Verifies that the group has members, and is not rebalancing.
+     * Verifies that the group has members and is not rebalancing.
      *
      * @return this
      */
@@ -40,7 +48,7 @@ public final class GroupAssert extends AwaitingAssert<GroupAssert> {
     }
 
     /**
-     * Verifies that the group has offsets, but no members.
+     * Verifies that the group exists but has no members.
      *
      * @return this
      */
@@ -49,21 +57,59 @@ public final class GroupAssert extends AwaitingAssert<GroupAssert> {
     }
 
     /**
-     * Verifies how many members the group has.
+     * Verifies that the group exists and has this many members.
      *
-     * @param count how many
+     * @param count the expected number
      * @return this
      */
     public GroupAssert hasMembers(int count) {
-        return await(
-                "group %s to have %d members".formatted(groupId, count),
-                this::describe,
-                seen -> seen.members().size() == count,
-                GroupAssert::text);
+        return awaitGroup(
+                "to have " + Seen.count(count, "member"), group -> group.members().size() == count);
     }
 
     /**
-     * Verifies that the group has committed the end of every partition that it has committed an offset of, and of one at least.
+     * Verifies that the group is stable, and that every partition of these topics is assigned to one of its members. A consumer
+     * looks up its starting offset after the assignment, so with {@code auto.offset.reset=latest} it can still miss a record that
+     * is sent immediately afterwards.
+     *
+     * @param topics at least one topic; each must exist
+     * @return this
+     */
+    public GroupAssert isAssigned(String... topics) {
+        if (topics.length == 0) {
+            throw new IllegalArgumentException("isAssigned needs at least one topic");
+        }
+        return await(
+                "group %s to be stable and assigned all partitions of %s".formatted(groupId, String.join(", ", topics)),
+                () -> assignmentProblem(topics),
+                Optional::isEmpty,
+                Optional::orElseThrow);
+    }
+
+    private Optional<String> assignmentProblem(String... topics)
+            throws ExecutionException, InterruptedException, TimeoutException {
+        Set<TopicPartition> unassigned = new TreeSet<>(ORDER);
+        for (String name : topics) {
+            TopicDescription topic = TopicAssert.describe(actual, name);
+            if (topic == null) {
+                return Optional.of(name + ": " + TopicAssert.missing(actual));
+            }
+            topic.partitions().forEach(one -> unassigned.add(new TopicPartition(name, one.partition())));
+        }
+        Observed seen = observe();
+        ConsumerGroupDescription group = seen.group;
+        if (group == null) {
+            return Optional.of(seen.text);
+        }
+        group.members().forEach(member -> unassigned.removeAll(member.assignment().topicPartitions()));
+        return unassigned.isEmpty() && state(group).equals("Stable")
+                ? Optional.empty()
+                : Optional.of(seen.text + "\n  unassigned: " + unassigned);
+    }
+
+    /**
+     * Verifies that the group has at least one committed offset, and that each is at the end of its partition. Partitions
+     * without a committed offset are ignored.
      *
      * @return this
      */
@@ -72,14 +118,14 @@ public final class GroupAssert extends AwaitingAssert<GroupAssert> {
     }
 
     /**
-     * Verifies how far the group is behind in all partitions that it has committed an offset of; there must be one at least.
+     * Verifies the total lag of the partitions that have a committed offset. There must be at least one.
      *
-     * @param records the most records from the committed offsets to the ends of the partitions, in sum
+     * @param records the maximum sum of the differences between end offset and committed offset
      * @return this
      */
     public GroupAssert hasLagAtMost(long records) {
         return await(
-                "group %s to have a lag of at most %d records".formatted(groupId, records),
+                "group %s to have a lag of at most %s".formatted(groupId, Seen.count(records, "record")),
                 this::lags,
                 lags -> !lags.isEmpty()
                         && lags.values().stream().mapToLong(Lag::records).sum() <= records,
@@ -87,17 +133,17 @@ public final class GroupAssert extends AwaitingAssert<GroupAssert> {
     }
 
     /**
-     * Verifies the offset that the group has committed of a partition.
+     * Verifies the group's committed offset for a partition.
      *
-     * @param topic the partition's topic
-     * @param partition its number
+     * @param topic the topic
+     * @param partition the partition number
      * @param offset the offset that the group reads next
      * @return this
      */
     public GroupAssert hasCommitted(String topic, int partition, long offset) {
         TopicPartition which = new TopicPartition(topic, partition);
         return await(
-                "group %s to have committed offset %d of %s".formatted(groupId, offset, which),
+                "group %s to have committed offset %d for %s".formatted(groupId, offset, which),
                 this::lags,
                 lags -> {
                     Lag lag = lags.get(which);
@@ -107,14 +153,38 @@ public final class GroupAssert extends AwaitingAssert<GroupAssert> {
     }
 
     private GroupAssert isIn(String state) {
-        return await(
-                "group %s to be in state %s".formatted(groupId, state),
-                this::describe,
-                seen -> state(seen).equals(state),
-                GroupAssert::text);
+        return awaitGroup("to be in state " + state, group -> state(group).equals(state));
     }
 
-    /** By Kafka's own name of it, since its type is another in older clients. */
+    private GroupAssert awaitGroup(String expected, Predicate<ConsumerGroupDescription> fits) {
+        return await(
+                "group " + groupId + " " + expected,
+                this::observe,
+                seen -> seen.group != null && fits.test(seen.group),
+                Observed::text);
+    }
+
+    /** Depending on the release, a group that does not exist is reported as an error or as a dead group without members. */
+    @SuppressWarnings({"deprecation", "removal"}) // listGroups needs kafka-clients 4.0
+    private Observed observe() throws ExecutionException, InterruptedException, TimeoutException {
+        try {
+            ConsumerGroupDescription group = describe();
+            if (!state(group).equals("Dead")) {
+                return new Observed(group, text(group));
+            }
+        } catch (ExecutionException e) {
+            if (!(e.getCause() instanceof GroupIdNotFoundException)) {
+                throw e;
+            }
+        }
+        List<String> existing = new ArrayList<>();
+        for (var group : Awaited.get(actual.listConsumerGroups().valid())) {
+            existing.add(group.groupId());
+        }
+        return new Observed(null, Seen.missing("consumer group", existing));
+    }
+
+    /** Returns the name of the state, because its type differs between client releases. */
     @SuppressWarnings("removal")
     private static String state(ConsumerGroupDescription seen) {
         return ClientFeature.GROUP_STATES.isAvailable()
@@ -152,7 +222,7 @@ public final class GroupAssert extends AwaitingAssert<GroupAssert> {
                         seen.groupId(),
                         state(seen),
                         seen.members().stream()
-                                .map(member -> member.clientId() + " has "
+                                .map(member -> member.clientId() + " with "
                                         + member.assignment().topicPartitions())
                                 .toList(),
                         seen.coordinator());
@@ -165,6 +235,8 @@ public final class GroupAssert extends AwaitingAssert<GroupAssert> {
                         .map(entry -> entry.getKey() + ": " + entry.getValue().text())
                         .collect(Collectors.joining("\n  "));
     }
+
+    private record Observed(@Nullable ConsumerGroupDescription group, String text) {}
 
     private record Lag(long committed, long end) {
         long records() {

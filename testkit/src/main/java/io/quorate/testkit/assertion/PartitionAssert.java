@@ -24,6 +24,15 @@ public final class PartitionAssert extends AwaitingAssert<PartitionAssert> {
     }
 
     /**
+     * Verifies that the partition exists.
+     *
+     * @return this
+     */
+    public PartitionAssert exists() {
+        return awaitPartition("to exist", one -> true);
+    }
+
+    /**
      * Verifies that a broker leads the partition.
      *
      * @param nodeId the broker
@@ -58,25 +67,25 @@ public final class PartitionAssert extends AwaitingAssert<PartitionAssert> {
     /**
      * Verifies the replicas.
      *
-     * @param nodeIds the brokers that hold them, the preferred leader first
+     * @param nodeIds the brokers, the preferred leader first
      * @return this
      */
     public PartitionAssert hasReplicas(int... nodeIds) {
         List<Integer> expected = Arrays.stream(nodeIds).boxed().toList();
-        return awaitPartition("to have the replicas " + expected + " in this order", one -> Seen.ids(one.replicas())
+        return awaitPartition("to have replicas " + expected + " in this order", one -> Seen.ids(one.replicas())
                 .equals(expected));
     }
 
     /**
      * Verifies which replicas are in sync.
      *
-     * @param nodeIds the brokers that hold them, in any order
+     * @param nodeIds the brokers, in any order
      * @return this
      */
     public PartitionAssert hasInSyncReplicas(int... nodeIds) {
         NavigableSet<Integer> expected = Seen.sorted(nodeIds);
         return awaitPartition(
-                "to have the ISR " + expected, one -> Seen.sortedIds(one.isr()).equals(expected));
+                "to have ISR " + expected, one -> Seen.sortedIds(one.isr()).equals(expected));
     }
 
     /**

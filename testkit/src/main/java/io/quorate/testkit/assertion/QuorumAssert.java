@@ -25,7 +25,7 @@ public final class QuorumAssert extends AwaitingAssert<QuorumAssert> {
     public QuorumAssert hasVoters(int... nodeIds) {
         NavigableSet<Integer> expected = Seen.sorted(nodeIds);
         return awaitQuorum(
-                "to have the voters " + expected, seen -> ids(seen.voters()).equals(expected));
+                "to have voters " + expected, seen -> ids(seen.voters()).equals(expected));
     }
 
     /**
@@ -36,12 +36,12 @@ public final class QuorumAssert extends AwaitingAssert<QuorumAssert> {
      */
     public QuorumAssert hasObservers(int... nodeIds) {
         NavigableSet<Integer> expected = Seen.sorted(nodeIds);
-        return awaitQuorum("to have the observers " + expected, seen -> ids(seen.observers())
+        return awaitQuorum("to have observers " + expected, seen -> ids(seen.observers())
                 .containsAll(expected));
     }
 
     /**
-     * Verifies that a node leads the quorum: that it is the active controller.
+     * Verifies that a node is the active controller, which leads the quorum.
      *
      * @param nodeId the node
      * @return this
@@ -62,16 +62,28 @@ public final class QuorumAssert extends AwaitingAssert<QuorumAssert> {
     }
 
     /**
-     * Verifies that no voter is behind the leader's metadata log by more than some records. The log grows all the time, by two
-     * records in a second, so 0 is seldom seen.
+     * Verifies the lag of every voter behind the leader's metadata log. The log grows by two records per second even when the
+     * cluster is idle, so a lag of 0 is rare.
      *
-     * @param records the most records that a voter may be behind
+     * @param records the maximum lag of a voter
      * @return this
      */
-    public QuorumAssert hasVotersBehindAtMost(long records) {
+    public QuorumAssert hasVoterLagAtMost(long records) {
         return awaitQuorum(
-                "to have no voter behind the leader by more than %d records".formatted(records),
+                "to have a voter lag of at most " + Seen.count(records, "record"),
                 seen -> seen.voters().stream().allMatch(voter -> end(seen) - voter.logEndOffset() <= records));
+    }
+
+    /**
+     * Verifies the lag of every voter.
+     *
+     * @param records the maximum lag of a voter
+     * @return this
+     * @deprecated use {@link #hasVoterLagAtMost}
+     */
+    @Deprecated
+    public QuorumAssert hasVotersBehindAtMost(long records) {
+        return hasVoterLagAtMost(records);
     }
 
     private QuorumAssert awaitQuorum(String expected, Predicate<QuorumInfo> fits) {
@@ -96,7 +108,7 @@ public final class QuorumAssert extends AwaitingAssert<QuorumAssert> {
 
     private static String text(QuorumInfo seen) {
         String voters = seen.voters().stream()
-                .map(voter -> "%d at %d".formatted(voter.replicaId(), voter.logEndOffset()))
+                .map(voter -> "%d at offset %d".formatted(voter.replicaId(), voter.logEndOffset()))
                 .collect(Collectors.joining(", "));
         return "leader %d, epoch %d, high watermark %d, voters %s, observers %s"
                 .formatted(seen.leaderId(), seen.leaderEpoch(), seen.highWatermark(), voters, ids(seen.observers()));

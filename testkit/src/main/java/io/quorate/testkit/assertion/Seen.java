@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.testkit.assertion;
 
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.assertj.core.presentation.StandardRepresentation;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
@@ -12,8 +14,11 @@ import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.jspecify.annotations.Nullable;
 
-/** How what was seen is written in a message. */
+/** Formats observations for failure messages. */
 final class Seen {
+    private static final int MAX_ITEMS = 20;
+    private static final int MAX_CHARACTERS = 200;
+
     private Seen() {}
 
     static NavigableSet<Integer> sorted(int... ids) {
@@ -44,11 +49,39 @@ final class Seen {
                 .formatted(topic, one.partition(), leading, ids(one.replicas()), ids(one.isr()));
     }
 
-    static String topic(@Nullable TopicDescription topic) {
-        return topic == null
-                ? "no such topic"
-                : topic.partitions().stream()
-                        .map(one -> partition(topic.name(), one))
-                        .collect(Collectors.joining("\n  "));
+    static String topic(TopicDescription topic) {
+        return topic.partitions().stream()
+                .map(one -> partition(topic.name(), one))
+                .collect(Collectors.joining("\n  "));
+    }
+
+    /** Lists the names that do exist, which reveals a typo. */
+    static String missing(String kind, Collection<String> existing) {
+        return "no such %s; existing %ss: %s"
+                .formatted(kind, kind, existing.isEmpty() ? "none" : some(existing.stream().sorted().toList(), ", "));
+    }
+
+    static String records(List<? extends ConsumerRecord<?, ?>> records) {
+        List<String> lines = records.stream()
+                .map(one -> "partition %d, offset %d: key %s, value %s"
+                        .formatted(one.partition(), one.offset(), content(one.key()), content(one.value())))
+                .toList();
+        return count(records.size(), "record") + (lines.isEmpty() ? "" : ":\n  " + some(lines, "\n  "));
+    }
+
+    static String content(@Nullable Object content) {
+        String text = StandardRepresentation.STANDARD_REPRESENTATION.toStringOf(content);
+        return text == null || text.length() <= MAX_CHARACTERS
+                ? String.valueOf(text)
+                : text.substring(0, MAX_CHARACTERS) + "...";
+    }
+
+    static String some(List<String> items, String separator) {
+        String shown = items.stream().limit(MAX_ITEMS).collect(Collectors.joining(separator));
+        return items.size() <= MAX_ITEMS ? shown : shown + separator + "and " + (items.size() - MAX_ITEMS) + " more";
+    }
+
+    static String count(long count, String noun) {
+        return count + " " + noun + (count == 1 ? "" : "s");
     }
 }

@@ -1,6 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.testkit.assertion;
 
+import java.util.Map;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Objects;
+import java.util.function.Supplier;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.common.serialization.Deserializer;
+import org.apache.kafka.common.serialization.StringDeserializer;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
@@ -17,14 +25,16 @@ import org.jspecify.annotations.Nullable;
 /** Assertions about one topic, which wait until they hold. */
 public final class TopicAssert extends AwaitingAssert<TopicAssert> {
     private final String name;
+    private final Supplier<Map<String, Object>> clientConfig;
 
-    TopicAssert(Admin actual, Awaited awaited, String name) {
+    TopicAssert(Admin actual, Awaited awaited, String name, Supplier<Map<String, Object>> clientConfig) {
         super(actual, awaited, TopicAssert.class);
         this.name = name;
+        this.clientConfig = clientConfig;
     }
 
     /**
-     * Verifies that there is such a topic.
+     * Verifies that the topic exists.
      *
      * @return this
      */
@@ -33,7 +43,7 @@ public final class TopicAssert extends AwaitingAssert<TopicAssert> {
     }
 
     /**
-     * Verifies that there is no such topic.
+     * Verifies that the topic does not exist.
      *
      * @return this
      */
@@ -42,26 +52,26 @@ public final class TopicAssert extends AwaitingAssert<TopicAssert> {
     }
 
     /**
-     * Verifies how many partitions the topic has.
+     * Verifies the number of partitions.
      *
-     * @param count how many
+     * @param count the expected number
      * @return this
      */
     public TopicAssert hasPartitions(int count) {
         return awaitTopic(
-                "to have %d partitions".formatted(count),
+                "to have " + Seen.count(count, "partition"),
                 topic -> topic.partitions().size() == count);
     }
 
     /**
-     * Verifies how many replicas each partition has.
+     * Verifies the replication factor of every partition.
      *
-     * @param replicas how many
+     * @param replicas the expected number of replicas
      * @return this
      */
     public TopicAssert hasReplicationFactor(int replicas) {
         return awaitEach(
-                "to have %d replicas of each partition".formatted(replicas),
+                "to have replication factor " + replicas,
                 one -> one.replicas().size() == replicas);
     }
 
@@ -71,7 +81,7 @@ public final class TopicAssert extends AwaitingAssert<TopicAssert> {
      * @return this
      */
     public TopicAssert isFullyInSync() {
-        return awaitEach("to have a leader and all replicas of each partition in sync", Seen::isFullyInSync);
+        return awaitEach("to have a leader and all replicas in sync for every partition", Seen::isFullyInSync);
     }
 
     /**
@@ -80,7 +90,7 @@ public final class TopicAssert extends AwaitingAssert<TopicAssert> {
      * @return this
      */
     public TopicAssert hasNoOfflinePartitions() {
-        return awaitEach("to have a leader of each partition", Seen::isLed);
+        return awaitEach("to have a leader for every partition", Seen::isLed);
     }
 
     /**
@@ -96,10 +106,10 @@ public final class TopicAssert extends AwaitingAssert<TopicAssert> {
     }
 
     /**
-     * Verifies the value of a config of the topic, whether it is set or a default.
+     * Verifies the effective value of a topic config, whether set explicitly or inherited.
      *
-     * @param key a key as Kafka spells it
-     * @param value its value
+     * @param key the config name
+     * @param value the expected value
      * @return this
      */
     public TopicAssert hasConfig(String key, String value) {
@@ -108,6 +118,112 @@ public final class TopicAssert extends AwaitingAssert<TopicAssert> {
                 () -> config(key),
                 value::equals,
                 seen -> key + "=" + seen);
+    }
+
+    /**
+     * Verifies that the topic contains these values, in any order and possibly among others. Records are read as by {@link
+     * #awaitRecords(int)}.
+     *
+     * @param values at least one value; a value that is listed twice must occur twice
+     * @return this
+     */
+    public TopicAssert containsValues(String... values) {
+        if (values.length == 0) {
+            throw new IllegalArgumentException(
+                    "containsValues needs at least one value. For an empty topic, use hasRecordCount(0).");
+        }
+        awaitStrings("to contain the values " + Seen.content(values), records -> {
+            List<String> missing = new ArrayList<>(Arrays.asList(values));
+            records.forEach(record -> missing.remove(record.value()));
+            return missing.isEmpty();
+        });
+        return this;
+    }
+
+    /**
+     * Verifies that the topic contains a record with this key and value. Records are read as by {@link #awaitRecords(int)}.
+     *
+     * @param key the key, or null for none
+     * @param value the value, or null for a tombstone
+     * @return this
+     */
+    public TopicAssert containsRecord(@Nullable String key, @Nullable String value) {
+        awaitStrings(
+                "to contain a record with key %s and value %s".formatted(Seen.content(key), Seen.content(value)),
+                records -> records.stream()
+                        .anyMatch(one -> Objects.equals(one.key(), key) && Objects.equals(one.value(), value)));
+        return this;
+    }
+
+    /**
+     * Verifies that the topic exists and has exactly this many records. It passes as soon as the count matches, so it does not
+     * detect records that arrive later. Records are read as by {@link #awaitRecords(int)}.
+     *
+     * @param count the expected number
+     * @return this
+     */
+    public TopicAssert hasRecordCount(int count) {
+        if (count < 0) {
+            throw new IllegalArgumentException("The number of records must not be negative, found " + count);
+        }
+        awaitStrings("to have exactly " + Seen.count(count, "record"), records -> records.size() == count);
+        return this;
+    }
+
+    /**
+     * Waits until the topic has at least this many records, and returns all of them, with keys and values as UTF-8 strings. Each
+     * call reads the topic from its beginning with {@code read_committed}, without joining a group.
+     *
+     * @param atLeast the minimum number, at least 1
+     * @return all records of the topic, ordered by partition and offset
+     * @throws IllegalStateException if the assertions were started from an {@code Admin} instead of a {@code TestCluster}
+     */
+    public List<ConsumerRecord<String, String>> awaitRecords(int atLeast) {
+        return awaitRecords(atLeast, new StringDeserializer(), new StringDeserializer());
+    }
+
+    /**
+     * Waits for records of other types, like {@link #awaitRecords(int)}.
+     *
+     * @param <K> the type of the keys
+     * @param <V> the type of the values
+     * @param atLeast the minimum number, at least 1
+     * @param keys a configured deserializer, which is closed afterwards
+     * @param values a configured deserializer, which is closed afterwards
+     * @return all records of the topic, ordered by partition and offset
+     * @throws org.apache.kafka.common.errors.SerializationException if a record cannot be deserialized
+     */
+    public <K, V> List<ConsumerRecord<K, V>> awaitRecords(int atLeast, Deserializer<K> keys, Deserializer<V> values) {
+        if (atLeast < 1) {
+            throw new IllegalArgumentException("The number of records to wait for must be at least 1, found " + atLeast
+                    + ". For an empty topic, use hasRecordCount(0).");
+        }
+        return read(
+                "to have at least " + Seen.count(atLeast, "record"), keys, values, records -> records.size() >= atLeast);
+    }
+
+    private void awaitStrings(String expected, Predicate<List<ConsumerRecord<String, String>>> fits) {
+        read(expected, new StringDeserializer(), new StringDeserializer(), fits);
+    }
+
+    private <K, V> List<ConsumerRecord<K, V>> read(
+            String expected, Deserializer<K> keys, Deserializer<V> values, Predicate<List<ConsumerRecord<K, V>>> fits) {
+        List<ConsumerRecord<K, V>> records = new ArrayList<>();
+        try (TopicReader<K, V> reader = new TopicReader<>(clientConfig.get(), awaited(), keys, values)) {
+            await(
+                    "topic " + name + " " + expected,
+                    () -> {
+                        Observed seen = observe();
+                        records.clear();
+                        if (seen.topic != null) {
+                            records.addAll(reader.readToEnd(seen.topic));
+                        }
+                        return seen;
+                    },
+                    seen -> seen.topic != null && fits.test(records),
+                    seen -> seen.topic == null ? seen.text : Seen.records(records));
+        }
+        return List.copyOf(records);
     }
 
     private String config(String key) throws ExecutionException, InterruptedException, TimeoutException {
@@ -134,10 +250,15 @@ public final class TopicAssert extends AwaitingAssert<TopicAssert> {
     }
 
     private Observed observe() throws ExecutionException, InterruptedException, TimeoutException {
-        return new Observed(describe(actual, name));
+        TopicDescription topic = describe(actual, name);
+        return new Observed(topic, topic == null ? missing(actual) : Seen.topic(topic));
     }
 
-    /** Returns what the cluster says of a topic, or null if it knows none of that name. */
+    static String missing(Admin admin) throws ExecutionException, InterruptedException, TimeoutException {
+        return Seen.missing("topic", Awaited.get(admin.listTopics().names()));
+    }
+
+    /** Returns the description of a topic, or null if it does not exist. */
     static @Nullable TopicDescription describe(Admin admin, String name)
             throws ExecutionException, InterruptedException, TimeoutException {
         try {
@@ -151,9 +272,5 @@ public final class TopicAssert extends AwaitingAssert<TopicAssert> {
         }
     }
 
-    private record Observed(@Nullable TopicDescription topic) {
-        String text() {
-            return Seen.topic(topic);
-        }
-    }
+    private record Observed(@Nullable TopicDescription topic, String text) {}
 }

@@ -15,14 +15,14 @@ public final class WorkloadReportAssert extends AbstractAssert<WorkloadReportAss
     }
 
     /**
-     * Verifies that everything that was acknowledged could be checked.
+     * Verifies that every acknowledged record could be checked.
      *
      * @return this
      */
     public WorkloadReportAssert isComplete() {
         isNotNull();
         if (!actual.isComplete()) {
-            fail("Expected a complete report, whose zeros mean something, but " + actual.incompleteBecause());
+            fail("Expected a complete report, but " + actual.incompleteBecause());
         }
         return this;
     }
@@ -33,7 +33,7 @@ public final class WorkloadReportAssert extends AbstractAssert<WorkloadReportAss
      * @return this
      */
     public WorkloadReportAssert lostNothing() {
-        return none(actual.lost(), "lost record");
+        return none(actual.lost(), "lost records");
     }
 
     /**
@@ -42,75 +42,95 @@ public final class WorkloadReportAssert extends AbstractAssert<WorkloadReportAss
      * @return this
      */
     public WorkloadReportAssert duplicatedNothing() {
-        return none(actual.duplicated(), "duplicated record");
+        return none(actual.duplicated(), "duplicated records");
     }
 
     /**
-     * Verifies that the records of each producer are in each partition in the order in which it sent them.
+     * Verifies that the records of each producer appear in each partition in the order they were sent.
      *
      * @return this
      */
     public WorkloadReportAssert isOrdered() {
-        return none(actual.reordered(), "reordered record");
+        return none(actual.reordered(), "reordered records");
     }
 
     /**
-     * Verifies that no record was damaged.
+     * Verifies that no record is corrupt.
      *
      * @return this
      */
     public WorkloadReportAssert corruptedNothing() {
-        return none(actual.corrupt(), "corrupt record");
+        return none(actual.corrupt(), "corrupt records");
     }
 
     /**
-     * Verifies that readers of committed records were shown no record of an aborted transaction.
+     * Verifies that {@code read_committed} consumers received no record of an aborted transaction.
      *
      * @return this
      */
-    public WorkloadReportAssert showedNothingAborted() {
-        return none(actual.abortedRead(), "record of an aborted transaction that was read");
+    public WorkloadReportAssert hasNoAbortedReads() {
+        return none(actual.abortedRead(), "reads of records from aborted transactions");
     }
 
     /**
-     * Verifies that the group's committed offsets never went back.
+     * Verifies that no record of an aborted transaction was read.
+     *
+     * @return this
+     * @deprecated use {@link #hasNoAbortedReads}
+     */
+    @Deprecated
+    public WorkloadReportAssert showedNothingAborted() {
+        return hasNoAbortedReads();
+    }
+
+    /**
+     * Verifies that the group's committed offsets never moved backwards.
      *
      * @return this
      */
     public WorkloadReportAssert keptCommittedOffsets() {
-        return none(actual.commitRegressions(), "committed offset that went back");
+        return none(actual.commitRegressions(), "committed offsets that moved backwards");
     }
 
     /**
-     * Verifies that nothing at all was wrong with any record or offset.
+     * Verifies that the report has no anomaly in any record or offset.
      *
      * @return this
      */
     public WorkloadReportAssert isClean() {
         isComplete();
         if (!actual.isClean()) {
-            fail("Expected a clean report, but it has " + actual.faults());
+            fail("Expected a clean report, but found " + actual.faults());
         }
         return this;
     }
 
     /**
-     * Verifies that something was lost: for tests that show that a setting loses records.
+     * Verifies that at least one acknowledged record was lost, to demonstrate that a setting is unsafe.
+     *
+     * @return this
+     */
+    public WorkloadReportAssert hasLostRecords() {
+        isComplete();
+        if (actual.lost() == 0) {
+            fail("Expected lost records, but found none");
+        }
+        return this;
+    }
+
+    /**
+     * Does the same as {@link #hasLostRecords}.
      *
      * @return this
      */
     public WorkloadReportAssert lostSomething() {
-        isComplete();
-        if (actual.lost() == 0) {
-            fail("Expected lost records, but there were none");
-        }
-        return this;
+        return hasLostRecords();
     }
 
     /**
      * Verifies that no partition went without an acknowledgement for longer than this while the load was running.
      *
-     * @param longest the longest time
+     * @param longest the maximum gap
      * @return this
      */
     public WorkloadReportAssert wasUnavailableAtMost(Duration longest) {
@@ -121,8 +141,8 @@ public final class WorkloadReportAssert extends AbstractAssert<WorkloadReportAss
     /**
      * Verifies that no partition went without an acknowledgement for longer than this within one phase.
      *
-     * @param phase as given to {@link io.quorate.testkit.load.Workload#mark(String)}
-     * @param longest the longest time
+     * @param phase as passed to {@link io.quorate.testkit.load.Workload#mark(String)}
+     * @param longest the maximum gap
      * @return this
      */
     public WorkloadReportAssert wasUnavailableAtMost(String phase, Duration longest) {
@@ -134,9 +154,9 @@ public final class WorkloadReportAssert extends AbstractAssert<WorkloadReportAss
     }
 
     /**
-     * Verifies that the group was never without a new record of a partition for longer than this while the load was running.
+     * Verifies that the group never waited longer than this for the next record of a partition while the load was running.
      *
-     * @param longest the longest time
+     * @param longest the maximum gap
      * @return this
      */
     public WorkloadReportAssert deliveredWithin(Duration longest) {
@@ -145,16 +165,16 @@ public final class WorkloadReportAssert extends AbstractAssert<WorkloadReportAss
     }
 
     /**
-     * Verifies that enough was acknowledged for the other assertions to mean something.
+     * Verifies that enough records were acknowledged for the other assertions to be meaningful.
      *
-     * @param records at least this many
+     * @param records the minimum number
      * @return this
      */
     public WorkloadReportAssert acknowledgedAtLeast(long records) {
         isNotNull();
         if (actual.acknowledged() < records) {
-            fail("Expected at least %d acknowledged records, but there were %d"
-                    .formatted(records, actual.acknowledged()));
+            fail("Expected at least %s, but found %d"
+                    .formatted(Seen.count(records, "acknowledged record"), actual.acknowledged()));
         }
         return this;
     }
@@ -162,14 +182,14 @@ public final class WorkloadReportAssert extends AbstractAssert<WorkloadReportAss
     private WorkloadReportAssert none(long count, String what) {
         isComplete();
         if (count > 0) {
-            fail("Expected no %s, but there were %d".formatted(what, count));
+            fail("Expected no %s, but found %d".formatted(what, count));
         }
         return this;
     }
 
     private WorkloadReportAssert atMost(String what, Duration seen, Duration longest) {
         if (seen.compareTo(longest) > 0) {
-            fail("Expected no partition to be without %s for longer than %d ms, but one was for %d ms"
+            fail("Expected no partition to go without %s for longer than %d ms, but found a gap of %d ms"
                     .formatted(what, longest.toMillis(), seen.toMillis()));
         }
         return this;

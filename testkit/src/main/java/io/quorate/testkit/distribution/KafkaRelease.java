@@ -32,7 +32,7 @@ public record KafkaRelease(int major, int minor, int patch, String qualifier) im
         Matcher matcher = FORM.matcher(text);
         if (!matcher.matches()) {
             throw new IllegalArgumentException("Not a Kafka release: \"" + text
-                    + "\". Give all three numbers, as Maven Central has them, for example 3.9.2.");
+                    + "\". Use the three-part version from Maven Central, for example 3.9.2.");
         }
         return new KafkaRelease(
                 Integer.parseInt(matcher.group(1)),

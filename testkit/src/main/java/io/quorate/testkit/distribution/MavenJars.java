@@ -54,7 +54,7 @@ final class MavenJars {
                     .map(Artifact::getVersion)
                     .findFirst()
                     .orElseThrow(
-                            () -> new DistributionException(broker + " does not bring slf4j-api; seen were " + jars));
+                            () -> new DistributionException(broker + " does not depend on slf4j-api; found " + jars));
             roots.add(SLF4J + ":slf4j-simple:" + slf4j);
             return resolve(maven, roots).stream()
                     .map(jar -> jar.getFile().toPath())
@@ -101,7 +101,7 @@ final class MavenJars {
                                     .getLocalRepository()
                                     .getBasedir()
                                     .toPath())
-                            + " Check that the release exists and that Maven's settings let it be reached; or use"
+                            + " Check that the release exists and that Maven's settings give access to its repository, or use"
                             + " KafkaDistribution.ofDownload or ofJars.",
                     e);
         }
@@ -115,8 +115,8 @@ final class MavenJars {
         }
         return Files.isDirectory(there) && Files.isWritable(there)
                 ? ""
-                : " Nothing can be written to " + localRepository
-                        + ": name another local repository with -Dmaven.repo.local=...";
+                : " Cannot write to " + localRepository
+                        + ": set another local repository with -Dmaven.repo.local=...";
     }
 
     private static Artifact artifact(String root) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.testkit.junit;
 
+import org.springframework.util.ClassUtils;
 import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.testkit.cluster.internal.OpenClusters;
 import java.util.Map;
@@ -22,6 +23,8 @@ import org.springframework.core.env.MapPropertySource;
  */
 final class ApplicationCluster implements BeanDefinitionRegistryPostProcessor {
     private static final String NAME = "quorateTestCluster";
+    private static final String BINDER =
+ "org.springframework.cloud.stream.binder.kafka.properties.KafkaBinderConfigurationProperties";
 
     private final ClusterSettings settings;
     private final ConfigurableApplicationContext application;
@@ -37,11 +40,12 @@ final class ApplicationCluster implements BeanDefinitionRegistryPostProcessor {
         DefaultListableBeanFactory beans = (DefaultListableBeanFactory) registry;
         TestCluster cluster = ofParent(beans).orElseGet(() -> start(beans)).cluster();
         Map<String, Object> connection = ApplicationProperties.connection(cluster.clientConfig());
-        // Before what the test itself sets, too: that may be the address of another test's broker.
-        application
-                .getEnvironment()
-                .getPropertySources()
-                .addFirst(new MapPropertySource("@KafkaTest", ApplicationProperties.of(connection)));
+        ApplicationRedirect redirect = new ApplicationRedirect(application.getEnvironment(), connection);
+        if (ClassUtils.isPresent(BINDER, beans.getBeanClassLoader())) {
+            redirect.failIfBindersBypassIt();
+        }
+        redirect.apply();
+        beans.addBeanPostProcessor(redirect);
         ConnectionDetails.register(beans, connection);
     }
 
@@ -61,7 +65,7 @@ final class ApplicationCluster implements BeanDefinitionRegistryPostProcessor {
     }
 
     private SharedCluster start(DefaultListableBeanFactory beans) {
-        SharedCluster started = new SharedCluster(settings);
+        SharedCluster started = new SharedCluster(settings, application.getEnvironment()::resolvePlaceholders);
         // The end of the JVM closes the context, which closes the cluster; both at once would cut its clients off.
         OpenClusters.remove(started.cluster());
         beans.registerSingleton(NAME, started.cluster());

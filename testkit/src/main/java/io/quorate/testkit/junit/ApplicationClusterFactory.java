@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.testkit.junit;
 
+import java.util.stream.Stream;
+import org.springframework.util.ReflectionUtils;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -19,19 +21,45 @@ import org.springframework.test.context.TestContextAnnotationUtils;
 final class ApplicationClusterFactory implements ContextCustomizerFactory {
     private static final String EMBEDDED = "org.springframework.kafka.test.context.EmbeddedKafka";
 
+    /** By name, because it needs JUnit 5.13. */
+    private static final String VERSIONS = "io.quorate.testkit.junit.KafkaVersions";
+
     @Override
     public @Nullable ContextCustomizer createContextCustomizer(
             Class<?> testClass, List<ContextConfigurationAttributes> configurations) {
         KafkaTest asked = TestContextAnnotationUtils.findMergedAnnotation(testClass, KafkaTest.class);
         if (asked == null) {
+            failIfOnlyTestsHaveACluster(testClass);
             return null;
         }
         if (MergedAnnotations.from(testClass, SearchStrategy.TYPE_HIERARCHY).isPresent(EMBEDDED)) {
             throw new IllegalStateException(
-                    "%s has both @KafkaTest and @EmbeddedKafka, and its application can use only one of them. Leave one out."
+                    "%s has both @KafkaTest and @EmbeddedKafka, but its application can use only one cluster. Remove one of them."
                             .formatted(testClass.getName()));
         }
         return new Customizer(ClusterSettings.of(asked, null).forApplication());
+    }
+
+    /** The test would get a cluster, but its application would connect to the configured one. So it must not start. */
+    private static void failIfOnlyTestsHaveACluster(Class<?> testClass) {
+        List<String> places = Stream.of(ReflectionUtils.getUniqueDeclaredMethods(testClass))
+                .filter(method -> startsACluster(MergedAnnotations.from(method)))
+                .map(method -> method.getName() + "()")
+                .sorted()
+                .toList();
+        if (!places.isEmpty() || startsACluster(MergedAnnotations.from(testClass, SearchStrategy.INHERITED_ANNOTATIONS))) {
+            throw new IllegalStateException(
+                    ("The Spring test %s has no @KafkaTest on its class, so its application would connect to the configured cluster,"
+                                    + " not to the one started for %s. Put @KafkaTest on the class instead; @DirtiesContext gives"
+                                    + " a test a new application and cluster. For a cluster that the application does not use,"
+                                    + " call TestCluster.builder().")
+                            .formatted(
+                                    testClass.getName(), places.isEmpty() ? "@KafkaVersions" : String.join(", ", places)));
+        }
+    }
+
+    private static boolean startsACluster(MergedAnnotations annotations) {
+        return annotations.isPresent(KafkaTest.class) || annotations.isPresent(VERSIONS);
     }
 
     /** What Spring compares to find a context in its cache: equal annotations share a context, and with it a cluster. */

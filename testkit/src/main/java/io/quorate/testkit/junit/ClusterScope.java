@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.testkit.junit;
 
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.ExtensionConfigurationException;
@@ -53,13 +54,13 @@ final class ClusterScope {
     /** Returns the cluster, which is started by whoever asks first, while others wait. */
     SharedCluster cluster() {
         if (!isOfApplication()) {
-            return store().getOrComputeIfAbsent(settings, SharedCluster::new, SharedCluster.class);
+            return store().getOrComputeIfAbsent(key(), key -> new SharedCluster(settings), SharedCluster.class);
         }
         if (isOfOneRun) {
             throw new ExtensionConfigurationException(
-                    ("%s asks for a cluster of its own, but the application of %s runs on that of its class already. Put the test into"
-                                    + " another class with a @KafkaTest of its own; or, for a cluster that the application does"
-                                    + " not use, start one with TestCluster.builder().")
+                    ("%s needs its own cluster, but the Spring application of %s already uses the cluster of the class. Move the test"
+ + " to another class with its own @KafkaTest. For a cluster that the application does not use, call"
+ + " TestCluster.builder().")
                             .formatted(
                                     test.getDisplayName(),
                                     test.getRequiredTestClass().getSimpleName()));
@@ -72,7 +73,7 @@ final class ClusterScope {
         try {
             return isOfApplication()
                     ? SpringTests.clusterIfAsked(test)
-                    : Optional.ofNullable(store().get(settings, SharedCluster.class));
+                    : Optional.ofNullable(store().get(key(), SharedCluster.class));
         } catch (RuntimeException e) {
             // The store repeats the failure of the start, which has been told to the test that met it.
             return Optional.empty();
@@ -86,6 +87,11 @@ final class ClusterScope {
     private static boolean isAskedByClass(ExtensionContext context) {
         return (context.getTestMethod().isEmpty() && askedOn(context).isPresent())
                 || context.getParent().filter(ClusterScope::isAskedByClass).isPresent();
+    }
+
+    /** A store also searches those of the enclosing classes, where a method must not find a cluster with equal settings. */
+    private Object key() {
+        return owner.getTestMethod().isPresent() ? List.of(owner.getUniqueId(), settings) : settings;
     }
 
     private Store store() {

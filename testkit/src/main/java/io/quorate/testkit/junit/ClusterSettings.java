@@ -19,7 +19,8 @@ record ClusterSettings(
         String version,
         SecurityKind security,
         boolean links,
-        Map<String, String> properties) {
+        Map<String, String> properties,
+ DeclaredTopics topics) {
     static ClusterSettings of(KafkaTest asked, @Nullable String version) {
         return new ClusterSettings(
                 asked.nodes(),
@@ -29,7 +30,8 @@ record ClusterSettings(
                 version == null ? asked.version() : version,
                 asked.security(),
                 asked.links(),
-                KeyValues.of("@KafkaTest", asked.properties()));
+                KeyValues.of("@KafkaTest", asked.properties()),
+ DeclaredTopics.of(asked));
     }
 
     /**
@@ -41,7 +43,7 @@ record ClusterSettings(
         all.put("auto.create.topics.enable", "true");
         all.put("default.replication.factor", String.valueOf(Math.min(SharedCluster.MOST_REPLICAS, nodes)));
         all.putAll(properties);
-        return new ClusterSettings(nodes, controllers, layout, racks, version, security, links, all);
+        return new ClusterSettings(nodes, controllers, layout, racks, version, security, links, all, topics);
     }
 
     TestClusterBuilder builder() {

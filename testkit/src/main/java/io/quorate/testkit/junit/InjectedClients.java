@@ -63,9 +63,9 @@ final class InjectedClients {
     private static ParameterResolutionException unknown(
             InjectionPoint point, @org.jspecify.annotations.Nullable Throwable cause) {
         String message =
-                ("Did not make a client for the parameter %s: its keys and values must be of types that Kafka has"
-                                + " serializers for, such as String, byte[], Integer, Long, Double, UUID or ByteBuffer. Make clients"
-                                + " of other types from TestCluster.clientConfig().")
+                ("Cannot inject %s: the key and value types must have built-in Kafka serializers, such as String, byte[],"
+ + " Integer, Long, Double, UUID or ByteBuffer. For other types, create the client from"
+ + " TestCluster.clientConfig().")
                         .formatted(point.parameter().getParameterizedType());
         return cause == null
                 ? new ParameterResolutionException(message)

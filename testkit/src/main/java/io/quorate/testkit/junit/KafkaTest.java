@@ -13,52 +13,52 @@ import java.lang.annotation.Target;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * Gives the tests of a class, or one test, a real Kafka cluster of child processes.
+ * Starts a real Kafka cluster, as child processes, for a test class or a single test.
  *
  * <pre>{@code
- * @KafkaTest(nodes = 3, racks = {"a", "b", "c"}, properties = "min.insync.replicas=2")
+ * @KafkaTest(nodes = 3, topics = "orders", properties = "min.insync.replicas=2")
  * class OrdersTest {
  *     @Test
- *     void keepsItsOrdersWhenABrokerDies(
- *             TestCluster cluster,
- *             @KafkaTopic(partitions = 6) String orders,
- *             Producer<String, byte[]> producer,
- *             Consumer<String, byte[]> consumer) {
- *         ...
+ *     void acceptsOrdersWhileABrokerIsDown(TestCluster cluster, Faults faults) {
+ *         faults.kill(Target.node(2));
+ *         send(cluster, "orders", "a book");
+ *         assertThat(cluster).topic("orders").containsValues("a book");
  *     }
  * }
  * }</pre>
  *
- * <p><b>Where.</b> On a class, all tests of the class and of its nested classes share the cluster; topics and groups that are
- * injected have names of their own in each test. On a method, the test has a cluster of its own. The closest one wins. On
- * another annotation it carries the defaults of a team: {@code @KafkaTest(nodes = 3, version = "3.9.2") @interface
- * TeamKafkaTest {}}. It does not make a method a test; {@code @Test}, {@code @ParameterizedTest} or {@link KafkaVersions} does.
+ * <p><b>Scope.</b> On a class, all tests of the class and of its nested classes share the cluster; injected topics and groups
+ * have unique names in each test. On a method, the test gets its own cluster, even if the class has the same settings. The
+ * nearest annotation applies. As a meta-annotation it holds a team's defaults: {@code @KafkaTest(nodes = 3, version = "3.9.2")
+ * @interface TeamKafkaTest {}}. It does not make a method a test; {@code @Test}, {@code @ParameterizedTest} or {@link
+ * KafkaVersions} does.
  *
- * <p><b>When.</b> The cluster starts when the first test needs it and is closed after the last test of its class, or after its
- * method. If one of its tests failed, the logs and data of its nodes are kept, and the failure says where. Test classes may
- * run in parallel: each has its own cluster.
+ * <p><b>Lifecycle.</b> The cluster starts when the first test needs it, and stops after the last test of the class, or after the
+ * annotated method. If a test fails, the logs and data of the nodes are kept, and the failure names their directory. Test
+ * classes can run in parallel, each with its own cluster.
  *
- * <p><b>In a Spring test</b>, say with {@code @SpringBootTest}, the annotation on the class is all it takes: the application uses
- * this cluster, whatever brokers it is configured with, and what is injected acts on the same brokers. Classes that Spring gives
- * the same application share its cluster, which ends after the application. Topics that the application uses and nobody has made
- * are made by the brokers.
+ * <p><b>Spring.</b> Put the annotation on the class, for example next to {@code @SpringBootTest}; on a method it is rejected. It
+ * overrides the broker addresses and security settings under {@code spring.kafka} and {@code spring.cloud.stream}, so the
+ * application and the injected objects use the same cluster. If a Cloud Stream binder is configured by a system property or an
+ * environment variable that cannot be overridden, the application is not started. Test classes that share a cached application
+ * context share its cluster, which stops after the context is closed. The brokers auto-create topics that are not listed in
+ * {@link #topics()}.
  *
- * <p><b>What is injected</b> into tests, lifecycle methods and constructors:
+ * <p><b>Injection.</b> Tests, lifecycle methods and constructors can have these parameters:
  *
  * <ul>
- *   <li>{@link io.quorate.testkit.cluster.TestCluster}, and its shared {@code Admin}, which the cluster closes
- *   <li>{@code Producer<K, V>} and {@code Consumer<K, V>}, or {@code KafkaProducer} and {@code KafkaConsumer}, of types that
- *       Kafka has serializers for, closed after the test; a producer is idempotent with {@code acks=all}, a consumer has a new
- *       group, and begins at the earliest offset; {@link ClientProperties} sets more
+ *   <li>{@link io.quorate.testkit.cluster.TestCluster}, and its shared {@code Admin}, which is closed with the cluster
+ *   <li>{@code Producer<K, V>} and {@code Consumer<K, V>}, or {@code KafkaProducer} and {@code KafkaConsumer}, for types with
+ *       built-in serializers, closed after the test. A producer is idempotent with {@code acks=all}; a consumer has a new group
+ *       and starts at the earliest offset. {@link ClientProperties} overrides their settings
  *   <li>a {@code String} with {@link KafkaTopic}: the name of a new topic
- *   <li>{@link io.quorate.testkit.load.Workload}, running on a new topic with an idempotent and a transactional producer and a
- *       group of two, ended after the test; or {@link io.quorate.testkit.load.WorkloadBuilder}, which knows the cluster, for
- *       another one
+ *   <li>{@link io.quorate.testkit.load.Workload}: an idempotent producer, a transactional producer and a group of two consumers,
+ *       running on a new topic and stopped after the test; or a {@link io.quorate.testkit.load.WorkloadBuilder} for this cluster
  *   <li>{@link io.quorate.testkit.fault.Faults}, undone after the test
  * </ul>
  *
- * <p>The brokers are no part of the class path of the tests, which needs {@code kafka-clients} only. For what cannot be said
- * here, {@link TestClusterExtension} takes a builder.
+ * <p>The brokers are not on the test class path, which needs only {@code kafka-clients}. For settings that the annotation lacks,
+ * pass a builder to {@link TestClusterExtension}.
  */
 @Target({ElementType.TYPE, ElementType.METHOD})
 @Retention(RetentionPolicy.RUNTIME)
@@ -66,59 +66,40 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @Inherited
 @ExtendWith(KafkaTestExtension.class)
 public @interface KafkaTest {
-    /**
-     * Returns how many nodes the cluster has; with {@link Layout#SEPARATE}, how many brokers.
-     *
-     * @return 1 or more. If not set, 3
-     */
+    /** {@return the number of nodes or, with {@link Layout#SEPARATE}, of brokers; at least 1} */
     int nodes() default 3;
 
-    /**
-     * Returns how many controllers a cluster with {@link Layout#SEPARATE} has.
-     *
-     * @return 1 or more. If not set, 3
-     */
+    /** {@return the number of controllers with {@link Layout#SEPARATE}; at least 1} */
     int controllers() default 3;
 
-    /**
-     * Returns whether nodes have both roles or one.
-     *
-     * @return the layout. If not set, both
-     */
+    /** {@return the roles of the nodes; by default each is both broker and controller} */
     Layout layout() default Layout.COMBINED;
 
-    /**
-     * Returns the racks over which the brokers are spread in turn.
-     *
-     * @return values of {@code broker.rack}. If not set, brokers have no rack
-     */
+    /** {@return the values of {@code broker.rack}, assigned to the brokers round-robin; by default brokers have no rack} */
     String[] racks() default {};
 
-    /**
-     * Returns the release that the nodes run.
-     *
-     * @return a release such as {@code 3.9.2}. If not set, {@value KafkaDistribution#CURRENT}
-     */
+    /** {@return the Kafka release of the nodes, such as {@code 3.9.2}} */
     String version() default KafkaDistribution.CURRENT;
 
-    /**
-     * Returns how clients and brokers prove who they are; what is injected comes as the super user.
-     *
-     * @return a kind of security. If not set, none: plaintext
-     */
+    /** {@return the encryption and authentication; by default plaintext} Injected clients connect as the super user. */
     SecurityKind security() default SecurityKind.NONE;
 
-    /**
-     * Returns whether there are links between the nodes, which faults can cut and slow.
-     *
-     * @return whether proxies stand in front of every listener. If not set, none do
-     */
+    /** {@return whether every listener is behind a proxy, so that faults can cut and slow the network} */
     boolean links() default false;
 
-    /**
-     * Returns properties of every node.
-     *
-     * @return each as {@code key=value}, by Kafka's keys. If not set, what suits tests, or Kafka's default
-     */
+    /** {@return the configs of every node, each as {@code key=value}} They override the testkit's and Kafka's defaults. */
     String[] properties() default {};
+
+    /**
+     * Returns the topics to create before the first test, and before a Spring application starts. By then every broker knows
+     * their leaders. Each has {@link #partitions()} partitions and one replica per broker, up to 3. Tests that share the cluster
+     * share these topics and their records; {@link KafkaTopic} gives a test its own. In a Spring test, a name can contain
+     * placeholders such as <code>${shop.topic}</code>.
+     *
+     * @return the topic names; an invalid name fails the test before the cluster starts
+     */
+    String[] topics() default {};
+
+    /** {@return the number of partitions of each of the {@link #topics()}; by default 2, as with {@code EmbeddedKafka}} */
+    int partitions() default DeclaredTopics.DEFAULT_PARTITIONS;
 }

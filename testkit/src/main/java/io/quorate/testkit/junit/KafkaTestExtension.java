@@ -66,8 +66,8 @@ final class KafkaTestExtension
     public Object resolveParameter(ParameterContext parameter, ExtensionContext context) {
         if (isBeforeTheFirstRelease(context)) {
             throw new ParameterResolutionException(
-                    ("%s was not given to %s: with @KafkaVersions on the class it is called once, before the first release"
-                                    + " and after the last. Use @BeforeEach and @AfterEach.")
+                    ("Cannot inject %s into %s: with @KafkaVersions on the class, this method runs only once, when no cluster is"
+ + " running. Use @BeforeEach or @AfterEach.")
                             .formatted(parameter.getParameter(), parameter.getDeclaringExecutable()));
         }
         SharedCluster cluster = ClusterScope.around(context, version).cluster();
@@ -107,7 +107,7 @@ final class KafkaTestExtension
             // Suppressed, because the failure must stay what it is: tools look at its type and its values.
             failure.addSuppressed(new KeptFiles(shared.cluster()));
             LOGGER.warn(
-                    "A test failed: the logs and data of its brokers are kept (test: {}, files: {})",
+                    "A test failed; keeping the logs and data of its brokers (test: {}, files: {})",
                     context.getDisplayName(),
                     shared.cluster().directory());
         });

@@ -43,12 +43,12 @@ final class KafkaVersionsProvider
                 .orElseThrow();
         if (versions.length == 0) {
             throw new ExtensionConfigurationException(
-                    "%s would never run: its @KafkaVersions names no release. Give at least one, such as \"4.3.1\"."
+                    "%s would never run: its @KafkaVersions is empty. List at least one release, such as \"4.3.1\"."
                             .formatted(element));
         }
         if (ReleaseRuns.include(context.getParent())) {
             throw new ExtensionConfigurationException(
-                    "%s was not run on %s: the class around it has @KafkaVersions too, so it would run on each of these for each of those. Leave one out."
+                    "%s was not run on %s: its enclosing class also has @KafkaVersions, and the two cannot be combined. Remove one of them."
                             .formatted(element, Arrays.toString(versions)));
         }
         return Arrays.stream(versions).map(Run::new);

@@ -14,7 +14,7 @@ final class KeptFiles extends RuntimeException {
     }
 
     private static String text(TestCluster cluster) {
-        return "The logs and data of the Kafka nodes of this test are kept in %s\n%s"
+        return "The logs and data of this test's Kafka nodes are kept in %s\n%s"
                 .formatted(
                         cluster.directory(),
                         cluster.nodes().stream().map(KeptFiles::text).collect(Collectors.joining("\n")));

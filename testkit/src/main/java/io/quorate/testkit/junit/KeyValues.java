@@ -21,14 +21,14 @@ final class KeyValues {
             if (key.isEmpty()) {
                 problems.add("\"%s\" is not key=value".formatted(pair));
             } else if (values.containsKey(key)) {
-                problems.add("%s is set to \"%s\" and to \"%s\"".formatted(key, values.get(key), value));
+                problems.add("%s is set to both \"%s\" and \"%s\"".formatted(key, values.get(key), value));
             } else {
                 values.put(key, value);
             }
         }
         if (!problems.isEmpty()) {
             throw new IllegalArgumentException(
-                    "Cannot read the properties of %s: %s. Write each as one text, \"key=value\"."
+                    "Invalid properties in %s: %s. Write each property once, as \"key=value\"."
                             .formatted(where, String.join("; ", problems)));
         }
         return values;

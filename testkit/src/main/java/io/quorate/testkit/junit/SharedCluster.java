@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.testkit.junit;
 
+import java.util.function.UnaryOperator;
 import io.quorate.testkit.cluster.Role;
 import io.quorate.testkit.cluster.TestCluster;
 import java.util.Deque;
@@ -17,8 +18,21 @@ final class SharedCluster implements Closing {
     private final Deque<Runnable> users = new ConcurrentLinkedDeque<>();
 
     SharedCluster(ClusterSettings settings) {
+        this(settings, UnaryOperator.identity());
+    }
+
+    /** Starts the cluster and creates its topics, whose names may have placeholders. */
+    SharedCluster(ClusterSettings settings, UnaryOperator<String> placeholders) {
+        DeclaredTopics topics = settings.topics().resolved(placeholders);
+        topics.validate();
         this.settings = settings;
         this.cluster = settings.builder().start();
+        try {
+            topics.create(cluster, replicas());
+        } catch (RuntimeException e) {
+            Closing.undisturbed(cluster::close).close();
+            throw e;
+        }
     }
 
     ClusterSettings settings() {
@@ -36,7 +50,7 @@ final class SharedCluster implements Closing {
         return readable.substring(0, Math.min(200, readable.length())) + "-" + names.incrementAndGet();
     }
 
-    int brokers() {
+    private int brokers() {
         return (int) cluster.nodes().stream()
                 .filter(node -> node.roles().contains(Role.BROKER))
                 .count();

@@ -32,8 +32,8 @@ final class SpringTests {
                 .getIfAvailable();
         if (cluster == null) {
             throw new ExtensionConfigurationException(
-                    ("The application of %s runs without the cluster of @KafkaTest: the annotation is on a class whose configuration"
-                                    + " Spring does not take over here. Put it on this class, too.")
+                    ("The application of %s does not use the cluster of @KafkaTest, because this class does not inherit the Spring"
+ + " configuration of the annotated class. Add @KafkaTest to this class too.")
                             .formatted(context.getRequiredTestClass().getName()));
         }
         context.getStore(ClusterScope.NAMESPACE).put(Asked.class, new Asked(cluster));

@@ -57,8 +57,8 @@ public final class TestClusterExtension implements BeforeAllCallback, AfterEachC
         TestCluster running = cluster;
         if (running == null) {
             throw new IllegalStateException(
-                    "No cluster runs: it starts before the first test of a class and is closed after"
-                            + " the last. The extension must be in a static field with @RegisterExtension.");
+                    "The cluster is not running: it starts before the first test of the class and stops after"
+ + " the last. Declare the extension in a static field with @RegisterExtension.");
         }
         return running;
     }
@@ -108,7 +108,7 @@ public final class TestClusterExtension implements BeforeAllCallback, AfterEachC
         if (running != null && context.getExecutionException().isPresent()) {
             running.keepFiles();
             LOGGER.warn(
-                    "A test failed: the logs and data of its brokers are kept (test: {}, files: {})",
+                    "A test failed; keeping the logs and data of its brokers (test: {}, files: {})",
                     context.getDisplayName(),
                     running.directory());
         }

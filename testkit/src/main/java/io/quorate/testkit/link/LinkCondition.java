@@ -40,7 +40,7 @@ public final class LinkCondition {
      */
     public static LinkCondition latency(Duration oneWay) {
         if (oneWay.isNegative() || oneWay.isZero()) {
-            throw new IllegalArgumentException("A link is slow by more than zero, but this is " + oneWay);
+            throw new IllegalArgumentException("The latency of a slow link must be positive, found " + oneWay);
         }
         return new LinkCondition(0, 0, oneWay);
     }
@@ -54,7 +54,7 @@ public final class LinkCondition {
      */
     public static LinkCondition bandwidth(long bytesPerSecond) {
         if (bytesPerSecond < 1) {
-            throw new IllegalArgumentException("A link carries at least 1 byte/s, but this is " + bytesPerSecond
+            throw new IllegalArgumentException("The bandwidth of a link must be at least 1 byte/s, found " + bytesPerSecond
                     + ". To block it completely, cut it.");
         }
         return new LinkCondition(0, bytesPerSecond, Duration.ZERO);

@@ -67,15 +67,15 @@ final class LinkLoop implements Runnable {
         selector.wakeup();
         if (closed) {
             task.cancel(false);
-            throw new IllegalStateException("The links are closed: their cluster has been closed");
+            throw new IllegalStateException("The links are closed, because their cluster was closed");
         }
         try {
             return task.get();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IllegalStateException("Interrupted while links were changed", e);
+            throw new IllegalStateException("Interrupted while changing links", e);
         } catch (java.util.concurrent.CancellationException e) {
-            throw new IllegalStateException("The links were closed meanwhile", e);
+            throw new IllegalStateException("The links were closed during the change", e);
         } catch (java.util.concurrent.ExecutionException e) {
             throw new CompletionException(e.getCause());
         }
@@ -88,7 +88,7 @@ final class LinkLoop implements Runnable {
                 turn();
             }
         } catch (IOException | RuntimeException e) {
-            LOGGER.error("The links of a test cluster broke", e);
+            LOGGER.error("The links of a test cluster failed", e);
         } finally {
             closed = true;
             tearDown();
@@ -212,7 +212,7 @@ final class LinkLoop implements Runnable {
             try {
                 key.channel().close();
             } catch (IOException e) {
-                LOGGER.debug("A port of a link did not close", e);
+                LOGGER.debug("Could not close the port of a link", e);
             }
         }
         try {

@@ -58,7 +58,7 @@ public final class Links implements AutoCloseable {
             }
             loop.call(() -> server.register(loop.selector(), SelectionKey.OP_ACCEPT, front));
         } catch (IOException e) {
-            throw new UncheckedIOException("Cannot listen at " + front, e);
+            throw new UncheckedIOException("Cannot listen on " + front, e);
         }
     }
 

@@ -31,7 +31,7 @@ public final class NodeAddress {
     public static String of(int nodeId) {
         if (nodeId < 0 || nodeId >= SIZE) {
             throw new IllegalArgumentException(
-                    "Links are for nodes with ids from 0 to " + (SIZE - 1) + ", but this is node " + nodeId);
+                    "Links support node ids from 0 to " + (SIZE - 1) + ", found " + nodeId);
         }
         return NET + (nodeId >> 8) + "." + (nodeId & 0xff);
     }
@@ -46,7 +46,7 @@ public final class NodeAddress {
             socket.bind(new InetSocketAddress(InetAddress.getByName(of(1)), 0));
             return true;
         } catch (UnknownHostException e) {
-            throw new IllegalStateException("A numeric address needs no look-up", e);
+            throw new IllegalStateException("Cannot parse a numeric address", e);
         } catch (IOException e) {
             return false;
         }

@@ -84,8 +84,8 @@ public final class Security {
      */
     public Security withAuthorizer() {
         if (!authenticatesClients()) {
-            throw new IllegalStateException("No authorizer was added to " + this
-                    + ": it does not authenticate clients, so everybody would be User:ANONYMOUS."
+            throw new IllegalStateException("Cannot add an authorizer to " + this
+                    + ": it does not authenticate clients, so every client would be User:ANONYMOUS."
                     + " Use mutualTls(), saslScram() or saslPlain().");
         }
         return new Security(authentication, tls, true);

@@ -35,7 +35,7 @@ class AwaitedTest {
     void saysWhatWasSeenLastAndHowOftenItLooked() {
         assertThat(awaited.until(() -> ++looks, seen -> false, seen -> "look " + seen))
                 .hasValueSatisfying(text -> assertThat(text)
-                        .isEqualToNormalizingNewlines("\nbut after 1.0 s, looking 21 times, last seen was\n  look 21"));
+                        .isEqualToNormalizingNewlines("\nbut after 1.0 s (21 polls) found\n  look 21"));
     }
 
     @Test
@@ -56,7 +56,7 @@ class AwaitedTest {
                         },
                         seen -> true,
                         String::valueOf))
-                .hasValueSatisfying(text -> assertThat(text).contains("no answer within 10 s"));
+                .hasValueSatisfying(text -> assertThat(text).contains("no response within 10 s"));
     }
 
     @Test

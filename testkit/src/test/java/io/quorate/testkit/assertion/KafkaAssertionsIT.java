@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.testkit.assertion;
 
+import static io.quorate.testkit.assertion.KafkaAssertions.send;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.common.serialization.LongDeserializer;
+import org.apache.kafka.common.serialization.StringDeserializer;
 import static io.quorate.testkit.assertion.KafkaAssertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -20,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Each assertion about a real cluster where it holds, and where it does not. */
-@KafkaTest(nodes = 3)
+@KafkaTest(nodes = 3, topics = "declared")
 @Timeout(180)
 class KafkaAssertionsIT {
     private static final Duration SHORT = Duration.ofMillis(100);
@@ -46,7 +50,7 @@ class KafkaAssertionsIT {
                 .hasReplicas(2, 1, 3)
                 .hasInSyncReplicas(1, 2, 3)
                 .isFullyInSync();
-        cluster.quorum().hasVoters(1, 2, 3).hasVotersBehindAtMost(1_000);
+        cluster.quorum().hasVoters(1, 2, 3).hasVoterLagAtMost(1_000);
 
         nodes.kill(2);
         cluster.within(Duration.ofSeconds(60)).hasBrokersOnline(1, 3).hasBrokersOffline(2);
@@ -55,9 +59,9 @@ class KafkaAssertionsIT {
         cluster.topic("placed").hasNoOfflinePartitions();
         assertThatThrownBy(() -> impatient.as("after the kill").hasBrokersOnline(1, 2, 3))
                 .isInstanceOf(AssertionError.class)
-                .hasMessageContaining("[after the kill] Expected the brokers online to be [1, 2, 3]")
-                .hasMessageContaining("last seen was")
-                .hasMessageContaining("brokers online: [1, 3]");
+                .hasMessageContaining("[after the kill] Expected the online brokers to be [1, 2, 3]")
+                .hasMessageContaining(") found")
+                .hasMessageContaining("online brokers: [1, 3]");
         assertThatThrownBy(() -> impatient.isFullyInSync())
                 .hasMessageContaining("placed-0: leader ")
                 .hasMessageContaining("replicas [2, 1, 3], ISR [");
@@ -86,11 +90,48 @@ class KafkaAssertionsIT {
         assertThatThrownBy(() -> impatient.topic(orders).doesNotExist()).hasMessageContaining(orders + "-1: leader");
         assertThatThrownBy(() -> impatient.topic(orders).hasPartitions(3)).hasMessageContaining("3 partitions");
         assertThatThrownBy(() -> impatient.topic(orders).hasReplicationFactor(2))
-                .hasMessageContaining("2 replicas");
+                .hasMessageContaining("replication factor 2");
         assertThatThrownBy(() -> impatient.topic(orders).hasConfig("retention.ms", "1"))
                 .hasMessageContaining("retention.ms=60000");
         assertThatThrownBy(() -> impatient.partition(orders, 7).isFullyInSync())
                 .hasMessageContaining("no such partition");
+    }
+
+    @Test
+    void recordsAreSentAndAwaited(TestCluster nodes, @KafkaTopic String numbers) {
+        cluster.topic("declared").hasPartitions(2).hasReplicationFactor(3).hasRecordCount(0);
+        send(nodes, new ProducerRecord<>("declared", 1, "alice", "a book"));
+        send(nodes, new ProducerRecord<>("declared", 0, "bob", null));
+        assertThat(send(nodes, numbers, 7L).offset()).isZero();
+
+        cluster.topic("declared").containsValues("a book").containsRecord("bob", null).hasRecordCount(2);
+        assertThat(cluster.topic("declared").awaitRecords(1))
+                .extracting(ConsumerRecord::key)
+                .containsExactly("bob", "alice");
+        assertThat(cluster.topic(numbers).awaitRecords(1, new StringDeserializer(), new LongDeserializer()))
+                .extracting(ConsumerRecord::value)
+                .containsExactly(7L);
+        TopicAssert declared = assertThat(nodes).within(SHORT).topic("declared");
+        assertThatThrownBy(() -> declared.containsValues("a book", "a book"))
+                .hasMessageContaining("Expected topic declared to contain the values [\"a book\", \"a book\"]")
+                .hasMessageContaining("2 records:")
+                .hasMessageContaining("partition 1, offset 0: key \"alice\", value \"a book\"");
+        assertThatThrownBy(() -> declared.containsRecord("bob", "a book")).hasMessageContaining("key \"bob\", value null");
+        assertThatThrownBy(() -> declared.hasRecordCount(1)).hasMessageContaining("exactly 1 record");
+        assertThatThrownBy(() -> declared.awaitRecords(3)).hasMessageContaining("at least 3 records");
+    }
+
+    @Test
+    void aMistakeInSendingOrAwaitingNeverPasses(TestCluster nodes) {
+        assertThatThrownBy(() -> assertThat(nodes).within(SHORT).topic("typo").hasRecordCount(0))
+                .hasMessageContaining("no such topic; existing topics: ");
+        assertThatThrownBy(() -> RecordSender.send(nodes, new ProducerRecord<>("typo", "a book"), SHORT))
+                .hasMessageContaining("Expected topic typo to exist");
+        assertThatThrownBy(() -> send(nodes, "declared", List.of())).hasMessageContaining("no built-in serializer");
+        assertThatThrownBy(() -> cluster.topic("declared").awaitRecords(0)).hasMessageContaining("at least 1, found 0");
+        assertThatThrownBy(() -> cluster.topic("declared").containsValues()).hasMessageContaining("at least one value");
+        assertThatThrownBy(() -> cluster.group("any").isAssigned()).hasMessageContaining("at least one topic");
+        assertThatThrownBy(() -> impatient.topic("declared").awaitRecords(1)).hasMessageContaining("An Admin cannot read");
     }
 
     @Test
@@ -107,6 +148,7 @@ class KafkaAssertionsIT {
         for (int record = 0; record < 5; record++) {
             producer.send(new ProducerRecord<>(orders, "record " + record)).get();
         }
+        assertThatThrownBy(() -> impatient.group("typo").hasMembers(0)).hasMessageContaining("no such consumer group");
         consumer.subscribe(List.of(orders));
         int read = 0;
         for (int polls = 0; polls < 300 && read < 5; polls++) {
@@ -114,6 +156,13 @@ class KafkaAssertionsIT {
         }
         consumer.commitSync();
         cluster.group(group).isStable().hasMembers(1).hasNoLag().hasCommitted(orders, 0, 5);
+        cluster.group(group).isAssigned(orders);
+        assertThatThrownBy(() -> impatient.group(group).isAssigned(orders, "declared"))
+                .hasMessageContaining("to be stable and assigned all partitions of " + orders + ", declared")
+                .hasMessageContaining("unassigned: [declared-0, declared-1]");
+        assertThatThrownBy(() -> impatient.group(group).isAssigned("typo")).hasMessageContaining("typo: no such topic");
+        assertThatThrownBy(() -> impatient.group("typo").isAssigned(orders))
+                .hasMessageContaining("no such consumer group; existing consumer groups: ");
         producer.send(new ProducerRecord<>(orders, "one more")).get();
         cluster.group(group).hasLagAtMost(1);
         assertThatThrownBy(() -> impatient.group(group).hasNoLag())
@@ -126,10 +175,10 @@ class KafkaAssertionsIT {
     @Test
     void aReportThatIsNotAsExpectedIsShownWhole(Workload workload) {
         var report = workload.stop(Duration.ofSeconds(60));
-        assertThat(report).isComplete().lostNothing().corruptedNothing().showedNothingAborted();
+        assertThat(report).isComplete().lostNothing().corruptedNothing().hasNoAbortedReads();
         assertThat(report).deliveredWithin(Duration.ofMinutes(1)).wasUnavailableAtMost("start", Duration.ofMinutes(1));
-        assertThatThrownBy(() -> assertThat(report).lostSomething())
-                .hasMessageContaining("Expected lost records, but there were none")
+        assertThatThrownBy(() -> assertThat(report).hasLostRecords())
+                .hasMessageContaining("Expected lost records, but found none")
                 .hasMessageContaining("acknowledged / lost / duplicated / reordered");
         assertThatThrownBy(() -> assertThat(report).wasUnavailableAtMost(Duration.ZERO))
                 .hasMessageContaining("without an acknowledgement for longer than 0 ms");

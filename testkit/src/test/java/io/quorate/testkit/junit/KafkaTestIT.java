@@ -66,10 +66,16 @@ class KafkaTestIT {
 
         assertThat(run.failure("hasAPropertyWithoutAValue(TestCluster)"))
                 .hasStackTraceContaining("\"min.insync.replicas\" is not key=value");
+        assertThat(run.failure("hasAnInvalidTopic()")).hasMessageContaining("\"my orders\" is not a valid topic name");
         assertThat(run.failure("wantsAProducerOfUnknownTypes(Producer)"))
                 .hasStackTraceContaining("TestCluster.clientConfig()");
         assertThat(run.failure("wantsMoreReplicasThanThereAreBrokers(String)"))
-                .hasStackTraceContaining("on a cluster with 1 brokers");
+                .hasStackTraceContaining("on a cluster with 1 broker: ");
+    }
+
+    @Test
+    void aMethodGetsItsOwnClusterEvenWithTheSettingsOfItsClass() {
+        assertThat(LaunchedTests.run(Map.of(), Twice.class).passed()).containsExactly("own(TestCluster)");
     }
 
     @Test
@@ -117,7 +123,7 @@ class KafkaTestIT {
         assertThat(run.passed()).isEmpty();
         assertThat(run.failure("onOther(TestCluster)"))
                 .hasMessageContaining("was not run on [4.3.1]")
-                .hasMessageContaining("Leave one out");
+                .hasMessageContaining("Remove one of them");
         assertThat(LaunchedTests.run(Map.of(), OnceForAll.class).failure("KafkaTestIT$OnceForAll"))
                 .hasMessageContaining("Use @BeforeEach");
     }
@@ -163,6 +169,10 @@ class KafkaTestIT {
         }
 
         @Test
+        @KafkaTest(topics = "my orders")
+        void hasAnInvalidTopic() {}
+
+        @Test
         void wantsAProducerOfUnknownTypes(Producer<String, List<String>> producer) {
             throw new AssertionError("made: " + producer);
         }
@@ -170,6 +180,23 @@ class KafkaTestIT {
         @Test
         void wantsMoreReplicasThanThereAreBrokers(@KafkaTopic(replicas = 3) String topic) {
             throw new AssertionError("made: " + topic);
+        }
+    }
+
+    @KafkaTest(nodes = 1, topics = "orders")
+    static class Twice {
+        private static String ofTheClass = "";
+
+        @BeforeAll
+        static void remember(TestCluster cluster) {
+            ofTheClass = cluster.clusterId();
+        }
+
+        @Test
+        @KafkaTest(nodes = 1, topics = "orders")
+        void own(TestCluster cluster) throws Exception {
+            assertThat(cluster.clusterId()).isNotEqualTo(ofTheClass);
+            assertThat(cluster.admin().listTopics().names().get()).containsExactly("orders");
         }
     }
 

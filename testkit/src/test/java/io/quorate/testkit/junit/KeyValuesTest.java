@@ -18,9 +18,9 @@ class KeyValuesTest {
     void tellsAllThatAreWrongAtOnce() {
         assertThatThrownBy(() -> KeyValues.of("@KafkaTest", "a=1", "b", "=2", "a=3"))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("the properties of @KafkaTest")
+                .hasMessageContaining("Invalid properties in @KafkaTest")
                 .hasMessageContaining("\"b\" is not key=value")
                 .hasMessageContaining("\"=2\" is not key=value")
-                .hasMessageContaining("a is set to \"1\" and to \"3\"");
+                .hasMessageContaining("a is set to both \"1\" and \"3\"");
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.testkit.junit;
 
+import org.springframework.test.context.TestPropertySource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -59,9 +60,9 @@ class SpringIT {
                         "inherited(TestCluster)",
                         "ofATeam(TestCluster)");
         assertThat(run.failure("wantsAnother(TestCluster)"))
-                .hasMessageContaining("application of Misused runs on that of its class")
+                .hasMessageContaining("application of Misused already uses the cluster of the class")
                 .hasMessageContaining("TestCluster.builder()");
-        assertThat(run.failure("Kafka 3.9.2")).hasMessageContaining("its class already");
+        assertThat(run.failure("Kafka 3.9.2")).hasMessageContaining("already uses the cluster of the class");
         assertThat(Shop.STARTED).hasSize(1);
         assertThat(Shop.SEEN).hasSizeGreaterThanOrEqualTo(5).containsOnly(Shop.STARTED.element());
 
@@ -89,24 +90,34 @@ class SpringIT {
     void aHierarchyOfContextsIsOneApplication() {
         assertThat(LaunchedTests.run(Map.of(), OfTwoContexts.class).passed()).hasSize(1);
         assertThat(Shop.SEEN).hasSize(1).containsExactlyElementsOf(Shop.STARTED);
+        assertThat(Shop.TOPICS).as("topics when the application started").containsExactlyInAnyOrder("orders", "invoices");
+    }
+
+    @Test
+    void anApplicationIsNotStartedIfOnlyAMethodHasACluster() {
+        assertThat(LaunchedTests.run(Map.of(), OnlyOnAMethod.class).failure("SpringIT$OnlyOnAMethod"))
+                .hasStackTraceContaining("would connect to the configured cluster, not to the one started for own()");
+        assertThatThrownBy(() -> new ApplicationClusterFactory().createContextCustomizer(OnlyVersions.class, List.of()))
+                .hasMessageContaining("not to the one started for @KafkaVersions");
     }
 
     @Test
     void twoKindsOfBrokersForOneApplicationAreRefused() {
         assertThatThrownBy(() -> new ApplicationClusterFactory().createContextCustomizer(Embedded.class, List.of()))
                 .hasMessageContaining("both @KafkaTest and @EmbeddedKafka")
-                .hasMessageContaining("Leave one out");
+                .hasMessageContaining("Remove one of them");
     }
 
     @BeforeEach
     void forget() {
-        Stream.of(Shop.STARTED, Shop.SEEN, Shop.SAID_GOODBYE_TO).forEach(Queue::clear);
+        Stream.of(Shop.STARTED, Shop.SEEN, Shop.SAID_GOODBYE_TO, Shop.TOPICS).forEach(Queue::clear);
     }
 
     /** The application: it knows nothing of the testkit, and asks its brokers when it starts and before it ends. */
     static final class Shop implements DisposableBean {
         static final Queue<String> STARTED = new ConcurrentLinkedQueue<>();
         static final Queue<String> SAID_GOODBYE_TO = new ConcurrentLinkedQueue<>();
+        static final Queue<String> TOPICS = new ConcurrentLinkedQueue<>();
         static final Queue<String> SEEN = new ConcurrentLinkedQueue<>();
 
         private final Admin admin;
@@ -117,6 +128,7 @@ class SpringIT {
                     assertThat(String.join(",", told.getBootstrapServers())).isEqualTo(servers));
             this.admin = Admin.create(Map.of("bootstrap.servers", servers));
             STARTED.add(clusterId());
+            TOPICS.addAll(admin.listTopics().names().get(30, TimeUnit.SECONDS));
         }
 
         private String clusterId() throws Exception {
@@ -229,7 +241,8 @@ class SpringIT {
 
     @ExtendWith(SpringExtension.class)
     @ContextHierarchy({@ContextConfiguration(classes = Shop.class), @ContextConfiguration(classes = Elsewhere.class)})
-    @KafkaTest(nodes = 1)
+    @TestPropertySource(properties = "shop.topic=invoices")
+    @KafkaTest(nodes = 1, topics = {"orders", "${shop.topic}"})
     static class OfTwoContexts {
         @Test
         void ofTwoContexts(TestCluster cluster, @Value("${spring.kafka.bootstrap-servers}") String servers) {
@@ -264,6 +277,16 @@ class SpringIT {
             Shop.SEEN.add(KAFKA.cluster().clusterId());
         }
     }
+
+    @SpringJUnitConfig(Elsewhere.class)
+    static class OnlyOnAMethod {
+        @Test
+        @KafkaTest(nodes = 1)
+        void own() {}
+    }
+
+    @KafkaVersions("3.9.2")
+    static class OnlyVersions {}
 
     @KafkaTest
     @EmbeddedKafka

@@ -59,7 +59,7 @@ final class CertificateAuthority {
                     extension(KEY_USAGE, Der.yes(), Der.bits(2, SIGNS_CERTIFICATES)));
             this.certificate = sign(name, keys.getPublic(), constraints);
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("This JDK cannot make a certificate authority", e);
+            throw new IllegalStateException("This JDK cannot create a certificate authority", e);
         }
     }
 
@@ -85,7 +85,7 @@ final class CertificateAuthority {
             store.setKeyEntry(name, key, password.toCharArray(), new Certificate[] {certificate});
             write(store, file, password);
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("This JDK cannot keep a certificate authority", e);
+            throw new IllegalStateException("This JDK cannot store a certificate authority", e);
         }
     }
 
@@ -121,7 +121,7 @@ final class CertificateAuthority {
             write(store, file, password);
             return issued;
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("This JDK cannot make a certificate for " + subject, e);
+            throw new IllegalStateException("This JDK cannot create a certificate for " + subject, e);
         }
     }
 
@@ -159,7 +159,7 @@ final class CertificateAuthority {
             store.load(null, null);
             return store;
         } catch (IOException e) {
-            throw new IllegalStateException("Nothing is read for an empty key store", e);
+            throw new IllegalStateException("Cannot initialize an empty key store", e);
         }
     }
 

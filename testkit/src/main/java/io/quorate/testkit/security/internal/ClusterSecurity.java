@@ -69,7 +69,7 @@ public final class ClusterSecurity {
         try {
             Files.createDirectories(directory);
         } catch (IOException e) {
-            throw new UncheckedIOException("Cannot make " + directory, e);
+            throw new UncheckedIOException("Cannot create " + directory, e);
         }
         ClusterSecurity made = new ClusterSecurity(
                 security,
@@ -118,7 +118,7 @@ public final class ClusterSecurity {
             }
             return kept;
         } catch (IOException e) {
-            throw new UncheckedIOException("Cannot read the secrets of a cluster in " + directory, e);
+            throw new UncheckedIOException("Cannot read the cluster's secrets in " + directory, e);
         }
     }
 
@@ -130,8 +130,8 @@ public final class ClusterSecurity {
      */
     public synchronized Path renewNodeCertificate() {
         nodeCertificate = authority
-                .orElseThrow(() -> new IllegalStateException("No certificate was made: " + security
-                        + " has none. Use Security.tls(), mutualTls() or overTls()."))
+                .orElseThrow(() -> new IllegalStateException("Cannot renew certificates: " + security
+                        + " does not use TLS. Use Security.tls(), mutualTls() or overTls()."))
                 .writeKeyStore(nodeStore("key"), storePassword, SUPER_USER);
         return nodeStore("key");
     }
@@ -159,10 +159,10 @@ public final class ClusterSecurity {
     public synchronized String add(String principal) {
         if (!PRINCIPAL.matcher(principal).matches()) {
             throw new IllegalArgumentException(
-                    "No principal was made: its name must match " + PRINCIPAL + ", but is \"" + principal + "\"");
+                    "Invalid principal name: expected a match of " + PRINCIPAL + ", found \"" + principal + "\"");
         }
         if (!security.authenticatesClients() && !principal.equals(SUPER_USER)) {
-            throw new IllegalStateException("Principal " + principal + " was not made: " + security
+            throw new IllegalStateException("Cannot create principal " + principal + ": " + security
                     + " does not authenticate clients. Use Security.mutualTls(), saslScram() or saslPlain().");
         }
         String known = passwords.get(principal);

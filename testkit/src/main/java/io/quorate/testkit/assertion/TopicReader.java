@@ -1,0 +1,79 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.testkit.assertion;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeoutException;
+import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.clients.consumer.Consumer;
+import org.apache.kafka.clients.consumer.ConsumerConfig;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.InterruptException;
+import org.apache.kafka.common.serialization.Deserializer;
+
+/** Reads the committed records of a topic from its beginning. It joins no group and creates no topic. */
+final class TopicReader<K, V> implements AutoCloseable {
+    private final Awaited awaited;
+    private final Consumer<K, V> consumer;
+    private final List<ConsumerRecord<K, V>> records = new ArrayList<>();
+
+    TopicReader(Map<String, Object> clientConfig, Awaited awaited, Deserializer<K> keys, Deserializer<V> values) {
+        Map<String, Object> config = new HashMap<>(clientConfig);
+        config.remove(ConsumerConfig.GROUP_ID_CONFIG);
+        config.put(ConsumerConfig.ENABLE_AUTO_COMMIT_CONFIG, false);
+        config.put(ConsumerConfig.ALLOW_AUTO_CREATE_TOPICS_CONFIG, false);
+        config.put(ConsumerConfig.AUTO_OFFSET_RESET_CONFIG, "earliest");
+        config.put(ConsumerConfig.ISOLATION_LEVEL_CONFIG, "read_committed");
+        config.put(ConsumerConfig.ENABLE_METRICS_PUSH_CONFIG, false);
+        // Other requests to a broker, and closing, wait for the pending fetch.
+        config.put(ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG, 20);
+        this.awaited = awaited;
+        this.consumer = new KafkaConsumer<>(config, keys, values);
+    }
+
+    /** Reads on to the current end of every partition, and returns all records so far, by partition and offset. */
+    List<ConsumerRecord<K, V>> readToEnd(TopicDescription topic) throws InterruptedException, TimeoutException {
+        List<TopicPartition> partitions = topic.partitions().stream()
+                .map(one -> new TopicPartition(topic.name(), one.partition()))
+                .toList();
+        long deadline = awaited.time().nanos() + Awaited.REQUEST_TIMEOUT.toNanos();
+        try {
+            consumer.assign(partitions);
+            Map<TopicPartition, Long> ends = consumer.endOffsets(partitions, Awaited.REQUEST_TIMEOUT);
+            while (ends.entrySet().stream()
+                    .anyMatch(end -> consumer.position(end.getKey(), Awaited.REQUEST_TIMEOUT) < end.getValue())) {
+                if (awaited.time().nanos() - deadline > 0) {
+                    throw new TimeoutException();
+                }
+                consumer.poll(Duration.ofMillis(50)).forEach(records::add);
+            }
+        } catch (org.apache.kafka.common.errors.TimeoutException e) {
+            throw (TimeoutException) new TimeoutException().initCause(e);
+        } catch (InterruptException e) {
+            throw (InterruptedException) new InterruptedException().initCause(e);
+        }
+        return records.stream()
+                .sorted(Comparator.<ConsumerRecord<K, V>>comparingInt(ConsumerRecord::partition)
+                        .thenComparingLong(ConsumerRecord::offset))
+                .toList();
+    }
+
+    @Override
+    public void close() {
+        // An interrupted consumer throws when it is closed, which would hide the assertion's failure.
+        boolean interrupted = Thread.interrupted();
+        try {
+            consumer.close();
+        } finally {
+            if (interrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+}
