@@ -23,8 +23,7 @@ record Awaited(Time time, Duration atMost) {
 
     Awaited within(Duration other) {
         if (other.isNegative()) {
-            throw new IllegalArgumentException(
-                    "The timeout of an assertion must not be negative, found " + other);
+            throw new IllegalArgumentException("The timeout of an assertion must not be negative, found " + other);
         }
         return new Awaited(time, other);
     }

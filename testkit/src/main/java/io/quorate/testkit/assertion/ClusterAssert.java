@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.testkit.assertion;
 
-import java.util.Map;
-import java.util.function.Supplier;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableSet;
 import java.util.TreeSet;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListTopicsOptions;
@@ -66,7 +66,8 @@ public final class ClusterAssert extends AwaitingAssert<ClusterAssert> {
                 "every partition to have a leader and all of its replicas in sync",
                 () -> partitionsThatAreNot(Seen::isFullyInSync),
                 List::isEmpty,
-                behind -> Seen.count(behind.size(), "offline or under-replicated partition") + ":\n  " + Seen.some(behind, "\n  "));
+                behind -> Seen.count(behind.size(), "offline or under-replicated partition") + ":\n  "
+                        + Seen.some(behind, "\n  "));
     }
 
     /**

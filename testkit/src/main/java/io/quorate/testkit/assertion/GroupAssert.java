@@ -1,30 +1,30 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.testkit.assertion;
 
-import java.util.ArrayList;
-import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
-import java.util.function.Predicate;
-import org.apache.kafka.clients.admin.TopicDescription;
-import org.apache.kafka.common.errors.GroupIdNotFoundException;
-import org.jspecify.annotations.Nullable;
 import io.quorate.testkit.internal.ClientFeature;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ConsumerGroupDescription;
 import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
 import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.GroupIdNotFoundException;
+import org.jspecify.annotations.Nullable;
 
 /** Assertions about one consumer group, with the classic or the consumer protocol, which wait until they hold. */
 public final class GroupAssert extends AwaitingAssert<GroupAssert> {
@@ -64,7 +64,8 @@ public final class GroupAssert extends AwaitingAssert<GroupAssert> {
      */
     public GroupAssert hasMembers(int count) {
         return awaitGroup(
-                "to have " + Seen.count(count, "member"), group -> group.members().size() == count);
+                "to have " + Seen.count(count, "member"),
+                group -> group.members().size() == count);
     }
 
     /**
@@ -101,7 +102,8 @@ public final class GroupAssert extends AwaitingAssert<GroupAssert> {
         if (group == null) {
             return Optional.of(seen.text);
         }
-        group.members().forEach(member -> unassigned.removeAll(member.assignment().topicPartitions()));
+        group.members()
+                .forEach(member -> unassigned.removeAll(member.assignment().topicPartitions()));
         return unassigned.isEmpty() && state(group).equals("Stable")
                 ? Optional.empty()
                 : Optional.of(seen.text + "\n  unassigned: " + unassigned);

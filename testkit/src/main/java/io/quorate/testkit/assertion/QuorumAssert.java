@@ -36,8 +36,8 @@ public final class QuorumAssert extends AwaitingAssert<QuorumAssert> {
      */
     public QuorumAssert hasObservers(int... nodeIds) {
         NavigableSet<Integer> expected = Seen.sorted(nodeIds);
-        return awaitQuorum("to have observers " + expected, seen -> ids(seen.observers())
-                .containsAll(expected));
+        return awaitQuorum(
+                "to have observers " + expected, seen -> ids(seen.observers()).containsAll(expected));
     }
 
     /**

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.testkit.assertion;
 
-import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.assertj.core.presentation.StandardRepresentation;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
@@ -10,8 +8,10 @@ import java.util.NavigableSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartitionInfo;
+import org.assertj.core.presentation.StandardRepresentation;
 import org.jspecify.annotations.Nullable;
 
 /** Formats observations for failure messages. */
@@ -58,7 +58,12 @@ final class Seen {
     /** Lists the names that do exist, which reveals a typo. */
     static String missing(String kind, Collection<String> existing) {
         return "no such %s; existing %ss: %s"
-                .formatted(kind, kind, existing.isEmpty() ? "none" : some(existing.stream().sorted().toList(), ", "));
+                .formatted(
+                        kind,
+                        kind,
+                        existing.isEmpty()
+                                ? "none"
+                                : some(existing.stream().sorted().toList(), ", "));
     }
 
     static String records(List<? extends ConsumerRecord<?, ?>> records) {

@@ -1,25 +1,25 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.testkit.assertion;
 
-import java.util.Map;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Objects;
-import java.util.function.Supplier;
-import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.apache.kafka.common.serialization.Deserializer;
-import org.apache.kafka.common.serialization.StringDeserializer;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.apache.kafka.common.serialization.Deserializer;
+import org.apache.kafka.common.serialization.StringDeserializer;
 import org.jspecify.annotations.Nullable;
 
 /** Assertions about one topic, which wait until they hold. */
@@ -71,8 +71,7 @@ public final class TopicAssert extends AwaitingAssert<TopicAssert> {
      */
     public TopicAssert hasReplicationFactor(int replicas) {
         return awaitEach(
-                "to have replication factor " + replicas,
-                one -> one.replicas().size() == replicas);
+                "to have replication factor " + replicas, one -> one.replicas().size() == replicas);
     }
 
     /**
@@ -199,7 +198,10 @@ public final class TopicAssert extends AwaitingAssert<TopicAssert> {
                     + ". For an empty topic, use hasRecordCount(0).");
         }
         return read(
-                "to have at least " + Seen.count(atLeast, "record"), keys, values, records -> records.size() >= atLeast);
+                "to have at least " + Seen.count(atLeast, "record"),
+                keys,
+                values,
+                records -> records.size() >= atLeast);
     }
 
     private void awaitStrings(String expected, Predicate<List<ConsumerRecord<String, String>>> fits) {

@@ -115,10 +115,8 @@ public final class KafkaDistribution {
                     .flatMap(jar -> version(jar).stream())
                     .findFirst()
                     .map(KafkaRelease::of)
-                    .orElseThrow(
-                            () -> new DistributionException(
-                                    "Cannot determine the Kafka release in " + origin
-                                            + ": expected a kafka-clients jar with kafka/kafka-version.properties."));
+                    .orElseThrow(() -> new DistributionException("Cannot determine the Kafka release in " + origin
+                            + ": expected a kafka-clients jar with kafka/kafka-version.properties."));
         }
         return release;
     }
@@ -131,8 +129,9 @@ public final class KafkaDistribution {
                     .toList();
             if (jars.stream().noneMatch(jar -> jar.getFileName().toString().startsWith("kafka_2."))) {
                 throw new DistributionException(
-                        "No broker in " + directory + ": expected kafka_2.1x-<release>.jar, found "
- + jars.size() + (jars.size() == 1 ? " other jar" : " other jars") + ". For an unpacked download, use ofDownload.");
+                        "No broker in " + directory + ": expected kafka_2.1x-<release>.jar, found " + jars.size()
+                                + (jars.size() == 1 ? " other jar" : " other jars")
+                                + ". For an unpacked download, use ofDownload.");
             }
             return jars;
         } catch (IOException e) {

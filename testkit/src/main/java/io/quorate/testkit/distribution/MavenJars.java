@@ -115,8 +115,7 @@ final class MavenJars {
         }
         return Files.isDirectory(there) && Files.isWritable(there)
                 ? ""
-                : " Cannot write to " + localRepository
-                        + ": set another local repository with -Dmaven.repo.local=...";
+                : " Cannot write to " + localRepository + ": set another local repository with -Dmaven.repo.local=...";
     }
 
     private static Artifact artifact(String root) {

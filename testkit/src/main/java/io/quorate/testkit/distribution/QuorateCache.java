@@ -70,8 +70,7 @@ public final class QuorateCache {
             return Files.createDirectories(root.resolve(name));
         } catch (IOException e) {
             throw new UncheckedIOException(
-                    "Cannot create " + root.resolve(name) + ". Set a writable directory with -D" + PROPERTY
-                            + "=...",
+                    "Cannot create " + root.resolve(name) + ". Set a writable directory with -D" + PROPERTY + "=...",
                     e);
         }
     }

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.testkit.junit;
 
-import org.springframework.util.ClassUtils;
 import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.testkit.cluster.internal.OpenClusters;
 import java.util.Map;
@@ -15,7 +14,7 @@ import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.event.ContextClosedEvent;
-import org.springframework.core.env.MapPropertySource;
+import org.springframework.util.ClassUtils;
 
 /**
  * The cluster of an application that Spring starts for tests. It is started before Spring looks at the application's
@@ -24,7 +23,7 @@ import org.springframework.core.env.MapPropertySource;
 final class ApplicationCluster implements BeanDefinitionRegistryPostProcessor {
     private static final String NAME = "quorateTestCluster";
     private static final String BINDER =
- "org.springframework.cloud.stream.binder.kafka.properties.KafkaBinderConfigurationProperties";
+            "org.springframework.cloud.stream.binder.kafka.properties.KafkaBinderConfigurationProperties";
 
     private final ClusterSettings settings;
     private final ConfigurableApplicationContext application;

@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.testkit.junit;
 
-import java.util.stream.Stream;
-import org.springframework.util.ReflectionUtils;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.annotation.MergedAnnotations;
@@ -13,6 +12,7 @@ import org.springframework.test.context.ContextCustomizer;
 import org.springframework.test.context.ContextCustomizerFactory;
 import org.springframework.test.context.MergedContextConfiguration;
 import org.springframework.test.context.TestContextAnnotationUtils;
+import org.springframework.util.ReflectionUtils;
 
 /**
  * Gives the application of a Spring test with {@link KafkaTest} its cluster. Spring finds this class by
@@ -47,14 +47,16 @@ final class ApplicationClusterFactory implements ContextCustomizerFactory {
                 .map(method -> method.getName() + "()")
                 .sorted()
                 .toList();
-        if (!places.isEmpty() || startsACluster(MergedAnnotations.from(testClass, SearchStrategy.INHERITED_ANNOTATIONS))) {
+        if (!places.isEmpty()
+                || startsACluster(MergedAnnotations.from(testClass, SearchStrategy.INHERITED_ANNOTATIONS))) {
             throw new IllegalStateException(
                     ("The Spring test %s has no @KafkaTest on its class, so its application would connect to the configured cluster,"
                                     + " not to the one started for %s. Put @KafkaTest on the class instead; @DirtiesContext gives"
                                     + " a test a new application and cluster. For a cluster that the application does not use,"
                                     + " call TestCluster.builder().")
                             .formatted(
-                                    testClass.getName(), places.isEmpty() ? "@KafkaVersions" : String.join(", ", places)));
+                                    testClass.getName(),
+                                    places.isEmpty() ? "@KafkaVersions" : String.join(", ", places)));
         }
     }
 

@@ -79,8 +79,8 @@ final class ApplicationProperties {
         Map<String, Object> all = new HashMap<>();
         for (String binder : BINDERS) {
             // The binders reject bootstrap.servers in their configuration.
-            connection.forEach(
-                    (key, value) -> all.put(binder + (key.equals(SERVERS) ? "brokers" : "configuration." + key), value));
+            connection.forEach((key, value) ->
+                    all.put(binder + (key.equals(SERVERS) ? "brokers" : "configuration." + key), value));
         }
         return all;
     }
@@ -96,7 +96,9 @@ final class ApplicationProperties {
             List<String> servers = servers(connection);
             String index = address.group(1);
             return Optional.of(
-                    index.isEmpty() ? String.join(",", servers) : servers.get(Integer.parseInt(index) % servers.size()));
+                    index.isEmpty()
+                            ? String.join(",", servers)
+                            : servers.get(Integer.parseInt(index) % servers.size()));
         }
         if (flat.endsWith(flat(PROTOCOL))) {
             return Optional.of(protocol(connection));

@@ -59,8 +59,8 @@ final class ClusterScope {
         if (isOfOneRun) {
             throw new ExtensionConfigurationException(
                     ("%s needs its own cluster, but the Spring application of %s already uses the cluster of the class. Move the test"
- + " to another class with its own @KafkaTest. For a cluster that the application does not use, call"
- + " TestCluster.builder().")
+                                    + " to another class with its own @KafkaTest. For a cluster that the application does not use, call"
+                                    + " TestCluster.builder().")
                             .formatted(
                                     test.getDisplayName(),
                                     test.getRequiredTestClass().getSimpleName()));

@@ -20,7 +20,7 @@ record ClusterSettings(
         SecurityKind security,
         boolean links,
         Map<String, String> properties,
- DeclaredTopics topics) {
+        DeclaredTopics topics) {
     static ClusterSettings of(KafkaTest asked, @Nullable String version) {
         return new ClusterSettings(
                 asked.nodes(),
@@ -31,7 +31,7 @@ record ClusterSettings(
                 asked.security(),
                 asked.links(),
                 KeyValues.of("@KafkaTest", asked.properties()),
- DeclaredTopics.of(asked));
+                DeclaredTopics.of(asked));
     }
 
     /**

@@ -64,8 +64,8 @@ final class InjectedClients {
             InjectionPoint point, @org.jspecify.annotations.Nullable Throwable cause) {
         String message =
                 ("Cannot inject %s: the key and value types must have built-in Kafka serializers, such as String, byte[],"
- + " Integer, Long, Double, UUID or ByteBuffer. For other types, create the client from"
- + " TestCluster.clientConfig().")
+                                + " Integer, Long, Double, UUID or ByteBuffer. For other types, create the client from"
+                                + " TestCluster.clientConfig().")
                         .formatted(point.parameter().getParameterizedType());
         return cause == null
                 ? new ParameterResolutionException(message)

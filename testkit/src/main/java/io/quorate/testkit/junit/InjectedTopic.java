@@ -1,18 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.testkit.junit;
 
-import io.quorate.testkit.time.Time;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.clients.admin.TopicDescription;
-import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
-import org.junit.jupiter.api.extension.ParameterResolutionException;
 
 /** A new topic under a name of its own. */
 final class InjectedTopic {

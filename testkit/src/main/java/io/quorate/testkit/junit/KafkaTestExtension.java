@@ -67,7 +67,7 @@ final class KafkaTestExtension
         if (isBeforeTheFirstRelease(context)) {
             throw new ParameterResolutionException(
                     ("Cannot inject %s into %s: with @KafkaVersions on the class, this method runs only once, when no cluster is"
- + " running. Use @BeforeEach or @AfterEach.")
+                                    + " running. Use @BeforeEach or @AfterEach.")
                             .formatted(parameter.getParameter(), parameter.getDeclaringExecutable()));
         }
         SharedCluster cluster = ClusterScope.around(context, version).cluster();

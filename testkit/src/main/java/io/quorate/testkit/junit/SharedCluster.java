@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.testkit.junit;
 
-import java.util.function.UnaryOperator;
 import io.quorate.testkit.cluster.Role;
 import io.quorate.testkit.cluster.TestCluster;
 import java.util.Deque;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.UnaryOperator;
 
 /** A cluster that several tests use, with the numbers that keep their names apart, and what of theirs is still open. */
 final class SharedCluster implements Closing {

@@ -33,7 +33,7 @@ final class SpringTests {
         if (cluster == null) {
             throw new ExtensionConfigurationException(
                     ("The application of %s does not use the cluster of @KafkaTest, because this class does not inherit the Spring"
- + " configuration of the annotated class. Add @KafkaTest to this class too.")
+                                    + " configuration of the annotated class. Add @KafkaTest to this class too.")
                             .formatted(context.getRequiredTestClass().getName()));
         }
         context.getStore(ClusterScope.NAMESPACE).put(Asked.class, new Asked(cluster));

@@ -58,7 +58,7 @@ public final class TestClusterExtension implements BeforeAllCallback, AfterEachC
         if (running == null) {
             throw new IllegalStateException(
                     "The cluster is not running: it starts before the first test of the class and stops after"
- + " the last. Declare the extension in a static field with @RegisterExtension.");
+                            + " the last. Declare the extension in a static field with @RegisterExtension.");
         }
         return running;
     }

@@ -43,7 +43,8 @@ record TopicCreation(TestCluster cluster, List<NewTopic> topics) {
                 await(() -> areKnownTo(broker), "the broker at " + broker + " did not know all leaders");
             }
         } catch (ExecutionException | TimeoutException | KafkaException e) {
-            throw failure(e.getMessage() == null ? "no response within " + TIMEOUT.toSeconds() + " s" : e.getMessage(), e);
+            throw failure(
+                    e.getMessage() == null ? "no response within " + TIMEOUT.toSeconds() + " s" : e.getMessage(), e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw failure("the thread was interrupted", e);

@@ -54,8 +54,8 @@ public final class LinkCondition {
      */
     public static LinkCondition bandwidth(long bytesPerSecond) {
         if (bytesPerSecond < 1) {
-            throw new IllegalArgumentException("The bandwidth of a link must be at least 1 byte/s, found " + bytesPerSecond
-                    + ". To block it completely, cut it.");
+            throw new IllegalArgumentException("The bandwidth of a link must be at least 1 byte/s, found "
+                    + bytesPerSecond + ". To block it completely, cut it.");
         }
         return new LinkCondition(0, bytesPerSecond, Duration.ZERO);
     }

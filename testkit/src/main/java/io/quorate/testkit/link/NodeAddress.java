@@ -30,8 +30,7 @@ public final class NodeAddress {
      */
     public static String of(int nodeId) {
         if (nodeId < 0 || nodeId >= SIZE) {
-            throw new IllegalArgumentException(
-                    "Links support node ids from 0 to " + (SIZE - 1) + ", found " + nodeId);
+            throw new IllegalArgumentException("Links support node ids from 0 to " + (SIZE - 1) + ", found " + nodeId);
         }
         return NET + (nodeId >> 8) + "." + (nodeId & 0xff);
     }

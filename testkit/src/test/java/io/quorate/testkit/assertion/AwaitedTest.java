@@ -34,8 +34,8 @@ class AwaitedTest {
     @Test
     void saysWhatWasSeenLastAndHowOftenItLooked() {
         assertThat(awaited.until(() -> ++looks, seen -> false, seen -> "look " + seen))
-                .hasValueSatisfying(text -> assertThat(text)
-                        .isEqualToNormalizingNewlines("\nbut after 1.0 s (21 polls) found\n  look 21"));
+                .hasValueSatisfying(text ->
+                        assertThat(text).isEqualToNormalizingNewlines("\nbut after 1.0 s (21 polls) found\n  look 21"));
     }
 
     @Test

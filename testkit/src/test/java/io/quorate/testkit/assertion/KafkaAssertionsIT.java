@@ -1,11 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.testkit.assertion;
 
-import static io.quorate.testkit.assertion.KafkaAssertions.send;
-import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.apache.kafka.common.serialization.LongDeserializer;
-import org.apache.kafka.common.serialization.StringDeserializer;
 import static io.quorate.testkit.assertion.KafkaAssertions.assertThat;
+import static io.quorate.testkit.assertion.KafkaAssertions.send;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.testkit.cluster.TestCluster;
@@ -18,8 +15,11 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.Consumer;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.serialization.LongDeserializer;
+import org.apache.kafka.common.serialization.StringDeserializer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -104,7 +104,10 @@ class KafkaAssertionsIT {
         send(nodes, new ProducerRecord<>("declared", 0, "bob", null));
         assertThat(send(nodes, numbers, 7L).offset()).isZero();
 
-        cluster.topic("declared").containsValues("a book").containsRecord("bob", null).hasRecordCount(2);
+        cluster.topic("declared")
+                .containsValues("a book")
+                .containsRecord("bob", null)
+                .hasRecordCount(2);
         assertThat(cluster.topic("declared").awaitRecords(1))
                 .extracting(ConsumerRecord::key)
                 .containsExactly("bob", "alice");
@@ -116,7 +119,8 @@ class KafkaAssertionsIT {
                 .hasMessageContaining("Expected topic declared to contain the values [\"a book\", \"a book\"]")
                 .hasMessageContaining("2 records:")
                 .hasMessageContaining("partition 1, offset 0: key \"alice\", value \"a book\"");
-        assertThatThrownBy(() -> declared.containsRecord("bob", "a book")).hasMessageContaining("key \"bob\", value null");
+        assertThatThrownBy(() -> declared.containsRecord("bob", "a book"))
+                .hasMessageContaining("key \"bob\", value null");
         assertThatThrownBy(() -> declared.hasRecordCount(1)).hasMessageContaining("exactly 1 record");
         assertThatThrownBy(() -> declared.awaitRecords(3)).hasMessageContaining("at least 3 records");
     }
@@ -131,7 +135,8 @@ class KafkaAssertionsIT {
         assertThatThrownBy(() -> cluster.topic("declared").awaitRecords(0)).hasMessageContaining("at least 1, found 0");
         assertThatThrownBy(() -> cluster.topic("declared").containsValues()).hasMessageContaining("at least one value");
         assertThatThrownBy(() -> cluster.group("any").isAssigned()).hasMessageContaining("at least one topic");
-        assertThatThrownBy(() -> impatient.topic("declared").awaitRecords(1)).hasMessageContaining("An Admin cannot read");
+        assertThatThrownBy(() -> impatient.topic("declared").awaitRecords(1))
+                .hasMessageContaining("An Admin cannot read");
     }
 
     @Test

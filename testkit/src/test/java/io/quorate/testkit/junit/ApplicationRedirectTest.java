@@ -86,7 +86,12 @@ class ApplicationRedirectTest {
         environment.setProperty(STREAM + "kafka." + name, "theirs");
         Map<String, Object> secured = new HashMap<>(PLAINTEXT);
         secured.putAll(Map.of(
-                "security.protocol", "SASL_SSL", "sasl.jaas.config", "our login", "ssl.truststore.location", "our store"));
+                "security.protocol",
+                "SASL_SSL",
+                "sasl.jaas.config",
+                "our login",
+                "ssl.truststore.location",
+                "our store"));
 
         new ApplicationRedirect(environment, secured).apply();
 
@@ -111,8 +116,7 @@ class ApplicationRedirectTest {
         environment
                 .getPropertySources()
                 .addFirst(new MapPropertySource(
-                        "systemProperties",
-                        Map.of(STREAM + "kafka.binder.configuration.security.protocol", "SSL")));
+                        "systemProperties", Map.of(STREAM + "kafka.binder.configuration.security.protocol", "SSL")));
 
         assertThatThrownBy(redirect::failIfBindersBypassIt)
                 .hasMessageContaining("environment variable SPRING_CLOUD_STREAM_KAFKA_BINDER_BROKERS")

@@ -58,6 +58,8 @@ class DeclaredTopicsTest {
     @KafkaTest(topics = "a")
     static class One {}
 
-    @KafkaTest(topics = {"a", "b"}, partitions = 3)
+    @KafkaTest(
+            topics = {"a", "b"},
+            partitions = 3)
     static class Wider {}
 }

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.testkit.junit;
 
-import org.springframework.test.context.TestPropertySource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -41,6 +40,7 @@ import org.springframework.test.context.ContextConfiguration;
 import org.springframework.test.context.ContextHierarchy;
 import org.springframework.test.context.DynamicPropertyRegistry;
 import org.springframework.test.context.DynamicPropertySource;
+import org.springframework.test.context.TestPropertySource;
 import org.springframework.test.context.junit.jupiter.SpringExtension;
 import org.springframework.test.context.junit.jupiter.SpringJUnitConfig;
 
@@ -90,7 +90,9 @@ class SpringIT {
     void aHierarchyOfContextsIsOneApplication() {
         assertThat(LaunchedTests.run(Map.of(), OfTwoContexts.class).passed()).hasSize(1);
         assertThat(Shop.SEEN).hasSize(1).containsExactlyElementsOf(Shop.STARTED);
-        assertThat(Shop.TOPICS).as("topics when the application started").containsExactlyInAnyOrder("orders", "invoices");
+        assertThat(Shop.TOPICS)
+                .as("topics when the application started")
+                .containsExactlyInAnyOrder("orders", "invoices");
     }
 
     @Test
@@ -242,7 +244,9 @@ class SpringIT {
     @ExtendWith(SpringExtension.class)
     @ContextHierarchy({@ContextConfiguration(classes = Shop.class), @ContextConfiguration(classes = Elsewhere.class)})
     @TestPropertySource(properties = "shop.topic=invoices")
-    @KafkaTest(nodes = 1, topics = {"orders", "${shop.topic}"})
+    @KafkaTest(
+            nodes = 1,
+            topics = {"orders", "${shop.topic}"})
     static class OfTwoContexts {
         @Test
         void ofTwoContexts(TestCluster cluster, @Value("${spring.kafka.bootstrap-servers}") String servers) {
