@@ -109,7 +109,7 @@ class KafkaDistributionIT {
         assertThatThrownBy(() -> KafkaDistribution.ofJars(directory).jars())
                 .isInstanceOf(DistributionException.class)
                 .hasMessageContaining(directory.toString())
-                .hasMessageContaining("0 jars");
+                .hasMessageContaining("found 0 other jars");
     }
 
     private static MavenJars maven(Map<String, String> extra) {
