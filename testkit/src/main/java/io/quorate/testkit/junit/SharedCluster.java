@@ -6,6 +6,7 @@ import io.quorate.testkit.cluster.TestCluster;
 import java.util.Deque;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.UnaryOperator;
 
 /** A cluster that several tests use, with the numbers that keep their names apart, and what of theirs is still open. */
 final class SharedCluster implements Closing {
@@ -17,8 +18,21 @@ final class SharedCluster implements Closing {
     private final Deque<Runnable> users = new ConcurrentLinkedDeque<>();
 
     SharedCluster(ClusterSettings settings) {
+        this(settings, UnaryOperator.identity());
+    }
+
+    /** Starts the cluster and creates its topics, whose names may have placeholders. */
+    SharedCluster(ClusterSettings settings, UnaryOperator<String> placeholders) {
+        DeclaredTopics topics = settings.topics().resolved(placeholders);
+        topics.validate();
         this.settings = settings;
         this.cluster = settings.builder().start();
+        try {
+            topics.create(cluster, replicas());
+        } catch (RuntimeException e) {
+            Closing.undisturbed(cluster::close).close();
+            throw e;
+        }
     }
 
     ClusterSettings settings() {
@@ -36,7 +50,7 @@ final class SharedCluster implements Closing {
         return readable.substring(0, Math.min(200, readable.length())) + "-" + names.incrementAndGet();
     }
 
-    int brokers() {
+    private int brokers() {
         return (int) cluster.nodes().stream()
                 .filter(node -> node.roles().contains(Role.BROKER))
                 .count();
