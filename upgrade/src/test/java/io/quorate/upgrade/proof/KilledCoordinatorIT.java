@@ -99,6 +99,7 @@ class KilledCoordinatorIT {
         return new ProcessBuilder(Arrays.asList(
                         System.getProperty("java.home") + "/bin/java",
                         "-XX:TieredStopAtLevel=1",
+                        "-XX:+UseSerialGC",
                         "-Xmx256m",
                         "-cp",
                         System.getProperty("java.class.path"),

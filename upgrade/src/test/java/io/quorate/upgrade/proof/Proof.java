@@ -35,8 +35,14 @@ final class Proof implements AutoCloseable {
     private static final String TOPIC = "proof";
     private static final String CANARY = "quorate-canary";
 
-    /** A request for each record would take the processors from the node that starts. */
-    private static final int LINGER = 100;
+    /**
+     * Requests cost processor time, not records: each write is followed by fetches and a commit, and each transaction by a marker in
+     * every partition. With twelve partitions and a linger of 100 ms, the traffic alone took a whole core.
+     */
+    private static final int LINGER = 500;
+
+    /** One for each broker to lead, so that every restart interrupts both producers. */
+    private static final int PARTITIONS = 3;
 
     private final TestCluster cluster;
     private final BrokerLifecycle lifecycle;
@@ -51,7 +57,7 @@ final class Proof implements AutoCloseable {
         this.journal = cluster.directory().resolve("upgrade-journal");
     }
 
-    /** Makes a topic with twelve partitions, RF 3 and min ISR 2, and puts load on it. */
+    /** Makes a topic with three partitions, RF 3 and min ISR 2, and puts load on it. */
     static Proof of(TestCluster cluster) throws Exception {
         return of(cluster, new TestClusterLifecycle(cluster), cluster.clientConfig());
     }
@@ -59,16 +65,19 @@ final class Proof implements AutoCloseable {
     /** With clients of this principal. */
     static Proof of(TestCluster cluster, BrokerLifecycle lifecycle, Map<String, Object> client) throws Exception {
         cluster.admin()
-                .createTopics(List.of(new NewTopic(TOPIC, 12, (short) 3).configs(Map.of("min.insync.replicas", "2"))))
+                .createTopics(List.of(new NewTopic(TOPIC, PARTITIONS, (short) 3).configs(Map.of("min.insync.replicas", "2"))))
                 .all()
                 .get(1, TimeUnit.MINUTES);
         awaitWhole(cluster);
         Workload load = Workload.builder(client)
                 .topics(TOPIC)
                 .producer(ProducerSpec.idempotent("idempotent").with("linger.ms", LINGER))
-                .producer(ProducerSpec.transactional("transactional").with("linger.ms", LINGER))
+                .producer(ProducerSpec.transactional("transactional")
+                        .with("linger.ms", LINGER)
+                        .transactionEvery(100, Duration.ofSeconds(2))
+                        .abortEvery(5))
                 .group("group", 2)
-                .recordsPerSecond(150)
+                .recordsPerSecond(50)
                 .startTimeout(Duration.ofMinutes(1))
                 .start();
         awaitWhole(cluster); // with the topics of groups and transactions
