@@ -14,6 +14,7 @@
 
   <properties>
     <quorate.module.name>io.quorate.examples</quorate.module.name>
+    <quorate.it.order>alphabetical</quorate.it.order>
     <!-- to be run from here, not to be depended on -->
     <maven.deploy.skip>true</maven.deploy.skip>
   </properties>

@@ -65,6 +65,10 @@ final class Environment implements AutoCloseable {
                 .property("offsets.topic.num.partitions", "1")
                 .property("transaction.state.log.num.partitions", "1")
                 .property("controller.quota.window.num", "2");
+        if (kind != Kind.ZOOKEEPER) {
+            // Each run makes several metadata changes in a row, and each would wait 25 ms for others to join its batch.
+            builder.property("controller.quorum.append.linger.ms", "0");
+        }
         if (kind == Kind.SASL) {
             builder.security(Security.saslPlain().withAuthorizer());
         } else {
