@@ -39,8 +39,9 @@ class StreamsIT {
             try (KafkaStreams streams = copy(cluster);
                     Workload workload = Workload.builder(cluster.clientConfig())
                             .topics("in")
-                            .producer(ProducerSpec.idempotent("idempotent"))
-                            .producer(ProducerSpec.transactional("transactional"))
+                            .producer(ProducerSpec.idempotent("idempotent").with("linger.ms", 100))
+                            .producer(ProducerSpec.transactional("transactional")
+                                    .with("linger.ms", 100))
                             .start()) {
                 streams.start();
                 cluster.kill(2);

@@ -98,8 +98,8 @@ class WorkloadIT {
         RawTopic.createTopic(cluster, "outage", 3);
         try (Workload workload = Workload.builder(cluster.clientConfig())
                 .topics("outage")
-                .producer(ProducerSpec.idempotent("p1"))
-                .producer(ProducerSpec.transactional("tx-outage"))
+                .producer(ProducerSpec.idempotent("p1").with("linger.ms", 100))
+                .producer(ProducerSpec.transactional("tx-outage").with("linger.ms", 100))
                 .group("outage-readers", 2)
                 .start()) {
             workload.mark("outage");
