@@ -72,7 +72,10 @@
         <version>3.5.4</version>
         <configuration>
           <!-- The tests are too short for the optimizing compiler to pay off. -->
-          <argLine>-XX:TieredStopAtLevel=1</argLine>
+          <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>
+          <!-- StartUpTest comes first, and takes longer than all the other classes, which run beside it. -->
+          <forkCount>2</forkCount>
+          <runOrder>reversealphabetical</runOrder>
         </configuration>
       </plugin>
     </plugins>
