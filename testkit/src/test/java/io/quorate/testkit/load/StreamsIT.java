@@ -40,8 +40,8 @@ class StreamsIT {
                     Workload workload = Workload.builder(cluster.clientConfig())
                             .topics("in")
                             .producer(ProducerSpec.idempotent("idempotent").with("linger.ms", 100))
-                            .producer(ProducerSpec.transactional("transactional")
-                                    .with("linger.ms", 100))
+                            .producer(
+                                    ProducerSpec.transactional("transactional").with("linger.ms", 100))
                             .start()) {
                 streams.start();
                 cluster.kill(2);

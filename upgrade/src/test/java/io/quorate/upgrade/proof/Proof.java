@@ -65,7 +65,8 @@ final class Proof implements AutoCloseable {
     /** With clients of this principal. */
     static Proof of(TestCluster cluster, BrokerLifecycle lifecycle, Map<String, Object> client) throws Exception {
         cluster.admin()
-                .createTopics(List.of(new NewTopic(TOPIC, PARTITIONS, (short) 3).configs(Map.of("min.insync.replicas", "2"))))
+                .createTopics(
+                        List.of(new NewTopic(TOPIC, PARTITIONS, (short) 3).configs(Map.of("min.insync.replicas", "2"))))
                 .all()
                 .get(1, TimeUnit.MINUTES);
         awaitWhole(cluster);
