@@ -57,14 +57,13 @@ final class MigrationOpening {
             plan.survey().obstacle().ifPresent(reasons::add);
         }
         if (isFinalized && mode != Mode.FINALIZE) {
-            reasons.add("The migration is finalized, and cannot be rolled back.");
+            reasons.add("The migration is finalized and cannot be rolled back.");
         }
         if (mode == Mode.ROLL_BACK
                 && isSamePlan()
                 && migration.isFinalizationCommitted()
                 && plan.survey().signs().phase().isEmpty()) {
-            reasons.add("Run " + journal.runId() + " began the finalization, and the phase is unknown. Start the nodes"
-                    + " that are down, and plan again.");
+            reasons.add("Run " + journal.runId() + " began the finalization, and the current phase is" + " unknown. Start the nodes that are down and plan again.");
         }
         if (!reasons.isEmpty()) {
             throw new UpgradeRefusedException(describe(mode), reasons);
@@ -75,7 +74,7 @@ final class MigrationOpening {
         if (!isSamePlan()) {
             throw new UpgradeRefusedException(
                     describe(mode),
-                    List.of("Run " + journal.runId() + " of another plan is not finished: " + journal.begun("plan")
+                    List.of("Run " + journal.runId() + " of another plan is unfinished: " + journal.begun("plan")
                             + ". Finish it, roll it back or abandon it first. This plan: " + key() + "."));
         }
     }

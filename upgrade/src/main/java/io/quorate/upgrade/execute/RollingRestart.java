@@ -39,7 +39,7 @@ public final class RollingRestart {
      */
     public UpgradeExecution start(UpgradeSurvey survey, UpgradeRequest request) {
         if (request.target().isPresent()) {
-            throw new IllegalArgumentException("Did not restart anything: the request is to upgrade to "
+            throw new IllegalArgumentException("Cannot start a rolling restart: the request is for an upgrade to "
                     + request.target().get() + ". Use UpgradeRequest.restart(), or plan an upgrade.");
         }
         UpgradePlan plan = UpgradePlanner.targeting(request).plan(survey);

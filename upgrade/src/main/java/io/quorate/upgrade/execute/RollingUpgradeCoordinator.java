@@ -176,9 +176,9 @@ public final class RollingUpgradeCoordinator {
         private PollSettings polling = PollSettings.DEFAULT;
         private Duration coolDown = Duration.ZERO;
         private Optional<Duration> canarySoak = Optional.empty();
-        private RunSettings.Approval approval = RunSettings.Approval.NOT_NEEDED;
-        private Duration seenSnapshotWait = Duration.ofHours(3);
-        private Duration unseenSnapshotWait = Duration.ZERO;
+        private boolean needsApproval;
+        private Duration snapshotWait = Duration.ofHours(3);
+        private Duration fixedSnapshotWait = Duration.ZERO;
         private Supplier<Canary> canary = () -> Canary.NONE;
         private UpgradeListener listener = event -> {};
         private Time time = Time.system();
@@ -258,13 +258,20 @@ public final class RollingUpgradeCoordinator {
          * @return this builder
          * @throws IllegalArgumentException if {@code agreeing} is less than 1
          */
-        public Builder looks(Duration interval, int agreeing) {
+        public Builder polling(Duration interval, int agreeing) {
             if (agreeing < 1) {
-                throw new IllegalArgumentException("At least one poll is needed, not " + agreeing);
+                throw new IllegalArgumentException("The number of polls must be at least 1, found " + agreeing);
             }
-            this.polling = new PollSettings(Durations.positive("interval", interval), interval, agreeing);
-            return this;
-        }
+            this.polling = new PollSettings(Durations.positive("interval", interval), interval, agreeing); return this; }
+
+        /**
+         * The former name of {@link #polling}.
+         *
+         * @param interval the time between polls; positive
+         * @param agreeing the number of consecutive polls that must agree; at least 1
+         * @return this builder
+         */
+        public Builder looks(Duration interval, int agreeing) { return polling(interval, agreeing); }
 
         /**
          * Sets a pause after each node, for example to let its caches fill. If not set, there is none.
@@ -296,7 +303,7 @@ public final class RollingUpgradeCoordinator {
          * @return this builder
          */
         public Builder awaitApproval() {
-            this.approval = RunSettings.Approval.NEEDED;
+            this.needsApproval = true;
             return this;
         }
 
@@ -323,7 +330,7 @@ public final class RollingUpgradeCoordinator {
          * @return this builder
          */
         public Builder snapshotWait(Duration value) {
-            this.seenSnapshotWait = Durations.positive("snapshotWait", value);
+            this.snapshotWait = Durations.positive("snapshotWait", value);
             return this;
         }
 
@@ -334,10 +341,18 @@ public final class RollingUpgradeCoordinator {
          * @param value longer than {@code metadata.log.max.snapshot.interval.ms}
          * @return this builder
          */
-        public Builder unseenSnapshotWait(Duration value) {
-            this.unseenSnapshotWait = Durations.positive("unseenSnapshotWait", value);
-            return this;
-        }
+        public Builder fixedSnapshotWait(Duration value) {
+            this.fixedSnapshotWait = Durations.positive("fixedSnapshotWait", value); return this; }
+
+        /**
+         * The former name of {@link #fixedSnapshotWait}.
+         *
+         * @param value longer than {@code metadata.log.max.snapshot.interval.ms}
+         * @return this builder
+         * @deprecated use {@link #fixedSnapshotWait}
+         */
+        @Deprecated
+        public Builder unseenSnapshotWait(Duration value) { return fixedSnapshotWait(value); }
 
         /**
          * Sets a listener. If not set, there is none.
@@ -379,10 +394,7 @@ public final class RollingUpgradeCoordinator {
         /** {@return the coordinator} */
         public RollingUpgradeCoordinator build() {
             RunSettings settings = new RunSettings(
-                    new RunSettings.Timeouts(stopTimeout, nodeTimeout, gateTimeout, leadersTimeout),
-                    polling,
-                    new RunSettings.Pauses(coolDown, canarySoak, approval),
-                    new RunSettings.SnapshotWait(seenSnapshotWait, unseenSnapshotWait),
+                    stopTimeout, nodeTimeout, gateTimeout, leadersTimeout, polling, coolDown, canarySoak, needsApproval, snapshotWait, fixedSnapshotWait,
                     runner);
             return new RollingUpgradeCoordinator(
                     new RunLauncher(gateways.apply(this), lifecycle, journal, settings, canary, listener, time));

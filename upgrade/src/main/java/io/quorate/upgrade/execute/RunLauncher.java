@@ -74,7 +74,7 @@ record RunLauncher(
 
     Optional<UpgradeStatus> abandon(String reason) {
         if (reason.isBlank()) {
-            throw new IllegalArgumentException("Did not abandon the run: give a reason for the journal");
+            throw new IllegalArgumentException("Cannot abandon the run: the reason must not be blank");
         }
         String clusterId = clusterId();
         try (JournalSession session = journal.open(clusterId)) {
@@ -84,7 +84,7 @@ record RunLauncher(
             }
             run.abandon(reason);
             UpgradeStatus status = new UpgradeStatus(run, lifecycle);
-            LOGGER.warn("Abandoned a run; its nodes stay as they are. {}", status.describe());
+            LOGGER.warn("Abandoned a run without changing its nodes. {}", status.describe());
             return Optional.of(status);
         }
     }
@@ -99,7 +99,7 @@ record RunLauncher(
         if (!run.isSettled() && !recorded.isEmpty() && !recorded.equals(clusterId)) {
             throw new UpgradeRefusedException(
                     "use the journal",
-                    List.of("It holds an unfinished run of cluster " + recorded + ", not of " + clusterId
+                    List.of("It holds an unfinished run of cluster " + recorded + ", but this is cluster " + clusterId
                             + ". Use one journal for each cluster."));
         }
         return run;

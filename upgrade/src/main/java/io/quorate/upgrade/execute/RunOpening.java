@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.execute;
 
+import io.quorate.internal.Text;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Observed;
 import io.quorate.upgrade.internal.phase.Downgrade;
@@ -31,7 +32,7 @@ import java.util.UUID;
 
 /** Decides from the journal whether a call begins a new run, continues the unfinished one, or is refused. */
 final class RunOpening {
-    private static final String START = "start the upgrade";
+    private static final String START = "start the plan";
     private static final String FINALIZE = "finalize the upgrade";
     private static final String ROLL_BACK = "roll back";
 
@@ -84,7 +85,7 @@ final class RunOpening {
         }
         if (!isRolling) {
             throw refusal(
-                    START, "Run " + journal.runId() + " of the same plan is at " + mode() + ". " + remedy(journal));
+                    START, "Run " + journal.runId() + " of the same plan is in state " + mode() + ". " + remedy(journal));
         }
         requireInterruptedNodes(Mode.ROLL, START);
         // Nodes that are down or upgraded already fail the preflight of a plan that was made again.
@@ -116,7 +117,7 @@ final class RunOpening {
         if (mode() != Mode.FINALIZE && !journal.outcome().equals(Optional.of(Outcome.ROLLED))) {
             throw refusal(
                     FINALIZE,
-                    "Its rolls are not finished: run " + journal.runId() + " is at " + state() + ". "
+                    "The restarts are not finished: run " + journal.runId() + " is in state " + state() + ". "
                             + remedy(journal));
         }
         if (plan.rolls().isEmpty()) {
@@ -165,7 +166,7 @@ final class RunOpening {
     private void requireOnlyThisPlansReleases(KafkaVersion previous) {
         KafkaVersion target = plan.request().target().orElse(previous);
         String remedy =
-                " Roll back with the plan that the upgrade was started with, or plan the release that you want as a target.";
+                " Roll back with the plan that started the upgrade, or plan" + " again with the release that you want as the target.";
         if (previous.equals(target) && (!isSamePlan || plan.request().change().isEmpty())) {
             throw refusal(
                     ROLL_BACK,
@@ -177,7 +178,7 @@ final class RunOpening {
             if (other.isPresent()) {
                 throw refusal(
                         ROLL_BACK,
-                        "This plan goes from " + previous + " to " + target + ", but node " + node + " has "
+                        "This plan upgrades from " + previous + " to " + target + ", but node " + node + " has "
                                 + other.get() + "." + remedy);
             }
         }
@@ -236,8 +237,7 @@ final class RunOpening {
         if (!missing.isEmpty()) {
             throw refusal(
                     what,
-                    "The restart of nodes " + missing + " was interrupted, and this plan does not have them."
-                            + " Use the plan that the run was started with, or start them and plan again. If they are gone, call abandon(reason).");
+                    "The restart of " + Text.named("node", missing) + " was interrupted, and this plan does not include " + Text.plural(missing.size(), "it", "them") + ". Use the plan that started the run, or start the missing nodes and" + " plan again. If they were decommissioned, call abandon(reason).");
         }
     }
 
@@ -293,9 +293,9 @@ final class RunOpening {
         omitted.removeAll(PlanKeys.settings(key));
         return refusal(
                 what,
-                "Run " + journal.runId() + " of another plan is not finished: " + other + ", at " + state() + ". "
+                "Run " + journal.runId() + " of another plan is unfinished: " + other + ", in state " + state() + ". "
                         + remedy(journal) + " This plan: " + key
-                        + (other.equals(key) ? ", with other secret values." : ".")
+                        + (other.equals(key) ? ", with different secret values." : ".")
                         + (isCorrectable() && !omitted.isEmpty()
                                 ? " To correct that run, a plan must also set or remove " + omitted + "."
                                 : ""));
@@ -307,8 +307,8 @@ final class RunOpening {
                 switch (journal.mode().orElse(Mode.ROLL)) {
                     case ROLL ->
                         journal.outcome().equals(Optional.of(Outcome.ROLLED))
-                                ? "Finalize it or roll it back"
-                                : "Start its plan again or roll it back";
+                                ? "Call finalizeUpgrade (finalizeMigration for a migration) or rollBack"
+                                : "Call start with the same plan or a corrected one, call rollBack(plan)";
                     case FINALIZE -> "Repeat its finalization";
                     case ROLL_BACK -> "Repeat its rollback";
                 };

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.execute;
 
+import io.quorate.internal.Text;
 import io.quorate.error.KafkaOperationException;
 import java.time.Duration;
 
@@ -10,8 +11,7 @@ public final class StillRunningException extends KafkaOperationException {
 
     StillRunningException(Duration timeout, String progress) {
         super(
-                "The upgrade has not ended within " + timeout
-                        + "; it continues. Wait again, pause it, or close it. Now: " + progress,
+                "The run did not finish within " + Text.duration(timeout) + " and is still in progress. Call await again, or pause or abort it. Progress: " + progress,
                 null);
     }
 }

@@ -50,7 +50,7 @@ public final class UpgradeExecution implements AutoCloseable {
     public void pause() {
         control.pause();
         if (!completion.isDone()) {
-            tracker.control(RunControl.PAUSING, "for the nodes that are down to be back");
+            tracker.control(RunControl.PAUSING, "the restarts in progress to finish");
         }
     }
 
@@ -92,7 +92,7 @@ public final class UpgradeExecution implements AutoCloseable {
             Thread.currentThread().interrupt();
             throw new OperationInterruptedException("an upgrade");
         } catch (ExecutionException e) {
-            throw new IllegalStateException("An upgrade ended with an unexpected error", e.getCause());
+            throw new IllegalStateException("The upgrade failed with an unexpected error", e.getCause());
         }
     }
 
@@ -113,7 +113,7 @@ public final class UpgradeExecution implements AutoCloseable {
     public void close() {
         if (!completion.isDone()) {
             LOGGER.warn(
-                    "Detaching from an unfinished upgrade; start the same plan again soon, nodes may be down (runId: {}, progress: {})",
+                    "Detaching from an unfinished upgrade. Nodes may be down: start the" + " same plan again as soon as possible (runId: {}, progress: {})",
                     runId,
                     progress().describe());
             control.detach();

@@ -13,7 +13,7 @@ public final class UpgradeRefusedException extends KafkaOperationException {
     private final ArrayList<String> reasons;
 
     UpgradeRefusedException(String what, List<String> reasons) {
-        super("Did not " + what + ", nothing was changed: " + String.join(" ", reasons), null);
+        super("Cannot " + what + " (nothing was changed): " + String.join(" ", reasons), null);
         this.reasons = new ArrayList<>(reasons);
     }
 

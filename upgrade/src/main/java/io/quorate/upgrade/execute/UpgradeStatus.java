@@ -38,10 +38,10 @@ public final class UpgradeStatus {
                 + (journal.isAbandoned()
                         ? "abandoned"
                         : outcome.map(Outcome::name)
-                                .orElse("running or waiting for an approval, or its process has ended"))
+                                .orElse("running, waiting for approval, or its process has exited"))
                 + (journal.reason().isEmpty() ? "" : ". " + journal.reason()));
         interrupted.forEach(node -> lines.add(
-                "Restart not completed: " + RunContext.status(lifecycle, node).describe()));
+                "Interrupted restart: " + RunContext.status(lifecycle, node).describe()));
         if (!finished) {
             lines.add((outcome.isEmpty() ? "If no process is running it: " : "Next: ") + RunOpening.remedy(journal));
         }

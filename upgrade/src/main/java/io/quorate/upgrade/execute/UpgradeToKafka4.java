@@ -66,7 +66,7 @@ final class UpgradeToKafka4 {
             if (previous.equals(Optional.of(next.way().part()))) {
                 throw new UpgradeRefusedException(
                         "continue to " + target,
-                        List.of("The previous part has finished, but the cluster does not show it: "
+                        List.of("The previous part completed, but the cluster's state does not reflect that: "
                                 + next.way().describe()));
             }
             if (!proceed.test(next.way()) || !complete(next, timeout, results)) {

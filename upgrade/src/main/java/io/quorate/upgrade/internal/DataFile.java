@@ -20,7 +20,7 @@ public final class DataFile {
     public static List<Map<String, String>> rows(Class<?> beside, String name) {
         try (InputStream file = beside.getResourceAsStream(name)) {
             if (file == null) {
-                throw new IllegalStateException("The jar is incomplete: " + name + " is missing beside " + beside);
+                throw new IllegalStateException("The jar is incomplete: " + name + " is missing next to " + beside);
             }
             BufferedReader lines = new BufferedReader(new InputStreamReader(file, StandardCharsets.UTF_8));
             List<Map<String, String>> rows = new ArrayList<>();
@@ -35,13 +35,13 @@ public final class DataFile {
             }
             return rows;
         } catch (IOException e) {
-            throw new UncheckedIOException("Did not read " + name + " from the jar", e);
+            throw new UncheckedIOException("Could not read " + name + " from the jar", e);
         }
     }
 
     private static Map<String, String> row(List<String> names, List<String> cells) {
         if (cells.size() != names.size()) {
-            throw new IllegalStateException("Row " + cells + " has not one cell for each of " + names);
+            throw new IllegalStateException("Row " + cells + " does not have one cell for each of " + names);
         }
         Map<String, String> row = new HashMap<>();
         for (int i = 0; i < names.size(); i++) {

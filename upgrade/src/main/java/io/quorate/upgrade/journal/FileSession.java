@@ -73,8 +73,8 @@ final class FileSession implements JournalSession {
             RecordLine line = RecordLine.read(text, where);
             if (line.sequence() != lines.size() + 1) {
                 throw new JournalException(
-                        "Did not read the journal: " + where + " has the number " + line.sequence()
-                                + ", so lines are missing. Restore the file from a copy.",
+                        "Could not read the journal: " + where + " has sequence number " + line.sequence()
+                                + ", so lines are missing. Restore the file from a backup.",
                         null);
             }
             lines.add(line);
@@ -125,8 +125,7 @@ final class FileSession implements JournalSession {
             return 0;
         } catch (NumberFormatException e) {
             throw new JournalException(
-                    "Did not open the journal: " + file + " does not hold the number of owners so far. Write a number"
-                            + " into it that is higher than every token in the journal beside it.",
+                    "Could not open the journal: " + file + " does not contain a fencing token. Write a number into it that" + " is higher than every token in the journal next to it.",
                     e);
         }
     }
@@ -162,14 +161,14 @@ final class FileSession implements JournalSession {
             owner = owners(tokenFile);
         } catch (IOException e) {
             throw new JournalException(
-                    "Did not write to the journal: " + tokenFile + ", which says who owns it, was not read: " + e
-                            + ". The step that it announces was not taken.",
+                    "Could not write to the journal: " + tokenFile + ", which holds the fencing token, is unreadable: " + e
+                            + ". The next step was not started.",
                     e);
         }
         if (owner != token) {
             throw new JournalOwnershipException(
-                    "Did not write to the journal beside " + tokenFile + ": this owner has the token " + token
-                            + ", and another one has taken over with " + owner + ". End this coordinator.",
+                    "Could not write to the journal next to " + tokenFile + ": this coordinator has fencing token " + token
+                            + ", but another one has taken over with " + owner + ". Stop this coordinator.",
                     null);
         }
         file.append(List.of(new RecordLine(records.size() + 1, token, record).write()));

@@ -47,10 +47,10 @@ public final class FileUpgradeJournal implements UpgradeJournal {
             return FileSession.open(cluster);
         } catch (FileLease.HeldException e) {
             throw new JournalOwnershipException(
-                    "Did not open the journal of cluster " + clusterId + " for an upgrade: " + e.getMessage(), e);
+                    "Could not open the journal of cluster " + clusterId + " for an upgrade: " + e.getMessage(), e);
         } catch (IOException e) {
             throw new JournalException(
-                    "Did not open the journal in " + cluster + ": " + e + ". Nothing was changed on the cluster.", e);
+                    "Could not open the journal in " + cluster + ": " + e + ". Nothing was changed in the cluster.", e);
         }
     }
 }

@@ -23,8 +23,8 @@ public final class MemoryUpgradeJournal implements UpgradeJournal {
     public synchronized JournalSession open(String clusterId) {
         if (held.containsKey(clusterId)) {
             throw new JournalOwnershipException(
-                    "Did not open the journal of cluster " + clusterId
-                            + ": another run of this process holds it. Wait for its end, or close it.",
+                    "Could not open the journal of cluster " + clusterId
+                            + ": another run in this process holds it. Wait for that run to finish, or close it.",
                     null);
         }
         Session session = new Session(clusterId, owners.merge(clusterId, 1L, Long::sum));
@@ -40,8 +40,8 @@ public final class MemoryUpgradeJournal implements UpgradeJournal {
     private synchronized void add(Session session, UpgradeRecord record) {
         if (held.get(session.clusterId) != session) {
             throw new JournalOwnershipException(
-                    "Did not write to the journal of cluster " + session.clusterId
-                            + ": it was given back. End this coordinator.",
+                    "Could not write to the journal of cluster " + session.clusterId
+                            + ": the session is closed. Stop this coordinator.",
                     null);
         }
         records.computeIfAbsent(session.clusterId, id -> new ArrayList<>()).add(record);

@@ -35,13 +35,13 @@ record RecordLine(long sequence, long token, UpgradeRecord record) {
                     fields.get("seq").parse(Long::parseLong, "a number"),
                     fields.get("token").parse(Long::parseLong, "a number"),
                     new UpgradeRecord(
-                            fields.get("at").parse(Instant::parse, "a time"),
+                            fields.get("at").parse(Instant::parse, "a timestamp"),
                             fields.get("kind").constant(UpgradeRecord.Kind.class),
                             fields.get("values").fields(JsonTree::text)));
         } catch (IOException | IllegalArgumentException e) {
             throw new JournalException(
-                    "Did not read the journal: " + where + " is damaged, " + e.getMessage()
-                            + ". Restore the file from a copy, or move this file away (keep the file token beside it) and plan again.",
+                    "Could not read the journal: " + where + " is corrupt: " + e.getMessage()
+                            + ". Restore the file from a backup, or move it away (keep" + " the file 'token' next to it) and plan again.",
                     e);
         }
     }

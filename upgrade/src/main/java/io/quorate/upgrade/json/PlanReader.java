@@ -77,7 +77,7 @@ final class PlanReader {
                                 found.get("quorumRule").constant(RestartPolicy.QuorumRule.class),
                                 texts(found.get("interruptibleTopics")))))
                 .parallelism(parallelism.translate(
-                        "a cap",
+                        "a parallelism limit",
                         found -> new Parallelism(
                                 found.get("maxNodes").integer(),
                                 found.get("spread").constant(Parallelism.Spread.class))))
@@ -113,7 +113,7 @@ final class PlanReader {
 
     private static DetectedVersion version(JsonTree json) {
         return json.translate(
-                "what a node runs",
+                "a node version",
                 found -> new DetectedVersion(
                         found.get("node").integer(),
                         found.optional("line", PlanReader::line),

@@ -87,12 +87,12 @@ public final class UpgradePlanJson {
             JsonTree document = JsonTree.parse(json);
             int format = document.get("format").integer();
             if (format != FORMAT && format != WITHOUT_SECRETS) {
-                throw new IllegalArgumentException("its format is " + format + " and this release reads " + FORMAT
-                        + " and " + WITHOUT_SECRETS + ". Read it with the release that wrote it, or plan again");
+                throw new IllegalArgumentException("unsupported format " + format + ", expected " + FORMAT
+                        + " or " + WITHOUT_SECRETS + ". Read it with the release that wrote it, or plan again");
             }
             return PlanReader.plan(document, secrets);
         } catch (JsonProcessingException e) {
-            throw new UpgradePlanJsonException("it is not JSON, " + e.getOriginalMessage(), e);
+            throw new UpgradePlanJsonException("invalid JSON: " + e.getOriginalMessage(), e);
         } catch (IllegalArgumentException e) {
             throw new UpgradePlanJsonException(String.valueOf(e.getMessage()), e);
         }

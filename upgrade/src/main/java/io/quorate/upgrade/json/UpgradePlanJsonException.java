@@ -6,6 +6,6 @@ public final class UpgradePlanJsonException extends IllegalArgumentException {
     private static final long serialVersionUID = 1L;
 
     UpgradePlanJsonException(String problem, Throwable cause) {
-        super("Did not read the upgrade plan: " + problem + ".", cause);
+        super("Could not read the upgrade plan: " + problem + ".", cause);
     }
 }

@@ -119,7 +119,7 @@ public interface BrokerLifecycle {
      * @return each problem. Without: preflight checks what brokers report of their configuration against the rules it knows
      */
     default Observed<List<ConfigProblem>> validateConfig(int nodeId, KafkaVersion version) {
-        return notAvailable("check of the configuration of node " + nodeId + " by " + version);
+        return notAvailable("config validation of node " + nodeId + " for " + version);
     }
 
     /**
@@ -210,7 +210,7 @@ public interface BrokerLifecycle {
     default Optional<String> migrationObstacle() {
         return Optional.of(
                 getClass().getSimpleName()
-                        + " does not offer to format and wipe the storage of controllers, and to keep the former settings of brokers.");
+                        + " cannot format or wipe controller storage, or save and restore broker settings.");
     }
 
     /**
@@ -248,7 +248,7 @@ public interface BrokerLifecycle {
      * @throws LifecycleException if it is not kept, or, if not overridden, always
      */
     default void keepSettings(Fence fence, int nodeId, String name) {
-        throw notOffered(nodeId, "keep the settings of");
+        throw notOffered(nodeId, "save the settings of");
     }
 
     /**
@@ -262,18 +262,18 @@ public interface BrokerLifecycle {
      * @throws LifecycleException if it was not brought back, or, if not overridden, always
      */
     default boolean restoreSettings(Fence fence, int nodeId, String name) {
-        throw notOffered(nodeId, "bring back the former settings of");
+        throw notOffered(nodeId, "restore the previous settings of");
     }
 
     private LifecycleException notOffered(int nodeId, String what) {
         return new LifecycleException(
                 nodeId,
-                "Did not " + what + " node " + nodeId + ": " + getClass().getSimpleName()
-                        + " does not offer it. Override the method, or use CommandLifecycle.",
+                "Could not " + what + " node " + nodeId + ": " + getClass().getSimpleName()
+                        + " does not support it. Override the method, or use CommandLifecycle.",
                 null);
     }
 
     private static <T> Observed<T> notAvailable(String subject) {
-        return Observed.unavailable(new Gap(subject, Gap.Kind.UNSUPPORTED, "this lifecycle does not know"));
+        return Observed.unavailable(new Gap(subject, Gap.Kind.UNSUPPORTED, "not supported by this lifecycle"));
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.lifecycle;
 
+import io.quorate.internal.Text;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.error.OperationInterruptedException;
@@ -100,7 +101,7 @@ public final class CommandLifecycle implements BrokerLifecycle {
             Finished status = commands.run(nodeId, Step.STATUS, Map.of(), "");
             return status.exitCode() == 0
                     ? new NodeAnswer(status.lines()).status(nodeId)
-                    : NodeStatus.unknown(nodeId, "the status command ended with " + status.describe());
+                    : NodeStatus.unknown(nodeId, "the status command failed with " + status.describe());
         } catch (LifecycleException e) {
             return NodeStatus.unknown(nodeId, String.valueOf(e.getMessage()));
         }
@@ -117,8 +118,8 @@ public final class CommandLifecycle implements BrokerLifecycle {
         if (!awaitGone(nodeId, request)) {
             throw new LifecycleException(
                     nodeId,
-                    "Did not stop node " + nodeId + " within " + request.timeout() + ": "
-                            + status(nodeId).describe() + ". Look at its log; kill it if it hangs.",
+                    "Node " + nodeId + " did not stop within " + Text.duration(request.timeout()) + ": "
+                            + status(nodeId).describe() + ". Check its log, and kill it if it hangs.",
                     null);
         }
     }
@@ -136,7 +137,7 @@ public final class CommandLifecycle implements BrokerLifecycle {
                     .until("node " + nodeId + " to stop", () -> isGone(nodeId, request), gone -> gone)
                     .isMet();
         } catch (OperationInterruptedException e) {
-            throw new LifecycleException(nodeId, "Interrupted while node " + nodeId + " was to stop.", e);
+            throw new LifecycleException(nodeId, "Interrupted while waiting for node " + nodeId + " to stop.", e);
         }
     }
 
@@ -152,7 +153,7 @@ public final class CommandLifecycle implements BrokerLifecycle {
         if (change.set().keySet().stream().anyMatch(key -> key.isEmpty() || key.contains("="))) {
             // The key is not named: it is probably a whole "key=value", and the value may be a secret.
             throw new LifecycleException(
-                    nodeId, "Did not configure node " + nodeId + ": a key is empty or contains '='.", null);
+                    nodeId, "Could not configure node " + nodeId + ": a key is empty or contains '='.", null);
         }
         StringBuilder input = new StringBuilder();
         change.set().forEach((key, value) -> input.append(line(nodeId, "set " + key + "=" + value)));
@@ -166,7 +167,7 @@ public final class CommandLifecycle implements BrokerLifecycle {
         if (text.indexOf('\n') >= 0 || text.indexOf('\r') >= 0) {
             throw new LifecycleException(
                     nodeId,
-                    "Did not configure node " + nodeId + ": more than one line is in "
+                    "Could not configure node " + nodeId + ": line breaks are not allowed: "
                             + text.substring(0, Math.max(0, text.indexOf('='))).strip() + ".",
                     null);
         }
@@ -183,8 +184,8 @@ public final class CommandLifecycle implements BrokerLifecycle {
         if (!before.isStopped()) {
             throw new LifecycleException(
                     nodeId,
-                    "Did not start node " + nodeId + ", as a process may be there: " + before.describe()
-                            + ". A second one on the same log dirs would destroy them: see that status works.",
+                    "Refused to start node " + nodeId + "because it may already be running: " + before.describe()
+                            + ". A second process would corrupt its log directories. Fix the status command first.",
                     null);
         }
         commands.change(fence, nodeId, Step.START, Map.of());
@@ -197,13 +198,13 @@ public final class CommandLifecycle implements BrokerLifecycle {
                 .map(Step::describe)
                 .toList();
         if (!missing.isEmpty()) {
-            return Optional.of("CommandLifecycle has no command for " + missing + "; give them to its builder.");
+            return Optional.of("CommandLifecycle has no command for " + missing + "; set them on its builder.");
         }
         List<Integer> outdated = commands.nodesWithFirstScript();
         return outdated.isEmpty()
                 ? Optional.empty()
-                : Optional.of("The script quorate-node of nodes " + outdated
-                        + " cannot format storage or keep settings; install the current one there.");
+                : Optional.of("The quorate-node script on nodes " + outdated
+                        + " is too old to format storage or save settings; install the current version.");
     }
 
     @Override
@@ -289,7 +290,7 @@ public final class CommandLifecycle implements BrokerLifecycle {
                 .findFirst()
                 .map(Observed::present)
                 .orElseGet(() -> Observed.unavailable(
-                        new Gap(objectName + " of node " + nodeId, Gap.Kind.FAILED, "there is no such MBean")));
+                        new Gap(objectName + " of node " + nodeId, Gap.Kind.FAILED, "no such MBean")));
     }
 
     @Override

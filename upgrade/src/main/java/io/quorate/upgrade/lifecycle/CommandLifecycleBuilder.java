@@ -210,7 +210,7 @@ public final class CommandLifecycleBuilder {
                 .map(Step::describe)
                 .toList();
         if (!missing.isEmpty()) {
-            throw new IllegalStateException("A lifecycle by commands needs " + missing + " too.");
+            throw new IllegalStateException("CommandLifecycle is missing required commands: " + missing + ".");
         }
         return new CommandLifecycle(new CommandLifecycleBuilder(this), Time.system());
     }
@@ -220,8 +220,8 @@ public final class CommandLifecycleBuilder {
         command.check(step);
         CommandTemplate before = commands.putIfAbsent(step, command);
         if (before != null && !before.equals(command)) {
-            throw new IllegalStateException("The command for " + step.describe() + " was set to " + before.arguments()
-                    + ", and now to " + command.arguments() + ".");
+            throw new IllegalStateException("The command for " + step.describe() + " is already set to " + before.arguments()
+                    + "and cannot be changed to " + command.arguments() + ".");
         }
         return this;
     }
@@ -248,7 +248,7 @@ public final class CommandLifecycleBuilder {
     String host(int nodeId) {
         String host = hosts.get(nodeId);
         if (host == null) {
-            throw new IllegalArgumentException("There is no node " + nodeId + "; given were " + hosts + ".");
+            throw new IllegalArgumentException("Unknown node " + nodeId + "; configured: " + hosts + ".");
         }
         return host;
     }

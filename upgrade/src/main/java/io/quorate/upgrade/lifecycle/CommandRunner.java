@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.lifecycle;
 
+import io.quorate.internal.Text;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
@@ -40,7 +41,7 @@ final class CommandRunner {
         }
 
         String describe() {
-            return "exit code " + exitCode + " and printed '" + output.strip() + "'";
+            return "exit code " + exitCode + " and output '" + output.strip() + "'";
         }
     }
 
@@ -54,7 +55,7 @@ final class CommandRunner {
                 Files.deleteIfExists(output);
             }
         } catch (IOException e) {
-            throw new LifecycleException(nodeId, "Did not run " + command + whom(nodeId) + ": " + e.getMessage(), e);
+            throw new LifecycleException(nodeId, "Could not run " + command + whom(nodeId) + ": " + e.getMessage(), e);
         }
     }
 
@@ -86,14 +87,13 @@ final class CommandRunner {
             if (!process.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
                 throw new LifecycleException(
                         nodeId,
-                        command + whom(nodeId) + " did not end within " + timeout + " and was killed; what it"
-                                + " did is not known. It printed: " + tail(output),
+                        command + whom(nodeId) + " timed out after " + Text.duration(timeout) + " and was killed; its effect is unknown. Output: " + tail(output),
                         null);
             }
             return process.exitValue();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new LifecycleException(nodeId, "Interrupted while " + command + " ran" + whom(nodeId) + ".", e);
+            throw new LifecycleException(nodeId, "Interrupted while running " + command + whom(nodeId) + ".", e);
         } finally {
             process.destroyForcibly();
         }

@@ -19,7 +19,7 @@ record CommandTemplate(List<String> arguments) {
     CommandTemplate {
         arguments = List.copyOf(arguments);
         if (arguments.isEmpty()) {
-            throw new IllegalArgumentException("A command has at least one argument, its program; this has none.");
+            throw new IllegalArgumentException("A command must not be empty: expected a program and its arguments.");
         }
     }
 
@@ -35,8 +35,8 @@ record CommandTemplate(List<String> arguments) {
             }
         }
         if (!unknown.isEmpty()) {
-            throw new IllegalArgumentException("The command " + arguments + " has " + unknown
-                    + ", which nothing is filled in for when it is to " + step.describe() + ".");
+            throw new IllegalArgumentException("The command " + arguments + " uses " + unknown
+                    + ", which is not available to the command for " + step.describe() + ".");
         }
     }
 
@@ -57,12 +57,12 @@ record CommandTemplate(List<String> arguments) {
     private String value(Map<String, String> values, String name) {
         String value = values.getOrDefault(name, "");
         if (!HARMLESS.matcher(value).matches()) {
-            throw new IllegalArgumentException("Did not run " + arguments.get(0) + ": {" + name + "} would be '" + value
-                    + "', which a shell at the other end may take for more than a word.");
+            throw new IllegalArgumentException("Could not run " + arguments.get(0) + ": {" + name + "} is '" + value
+                    + "', which is not safe to pass to a remote shell.");
         }
         if (name.equals("host") && value.startsWith("-")) {
             throw new IllegalArgumentException(
-                    "Did not run " + arguments.get(0) + ": host '" + value + "' would be read as an option.");
+                    "Could not run " + arguments.get(0) + ": host '" + value + "' would be read as an option.");
         }
         return value;
     }

@@ -41,7 +41,7 @@ public final class CommandZooKeeper implements ZooKeeperNodes {
      */
     public static CommandZooKeeper of(String... shell) {
         if (shell.length == 0) {
-            throw new IllegalArgumentException("Name the shell of ZooKeeper, and where ZooKeeper is.");
+            throw new IllegalArgumentException("The ZooKeeper shell command is empty: expected the program and ZooKeeper's host:port.");
         }
         for (int index = 0; index < shell.length; index++) {
             String word = shell[index];
@@ -66,8 +66,8 @@ public final class CommandZooKeeper implements ZooKeeperNodes {
                 finished.lines().stream().filter(line -> line.matches(wanted)).reduce((first, second) -> second);
         if (text.isEmpty() && place != Place.MIGRATION) {
             throw new ZooKeeperException(
-                    "Did not read " + place.path() + " in ZooKeeper: " + shell.get(0) + " printed '" + said(finished)
-                            + "'. Try it by hand.",
+                    "Could not read " + place.path() + " in ZooKeeper: " + shell.get(0) + " printed '" + said(finished)
+                            + "'. Run the command manually to diagnose it.",
                     null);
         }
         return Optional.of(text.orElse(""));
@@ -86,8 +86,8 @@ public final class CommandZooKeeper implements ZooKeeperNodes {
                 .map(line -> line.group(1))
                 .findFirst()
                 .orElseThrow(() -> new ZooKeeperException(
-                        "Did not read " + CLUSTER_ID + " in ZooKeeper: " + shell.get(0) + " printed '" + said(finished)
-                                + "'. Try it by hand.",
+                        "Could not read " + CLUSTER_ID + " in ZooKeeper: " + shell.get(0) + " printed '" + said(finished)
+                                + "'. Run the command manually to diagnose it.",
                         null)));
     }
 
@@ -108,7 +108,7 @@ public final class CommandZooKeeper implements ZooKeeperNodes {
     @Override
     public void delete(Place place) {
         if (place == Place.CONTROLLER_EPOCH) {
-            throw new IllegalArgumentException("Did not delete " + place.path() + ": the cluster needs it.");
+            throw new IllegalArgumentException("Refused to delete " + place.path() + ": the cluster needs it.");
         }
         Finished finished = run("delete", place.path());
         if (!isMissing(finished)) {
@@ -143,8 +143,8 @@ public final class CommandZooKeeper implements ZooKeeperNodes {
     private void requireSuccess(Finished finished, String what, String path) {
         if (finished.exitCode() != 0) {
             throw new ZooKeeperException(
-                    "Did not " + what + " " + path + " in ZooKeeper: " + shell.get(0) + " ended with exit code "
-                            + finished.exitCode() + " and printed '" + said(finished)
+                    "Could not " + what + " " + path + " in ZooKeeper: " + shell.get(0) + " failed with exit code "
+                            + finished.exitCode() + " and output '" + said(finished)
                             + "'. Check that ZooKeeper is up and grants access.",
                     null);
         }

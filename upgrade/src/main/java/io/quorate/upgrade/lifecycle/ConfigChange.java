@@ -36,7 +36,7 @@ public record ConfigChange(SortedMap<String, String> set, SortedSet<String> unse
         both.retainAll(unset);
         if (!both.isEmpty()) {
             throw new IllegalArgumentException(
-                    "Not a change: " + both + " are both set and unset. Choose one for each.");
+                    "Invalid config change: " + both + " cannot be both set and unset.");
         }
     }
 

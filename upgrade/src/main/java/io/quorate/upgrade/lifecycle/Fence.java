@@ -22,8 +22,8 @@ public record Fence(String runId, long token) {
     public Fence {
         Objects.requireNonNull(runId, "runId");
         if (runId.isBlank() || token < 1) {
-            throw new IllegalArgumentException("Not a fence: run '" + runId + "', token " + token
-                    + ". Name the run, and take a token of 1 or more from its lock.");
+            throw new IllegalArgumentException("Invalid fence: run '" + runId + "', token " + token
+                    + ". Expected a run id that is not blank and a token of at least 1.");
         }
     }
 

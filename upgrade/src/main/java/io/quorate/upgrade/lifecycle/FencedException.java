@@ -15,8 +15,8 @@ public final class FencedException extends LifecycleException {
     public FencedException(int nodeId, Fence caller, Fence owner) {
         super(
                 nodeId,
-                "Did not touch node " + nodeId + " for run " + caller + ": run " + owner
-                        + " has taken over. End this coordinator; the other one continues.",
+                "Refused to change node " + nodeId + " for run " + caller + ": run " + owner
+                        + " has taken over. Stop this coordinator; the other one continues.",
                 null);
     }
 }

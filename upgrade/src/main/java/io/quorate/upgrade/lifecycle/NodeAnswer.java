@@ -48,7 +48,7 @@ final class NodeAnswer {
         } catch (IllegalArgumentException e) {
             return NodeStatus.unknown(
                     nodeId,
-                    "the status command is to print state=RUNNING or STOPPED, startId= and version=, and printed "
+                    "expected the status command to print state=RUNNING or STOPPED, startId= and version=, found "
                             + lines + ": " + e.getMessage());
         }
     }
@@ -62,7 +62,7 @@ final class NodeAnswer {
         if (List.of(releases.split("\\s*,\\s*", -1)).contains(version.toString())) {
             return Optional.of(Optional.empty());
         }
-        String why = text("obstacle." + version).orElse("it is not unpacked on the host, which has [" + releases + "]");
+        String why = text("obstacle." + version).orElse("it is not unpacked on the host; available releases: [" + releases + "]");
         return Optional.of(Optional.of(why));
     }
 

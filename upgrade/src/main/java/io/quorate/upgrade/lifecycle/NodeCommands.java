@@ -61,7 +61,7 @@ final class NodeCommands {
     <T> Observed<T> read(int nodeId, Step step, String input, Function<Finished, T> parse) {
         String subject = step.describe() + " of node " + nodeId;
         if (!has(step)) {
-            return Observed.unavailable(new Gap(subject, Gap.Kind.UNSUPPORTED, "no command was given for it"));
+            return Observed.unavailable(new Gap(subject, Gap.Kind.UNSUPPORTED, "no command is configured for it"));
         }
         try {
             Finished printed = run(nodeId, step, Map.of(), input);
@@ -82,7 +82,7 @@ final class NodeCommands {
     private static <T> Observed<T> gap(String subject, Finished printed) {
         return Observed.unavailable(
                 printed.isUnknownCommand()
-                        ? new Gap(subject, Gap.Kind.UNSUPPORTED, "the script on its host is too old for this")
+                        ? new Gap(subject, Gap.Kind.UNSUPPORTED, "the script on its host is too old to report this")
                         : new Gap(subject, Gap.Kind.FAILED, printed.describe()));
     }
 
@@ -92,9 +92,9 @@ final class NodeCommands {
         }
         if (finished.exitCode() != 0) {
             String why = finished.isUnknownCommand()
-                    ? "the script on its host does not have this command. Install the current quorate-node there."
-                    : "the command ended with " + finished.describe() + ". Make it work by hand, then resume.";
-            throw new LifecycleException(nodeId, "Did not " + step.describe() + " node " + nodeId + ": " + why, null);
+                    ? "the script on its host does not support this command. Install the current quorate-node there."
+                    : "the command failed with " + finished.describe() + ". Run it manually to find the cause, then repeat the call.";
+            throw new LifecycleException(nodeId, "Could not " + step.describe() + " node " + nodeId + ": " + why, null);
         }
     }
 
@@ -113,8 +113,8 @@ final class NodeCommands {
         CommandTemplate command = settings.command(step)
                 .orElseThrow(() -> new LifecycleException(
                         nodeId,
-                        "Did not " + step.describe() + " node " + nodeId
-                                + ": no command was given for it. Give one to the builder.",
+                        "Could not " + step.describe() + " node " + nodeId
+                                + ": no command is configured for it. Set one on the builder.",
                         null));
         try {
             return CommandRunner.run(nodeId, command.fill(all), input, settings.timeout());

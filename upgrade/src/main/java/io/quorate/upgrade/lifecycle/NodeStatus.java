@@ -42,8 +42,7 @@ public record NodeStatus(
         Objects.requireNonNull(exitCode, "exitCode");
         Objects.requireNonNull(lastError, "lastError");
         if (state == ProcessState.RUNNING && startId.isEmpty()) {
-            throw new IllegalArgumentException("Node " + nodeId + " is said to run without a start id."
-                    + " Name its process, for example by process id and start time.");
+            throw new IllegalArgumentException("Node " + nodeId + " is reported as RUNNING without a start id. Identify its" + " process, for example by process id and start time.");
         }
     }
 
@@ -116,7 +115,7 @@ public record NodeStatus(
         StringBuilder text =
                 new StringBuilder("node ").append(nodeId).append(": ").append(state);
         version.ifPresent(release -> text.append(' ').append(release));
-        startId.ifPresent(id -> text.append(" as ").append(id));
+        startId.ifPresent(id -> text.append(", start id ").append(id));
         exitCode.ifPresent(code -> text.append(", last exit code ").append(code));
         lastError.ifPresent(line -> text.append(", last error: ").append(line));
         return text.toString();

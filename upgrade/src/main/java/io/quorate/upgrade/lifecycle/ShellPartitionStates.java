@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.lifecycle;
 
+import io.quorate.internal.Text;
 import io.quorate.upgrade.lifecycle.CommandRunner.Finished;
 import io.quorate.upgrade.lifecycle.ZooKeeperNodes.PartitionState;
 import java.io.IOException;
@@ -98,8 +99,8 @@ final class ShellPartitionStates {
     static ZooKeeperException notFinished(List<String> shell, Duration timeout, Exception failure) {
         Throwable cause = failure instanceof LifecycleException ? failure.getCause() : failure;
         return new ZooKeeperException(
-                "Did not finish a call of " + shell.get(0) + ": "
-                        + (cause == null ? "it did not end within " + timeout : cause)
+                "Could not run " + shell.get(0) + ": "
+                        + (cause == null ? "it timed out after " + Text.duration(timeout) : cause)
                         + ". Check the command, and that ZooKeeper is up.",
                 cause);
     }
@@ -129,8 +130,8 @@ final class ShellPartitionStates {
                         !line.contains(" INFO ") && !line.matches(".*Picked up .*|at .*|\\{.*|[a-z]\\w+ = \\w.*"))
                 .toList();
         return new ZooKeeperException(
-                "Did not " + verb + " every partition state in ZooKeeper: " + shell.get(0) + " ended with exit code "
-                        + finished.exitCode() + " and printed '"
+                "Could not " + verb + " every partition state in ZooKeeper: " + shell.get(0) + " failed with exit code "
+                        + finished.exitCode() + " and output '"
                         + String.join("; ", errors.subList(Math.max(0, errors.size() - 3), errors.size()))
                         + "'. Check that ZooKeeper is up and grants access to /brokers/topics.",
                 null);

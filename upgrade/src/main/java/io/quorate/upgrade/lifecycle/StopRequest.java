@@ -25,8 +25,8 @@ public record StopRequest(String startId, StopMode mode, Duration timeout) {
         Objects.requireNonNull(startId, "startId");
         Objects.requireNonNull(mode, "mode");
         if (timeout.isNegative() || timeout.isZero()) {
-            throw new IllegalArgumentException("Not a request to stop: the timeout is " + timeout
-                    + ". A controlled shutdown takes seconds; give it some.");
+            throw new IllegalArgumentException("The stop timeout must be positive, found " + timeout
+                    + ".");
         }
     }
 }

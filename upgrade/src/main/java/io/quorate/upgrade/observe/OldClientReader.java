@@ -45,7 +45,7 @@ final class OldClientReader {
             ObjectName tags = new ObjectName(name);
             String client = tags.getKeyProperty("clientSoftwareName");
             String who = client == null || client.equals(NAMELESS)
-                    ? "a client that does not tell its name"
+                    ? "an unidentified client"
                     : client + " " + tags.getKeyProperty("clientSoftwareVersion");
             return who + " sent " + tags.getKeyProperty("request") + " requests of version "
                     + tags.getKeyProperty("version") + " (" + count + ")";

@@ -228,7 +228,7 @@ public final class UpgradeObserver {
                         seen.nodeId(), told, "its lifecycle reports it" + (isUp ? "; " + seen.evidence() : ""))
                 : DetectedVersion.unknown(
                         seen.nodeId(),
-                        "it says " + seen.describe() + " (" + seen.evidence() + "), and its lifecycle " + told);
+                        "Kafka reports " + seen.describe() + " (" + seen.evidence() + "), but the lifecycle reports " + told);
     }
 
     /** It is only kept for the end: where it is not told, it goes when its turn comes. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.plan;
 
+import io.quorate.internal.Text;
 import io.quorate.cluster.ConfigSet;
 import io.quorate.upgrade.version.KafkaVersion;
 import io.quorate.upgrade.version.ReleaseLine;
@@ -46,7 +47,7 @@ final class ConfigChecks {
     private void elr(Findings findings, List<FinalizationStep> finalization) {
         boolean planned = finalization.stream().anyMatch(step -> step.feature().equals(ReleaseTable.ELR_VERSION));
         if (!planned) {
-            findings.passed(PreflightCheck.ELR, "eligible.leader.replicas.version stays as it is");
+            findings.passed(PreflightCheck.ELR, "eligible.leader.replicas.version is unchanged");
             return;
         }
         List<String> saw = new ArrayList<>(Findings.unseen(survey.state().clusterDefaults()));
@@ -57,14 +58,12 @@ final class ConfigChecks {
                         .flatMap(defaults -> defaults.value("min.insync.replicas"))
                         .isEmpty()) {
             saw.add(
-                    "min.insync.replicas is not set for the whole cluster, so the active controller would write its own");
+                    "min.insync.replicas is not set cluster-wide, so the" + " active controller would set it to its own value");
         }
         findings.failedIfAny(
                 PreflightCheck.ELR,
                 saw,
-                "Set it before (quorate.configs() with ConfigUpdate.of(Configs.cluster())"
-                        + ".set(\"min.insync.replicas\", ...)): a controller without the brokers' static value lowers it for every"
-                        + " topic.");
+                "Set it first (quorate.configs() with" + " ConfigUpdate.of(Configs.cluster()).set(\"min.insync.replicas\", ...)): a" + " controller that lacks the brokers' static value lowers it for every topic.");
     }
 
     /** Lists what to change before the roll, then what to do or to expect after it. */
@@ -75,8 +74,7 @@ final class ConfigChecks {
         new TreeMap<>(survey.hosts()).forEach((node, host) -> host.configProblems().orElse(List.of()).stream()
                 .filter(problem -> !request.change().set().containsKey(problem.key())
                         && !request.change().unset().contains(problem.key()))
-                .forEach(problem -> breaking.add(MUST + "node " + node + ": " + problem.key() + "=" + problem.value()
-                        + ": " + problem.reason())));
+                .forEach(problem -> breaking.add(MUST + "node " + node + ": " + problem.message())));
         request.target().map(KafkaVersion::line).or(survey::oldestRelease).ifPresent(to -> {
             ReleaseLine from = survey.oldestRelease().orElse(to);
             SettingChecks settings = new SettingChecks(survey, request.change(), from, to);
@@ -99,7 +97,7 @@ final class ConfigChecks {
         warnings.addAll(Findings.unseen(survey.state().topicConfigs()));
         List<String> all =
                 Stream.of(breaking, warnings, defaults).flatMap(List::stream).toList();
-        String remedy = "The static settings of nodes can be changed with the roll: UpgradeRequest.Builder.change.";
+        String remedy = "To change static node settings during the roll, use UpgradeRequest.Builder.change.";
         if (!breaking.isEmpty()) {
             findings.failed(PreflightCheck.CONFIGS, all, remedy);
         } else if (!warnings.isEmpty()) {
@@ -130,7 +128,7 @@ final class ConfigChecks {
                 ? Optional.empty()
                 : Optional.of(
                         "the settings of controllers " + unchecked
-                                + " cannot be read through brokers. The same limits apply to their files, such as that of metadata.log.segment.bytes");
+                                + " cannot be read through the brokers. Check their files: the same" + " limits apply, for example to metadata.log.segment.bytes");
     }
 
     /** A value that a broker reports is in force, unless the roll itself changes it. */
@@ -158,14 +156,13 @@ final class ConfigChecks {
         if (!uncontrolled.isEmpty()) {
             findings.failed(
                     PreflightCheck.SHUTDOWN,
-                    List.of("brokers " + uncontrolled + " have controlled.shutdown.enable=false"),
-                    "Leaders would move only after the broker has died. Remove the setting.");
+                    List.of("controlled.shutdown.enable=false on " + Text.named("broker", uncontrolled)),
+                    "Leadership would move only after the broker has stopped. Remove the setting.");
         } else if (!slow.isEmpty()) {
             findings.warning(
                     PreflightCheck.SHUTDOWN,
-                    List.of("brokers " + slow + " have replica.fetch.backoff.ms=500 or more (default 1000)"),
-                    "With 50, and retry.backoff.ms=20 and retry.backoff.max.ms=100 in producers, the longest time without"
-                            + " an acknowledgement during a controlled shutdown was 0.4 s instead of 2.6 s.");
+                    List.of("replica.fetch.backoff.ms is 500 or more (default 1000) on " + Text.named("broker", slow)),
+                    "Producers can stall for a second or two when leaders move. To shorten that, set it to" + " 50, and set retry.backoff.ms=20 and retry.backoff.max.ms=100 in producers.");
         } else {
             findings.passed(PreflightCheck.SHUTDOWN);
         }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.plan;
 
+import io.quorate.internal.Text;
 import io.quorate.upgrade.plan.FinalizationStep.Reversibility;
 import io.quorate.upgrade.version.FeatureLevel;
 import io.quorate.upgrade.version.FeatureLevel.Handling;
@@ -66,8 +67,8 @@ final class FinalizationRules {
                 reversible ? Reversibility.REVERSIBLE : Reversibility.IRREVERSIBLE,
                 name(before) + " to " + name(after)
                         + (crossed.isEmpty()
-                                ? ", which writes nothing that older releases cannot read"
-                                : ", of which older releases cannot read what " + crossed + " write"));
+                                ? ", with no metadata format change"
+                                : "; older releases cannot read the metadata format of " + Text.and(crossed)));
     }
 
     private String name(int level) {

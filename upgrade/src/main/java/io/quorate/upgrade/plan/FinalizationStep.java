@@ -32,7 +32,7 @@ public record FinalizationStep(String feature, int fromLevel, int toLevel, Rever
     public FinalizationStep {
         if (fromLevel < 0 || toLevel <= fromLevel) {
             throw new IllegalArgumentException(
-                    "Finalizing " + feature + " from " + fromLevel + " to " + toLevel + " raises nothing");
+                    "Finalizing " + feature + " from " + fromLevel + " to " + toLevel + " does not raise the level");
         }
     }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.plan;
 
+import io.quorate.internal.Text;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.upgrade.plan.PreflightFinding.Severity;
@@ -60,18 +61,13 @@ final class Findings {
     static List<String> unseen(Observed<?> section) {
         List<String> words = new ArrayList<>();
         for (Gap gap : section.gaps()) {
-            words.add("could not see " + gap.describe());
+            words.add("could not read " + gap.describe());
         }
         return words;
     }
 
     private static List<String> kept(List<String> saw) {
-        if (saw.size() <= KEPT) {
-            return saw;
-        }
-        List<String> kept = new ArrayList<>(saw.subList(0, KEPT));
-        kept.add("and " + (saw.size() - KEPT) + " more");
-        return kept;
+        return Text.lines(saw, KEPT, "");
     }
 
     PreflightReport report() {

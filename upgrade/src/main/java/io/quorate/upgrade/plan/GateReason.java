@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.plan;
 
+import io.quorate.result.Finding;
 import io.quorate.availability.UnsafeReason;
 import io.quorate.cluster.Gap;
 import java.util.Map;
@@ -13,7 +14,7 @@ import java.util.Map;
  * @param saw what was seen, with values
  * @param remedy what to do about it
  */
-public record GateReason(Kind kind, String subject, String saw, String remedy) {
+public record GateReason(Kind kind, String subject, String saw, String remedy) implements Finding {
     /**
      * The sorts of reasons.
      *
@@ -82,4 +83,11 @@ public record GateReason(Kind kind, String subject, String saw, String remedy) {
     public String describe() {
         return subject + ": " + saw + " " + remedy;
     }
+
+/** {@return {@code ERROR}, because every reason blocks the stop} */
+@Override
+public Level level() { return Level.ERROR; }
+
+@Override
+public String message() { return subject + ": " + saw; }
 }

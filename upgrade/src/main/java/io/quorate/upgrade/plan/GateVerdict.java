@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.plan;
 
+import io.quorate.internal.Text;
 import java.util.List;
 import java.util.stream.Collectors;
 
@@ -39,10 +40,6 @@ public record GateVerdict(List<GateReason> reasons) {
         if (isSafe()) {
             return "Safe.";
         }
-        String shown = reasons.stream()
-                .limit(SHOWN)
-                .map(reason -> "- " + reason.describe())
-                .collect(Collectors.joining("\n", "Not safe now:\n", ""));
-        return reasons.size() > SHOWN ? shown + "\n- and " + (reasons.size() - SHOWN) + " more" : shown;
+        return "Not safe to stop:\n" + String.join("\n", Text.lines(reasons.stream().map(GateReason::describe).toList(), SHOWN, "- "));
     }
 }

@@ -29,7 +29,7 @@ final class HostChecks {
         if (survey.statuses().isEmpty()) {
             findings.warning(
                     PreflightCheck.HOSTS,
-                    List.of("no lifecycle was asked about the hosts"),
+                    List.of("the hosts were not checked, because no lifecycle was given"),
                     "Plan with the lifecycle that will run the plan.");
             return;
         }
@@ -54,7 +54,7 @@ final class HostChecks {
             findings.warningIfAny(
                     PreflightCheck.HOSTS,
                     unchecked,
-                    "Check these hosts yourself: a missing release is otherwise noticed only when its node is restarted.");
+                    "Check these hosts manually: otherwise a missing" + " release is only noticed when its node is restarted.");
         }
     }
 

@@ -41,7 +41,7 @@ final class MigrationCheck {
     Optional<UpgradePath> closed() {
         return leaves() && survey.era() == Era.KRAFT && !signs().isEmpty()
                 ? Optional.of(new UpgradePath.Forbidden(
-                        "the cluster is on its way from ZooKeeper to KRaft. Finalize that, and plan again."))
+                        "a migration from ZooKeeper to KRaft is in progress. Finalize it and plan again."))
                 : Optional.empty();
     }
 
@@ -53,10 +53,10 @@ final class MigrationCheck {
         boolean leaves = leaves();
         List<String> saw = signs();
         if (target.isEmpty()) {
-            findings.warningIfAny(PreflightCheck.MIGRATION, saw, "Restart nodes only between two of its steps.");
+            findings.warningIfAny(PreflightCheck.MIGRATION, saw, "Restart nodes only between migration steps.");
         } else if (!saw.isEmpty()) {
             String remedy =
-                    "Finalize the migration first, or take it back: until then every node stays on one release.";
+                    "Finalize the migration or roll it back first: until" + " then, all nodes must stay on the same release.";
             if (leaves) {
                 findings.impossible(PreflightCheck.MIGRATION, saw, remedy);
             } else {
@@ -75,13 +75,13 @@ final class MigrationCheck {
                 new TreeMap<>(survey.state().brokerConfigs().orElse(Map.of()));
         brokers.forEach((node, configs) -> {
             if (configs.value(FLAG).orElse("false").equals("true")) {
-                saw.add("broker " + node + " has " + FLAG + "=true: the migration to KRaft is under way");
+                saw.add("broker " + node + " has " + FLAG + "=true: the migration to KRaft is in progress");
             }
         });
         Set<Integer> controllers = new TreeSet<>(survey.migratingControllers().orElse(Set.of()));
         if (!controllers.isEmpty()) {
             saw.add("controllers " + controllers + " run with " + FLAG
-                    + "=true: the migration to KRaft is not finalized, and ZooKeeper is still written to");
+                    + "=true: the migration to KRaft is not finalized, and metadata is still written to ZooKeeper");
         }
         return saw;
     }
@@ -104,8 +104,7 @@ final class MigrationCheck {
         List<Gap> gaps = survey.migratingControllers().gaps();
         List<String> unseen = Findings.unseen(survey.migratingControllers());
         String remedy =
-                "Name where controllers listen (UpgradeObserver.Builder.controller, with sockets(ClientSockets.of(clientConfig)) for TLS)."
-                        + " If the cluster never used ZooKeeper, or that was finalized, override this check and say so.";
+                "Set the controllers' endpoints (UpgradeObserver.Builder.controller, with" + " sockets(ClientSockets.of(clientConfig)) for TLS). If the cluster never" + " used ZooKeeper, or its migration was finalized, override this check.";
         if (gaps.stream().allMatch(gap -> gap.kind() == Gap.Kind.NOT_ASKED)) {
             findings.warningIfAny(PreflightCheck.MIGRATION, unseen, remedy);
         } else {

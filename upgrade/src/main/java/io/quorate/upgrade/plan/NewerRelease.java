@@ -78,7 +78,7 @@ final class NewerRelease {
             return path;
         }
         List<String> notes = new ArrayList<>(direct.notes());
-        notes.add("Nothing is known of " + direct.to().line() + "; it is planned like "
+        notes.add("Quorate has no data for Kafka " + direct.to().line() + "; it is planned like "
                 + newest(table).line() + ".");
         return new UpgradePath.Direct(direct.from(), direct.to(), notes);
     }
@@ -86,9 +86,9 @@ final class NewerRelease {
     static void check(Findings findings, ReleaseTable table, KafkaVersion target) {
         findings.warning(
                 PreflightCheck.KNOWN_ISSUES,
-                List.of("nothing is known of " + target.line()
-                        + ", neither what is wrong with it nor which settings it refuses;" + " checked was what "
-                        + newest(table).line() + " demands"),
-                "Read its upgrade notes. When every node runs it, plan once more: its brokers then say which feature levels they know.");
+                List.of("Quorate has no data for Kafka " + target.line()
+                        + ", so its known issues and invalid settings were not checked; the plan uses the requirements of "
+                        + newest(table).line() ),
+                "Read its upgrade notes. When every node runs it, plan again: the" + " brokers then report which feature levels they support.");
     }
 }

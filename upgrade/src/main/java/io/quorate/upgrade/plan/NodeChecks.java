@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.plan;
 
+import io.quorate.internal.Text;
 import io.quorate.availability.QuorumImpact;
 import io.quorate.cluster.Broker;
 import io.quorate.cluster.Gap;
@@ -50,25 +51,24 @@ final class NodeChecks {
         List<String> saw = new ArrayList<>();
         List<String> unseen = new ArrayList<>();
         for (Gap gap : survey.state().brokers().gaps()) {
-            (gap.kind() == Gap.Kind.UNSUPPORTED ? unseen : saw).add("could not see " + gap.describe());
+            (gap.kind() == Gap.Kind.UNSUPPORTED ? unseen : saw).add("could not read " + gap.describe());
         }
         survey.state().brokers().orElse(List.of()).stream()
                 .filter(Broker::fenced)
-                .forEach(broker -> saw.add("broker " + broker.nodeId() + " is registered and fenced"));
+                .forEach(broker -> saw.add("broker " + broker.nodeId() + " is registered but fenced"));
         List<String> departed = survey.state().quorum().value().stream()
                 .flatMap(quorum -> quorum.observers().stream())
                 .map(QuorumReplica::nodeId)
                 .distinct()
                 .filter(node -> !survey.versions().containsKey(node))
                 .map(node ->
-                        "node " + node + " has stopped and is neither a broker nor a voter, so the plan leaves it out")
+                        "node " + node + " has stopped and is neither a broker nor a voter, so it is not in the plan")
                 .toList();
         if (!saw.isEmpty()) {
             findings.failed(
                     PreflightCheck.NODES,
                     saw,
-                    "Start it, or unregister it if it is gone for good (ReassignmentExecutor.unregister): a registered node"
-                            + " of an old release keeps feature levels from being finalized.");
+                    "Start it, or unregister it if it was decommissioned (ReassignmentExecutor.unregister):" + " a registered node on an old release blocks the finalization of feature levels.");
         } else if (!departed.isEmpty()) {
             unseen.addAll(departed);
             findings.warning(
@@ -79,7 +79,7 @@ final class NodeChecks {
             findings.warningIfAny(
                     PreflightCheck.NODES,
                     unseen,
-                    "Make sure that no broker of the cluster is down; this release does not tell.");
+                    "Make sure that no broker is down: this release does not list fenced brokers.");
         }
     }
 
@@ -94,13 +94,12 @@ final class NodeChecks {
                                     "node " + version.nodeId() + " runs an unknown release: " + version.evidence()));
         }
         if (request.target().isEmpty()) {
-            findings.passed(PreflightCheck.VERSIONS, "the binaries stay");
+            findings.passed(PreflightCheck.VERSIONS, "the release is unchanged");
         } else if (!unknown.isEmpty()) {
             findings.failed(
                     PreflightCheck.VERSIONS,
                     unknown,
-                    "Let the lifecycle report it, or name it with UpgradeRequest.Builder.source. No feature level is"
-                            + " finalized before every node is known.");
+                    "Have the lifecycle report the release, or set it with" + " UpgradeRequest.Builder.source. No feature level is" + " finalized until the release of every node is known.");
         } else if (lines.size() > 1) {
             List<String> saw = survey.versions().values().stream()
                     .map(version -> "node " + version.nodeId() + " runs " + version.describe())
@@ -109,9 +108,9 @@ final class NodeChecks {
             findings.failed(
                     PreflightCheck.VERSIONS,
                     saw,
-                    "Resume the upgrade that was begun, or override this check to begin a new one from here.");
+                    "Resume the upgrade in progress, or override this check to start a new one from this state.");
         } else {
-            findings.passed(PreflightCheck.VERSIONS, "every node runs " + lines);
+            findings.passed(PreflightCheck.VERSIONS, "every node runs " + Text.and(lines));
         }
     }
 
@@ -124,16 +123,16 @@ final class NodeChecks {
         List<String> bad = words(issues, KnownIssue.Severity.BAD);
         if (bad.isEmpty()) {
             findings.warningIfAny(
-                    PreflightCheck.KNOWN_ISSUES, words(issues, KnownIssue.Severity.NOTE), "Know it before you start.");
+                    PreflightCheck.KNOWN_ISSUES, words(issues, KnownIssue.Severity.NOTE), "Review these issues before you start.");
         } else {
-            findings.failed(PreflightCheck.KNOWN_ISSUES, bad, "Choose the release that is named instead.");
+            findings.failed(PreflightCheck.KNOWN_ISSUES, bad, "Choose a target release that has the fix.");
         }
     }
 
     private static List<String> words(List<KnownIssue> issues, KnownIssue.Severity severity) {
         return issues.stream()
                 .filter(issue -> issue.severity() == severity)
-                .map(KnownIssue::describe)
+                .map(issue -> issue.message() + ", fixed in " + issue.instead())
                 .toList();
     }
 
@@ -148,19 +147,18 @@ final class NodeChecks {
             saw.addAll(quorum.notCaughtUp(QuorumImpact.TOLERANCE));
             int voters = quorum.voters().size();
             if (voters < 3 && request.policy().quorumRule() != QuorumRule.MAY_BE_LOST) {
-                saw.add(voters + " voters cannot lose one: restarting a controller stops every metadata change");
+                saw.add("a quorum of " + Text.count(voters, "voter") + " cannot tolerate a failure: restarting a controller blocks all metadata changes");
             } else if (voters % 2 == 0) {
-                notes.add(voters + " voters survive no more losses than " + (voters - 1));
+                notes.add(voters + " voters tolerate no more failures than " + (voters - 1));
             }
         });
         if (saw.isEmpty()) {
-            findings.warningIfAny(PreflightCheck.QUORUM, notes, "An odd number of controllers is better.");
+            findings.warningIfAny(PreflightCheck.QUORUM, notes, "Use an odd number of controllers.");
         } else {
             findings.failed(
                     PreflightCheck.QUORUM,
                     saw,
-                    "Bring every controller up and let it catch up; with fewer than three, allow"
-                            + " QuorumRule.MAY_BE_LOST if that is acceptable.");
+                    "Start every controller and let it catch up. With fewer than" + " three, allow QuorumRule.MAY_BE_LOST if that is acceptable.");
         }
     }
 
@@ -176,7 +174,7 @@ final class NodeChecks {
                     node,
                     fits
                             ? DetectedVersion.ofExact(
-                                    node, source.orElseThrow(), "the request names it; " + version.evidence())
+                                    node, source.orElseThrow(), "set in the request; " + version.evidence())
                             : version);
         });
         return named;

@@ -44,7 +44,7 @@ record OauthSettings(String who, Map<String, String> settings) {
                             .filter(value -> !value.equals("false"))
                             .isEmpty()) {
                 refused.add(who + " has " + key + " without " + scope + PREFIX + "expected." + claim + ", and " + to
-                        + " does not start like that. Set it, or " + scope + PREFIX + "allow.unverified." + claim
+                        + " does not start without it. Set it, or set " + scope + PREFIX + "allow.unverified." + claim
                         + "=true to accept tokens with any " + claim);
             }
         }));
@@ -56,8 +56,8 @@ record OauthSettings(String who, Map<String, String> settings) {
         return from.isAtLeast(ALLOWS_URLS) || !to.isAtLeast(ALLOWS_URLS)
                 ? List.of()
                 : Stream.concat(urls(KEYS).stream(), urls(TOKENS).stream())
-                        .map(key -> who + " has " + key + ", and " + to + " starts with that only if -D" + ALLOWED
-                                + "=... (in KAFKA_OPTS) names the same URL; whether it does cannot be seen from here")
+                        .map(key -> who + " has " + key + ", and " + to + " starts only if -D" + ALLOWED
+                                + "=... (in KAFKA_OPTS) lists the same URL, which Quorate cannot check")
                         .toList();
     }
 

@@ -29,7 +29,7 @@ public record Parallelism(int maxNodes, Spread spread) {
     public Parallelism {
         Objects.requireNonNull(spread, "spread");
         if (maxNodes < 1) {
-            throw new IllegalArgumentException("At least one node must be allowed at a time, not " + maxNodes);
+            throw new IllegalArgumentException("maxNodes must be at least 1, found " + maxNodes);
         }
     }
 

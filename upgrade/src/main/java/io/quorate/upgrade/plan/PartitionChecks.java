@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.plan;
 
+import io.quorate.internal.Text;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.Gap;
@@ -40,19 +41,18 @@ final class PartitionChecks {
             findings.failedIfAny(
                     PreflightCheck.AVAILABILITY,
                     unavailable,
-                    "Repair them first: an upgrade makes nothing better and hides what was there before.");
+                    "Fix these partitions first: restarts will not repair them, and make the cause harder to find.");
         }
         findings.failedIfAny(
                 PreflightCheck.REDUNDANCY,
                 tight,
-                "Raise the replication factor, or name the topics in RestartPolicy.interruptibleTopics if they may"
-                        + " be interrupted.");
+                "Increase the replication factor, or list the topics in" + " RestartPolicy.interruptibleTopics if an outage is acceptable.");
         findings.failedIfAny(
                 PreflightCheck.REPLICATION, underReplicated, "Wait until every replica has joined the ISR.");
         findings.warningIfAny(
                 PreflightCheck.UNCLEAN_ELECTION,
                 unclean,
-                "Acknowledged records are lost if the last in-sync replica goes. Switch it off for the upgrade.");
+                "Acknowledged records can be lost if the last in-sync" + " replica fails. Disable it during the upgrade.");
         reassignments(findings);
     }
 
@@ -89,12 +89,11 @@ final class PartitionChecks {
             if (topic.leader(index) == Partition.NO_LEADER) {
                 unavailable.add(topic.topicPartition(index) + " has no leader");
             } else if (minIsr.isPresent() && inSync < Math.min(minIsr.getAsInt(), replicas)) {
-                unavailable.add(topic.topicPartition(index) + " has " + inSync
-                        + " in-sync replicas and min.insync.replicas=" + minIsr.getAsInt());
+                unavailable.add(topic.topicPartition(index) + " has " + Text.count(inSync, "in-sync replica") + " and min.insync.replicas=" + minIsr.getAsInt());
             }
             if (inSync < replicas) {
                 underReplicated.add(
-                        topic.topicPartition(index) + " has " + inSync + " of " + replicas + " replicas in sync");
+                        topic.topicPartition(index) + " has " + inSync + " of " + Text.count(replicas, "replica") + " in sync");
             }
             tightest = Math.min(tightest, replicas);
         }
@@ -114,9 +113,9 @@ final class PartitionChecks {
         }
         int needed = Math.max(Math.min(minIsr, replicas) + policy.isrMargin(), 1);
         if (replicas <= needed) {
-            tight.add(topic.name() + " has " + replicas + " replicas and min.insync.replicas=" + minIsr
+            tight.add(topic.name() + " has " + Text.count(replicas, "replica") + " and min.insync.replicas=" + minIsr
                     + (policy.isrMargin() == 0 ? "" : " with a margin of " + policy.isrMargin())
-                    + ": no broker with one of them can be stopped");
+                    + ", so none of its brokers can be stopped safely");
         }
     }
 
@@ -124,15 +123,15 @@ final class PartitionChecks {
         List<String> saw = new ArrayList<>();
         List<String> unseen = new ArrayList<>();
         for (Gap gap : state.reassignments().gaps()) {
-            (gap.kind() == Gap.Kind.UNSUPPORTED ? unseen : saw).add("could not see " + gap.describe());
+            (gap.kind() == Gap.Kind.UNSUPPORTED ? unseen : saw).add("could not read " + gap.describe());
         }
         state.reassignments()
                 .orElse(List.of())
                 .forEach(ongoing -> saw.add(ongoing.partition() + " is being reassigned to " + ongoing.target()));
         if (saw.isEmpty()) {
-            findings.warningIfAny(PreflightCheck.REASSIGNMENTS, unseen, "Make sure that none is going on.");
+            findings.warningIfAny(PreflightCheck.REASSIGNMENTS, unseen, "Make sure that no reassignment is in progress.");
         } else {
-            findings.failed(PreflightCheck.REASSIGNMENTS, saw, "Wait until it is done, or cancel it.");
+            findings.failed(PreflightCheck.REASSIGNMENTS, saw, "Wait for the reassignment to finish, or cancel it.");
         }
     }
 }

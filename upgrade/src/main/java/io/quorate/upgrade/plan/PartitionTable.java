@@ -26,7 +26,7 @@ final class PartitionTable {
     private final int[] countedSize;
 
     private int lowerBound = 1;
-    private String bound = "no partition is in the way";
+    private String bound = "no partition limits the parallelism";
 
     private PartitionTable(int[] nodeIds) {
         this.nodeIds = nodeIds;

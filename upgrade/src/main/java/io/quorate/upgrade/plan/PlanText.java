@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.plan;
 
+import io.quorate.internal.Text;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -12,7 +13,7 @@ final class PlanText {
         List<String> lines = new ArrayList<>();
         String what = plan.request().target().map(to -> "Upgrade to " + to).orElse("Rolling restart");
         lines.add(what + " of cluster " + plan.clusterId() + " (" + plan.era() + "), "
-                + plan.nodeIds().size() + " nodes");
+                + Text.count(plan.nodeIds().size(), "node"));
         lines.add("Path: " + plan.path().describe());
         lines.add("Policy: " + plan.request().policy().describe());
         lines.add("Preflight: " + (plan.preflight().isPassed() ? "passed" : "BLOCKED"));
@@ -29,12 +30,12 @@ final class PlanText {
         lines.add(
                 plan.finalization().isEmpty()
                         ? "Finalize: nothing"
-                        : "Finalize, on request, when every node is proven to run the target:");
+                        : "Finalize (a separate call, once every node runs the target release):");
         plan.finalization().forEach(step -> lines.add("  " + step.describe()));
         lines.add("Point of no return: " + plan.pointOfNoReturn().description());
-        lines.add("Way back before it:");
+        lines.add("Rollback before finalization:");
         lines.add(plan.rollbackBeforeFinalization().describe().indent(2).stripTrailing());
-        lines.add("Way back after everything:");
+        lines.add("Rollback after finalization:");
         lines.add(plan.rollbackAfterFinalization().describe().indent(2).stripTrailing());
         return String.join("\n", lines);
     }

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.plan;
 
+import io.quorate.internal.Text;
+import java.util.Locale;
+import io.quorate.result.Finding;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -15,7 +18,7 @@ import java.util.stream.Collectors;
  * @param override why the caller continues all the same, if it was overridden; recorded with the run
  */
 public record PreflightFinding(
-        PreflightCheck check, Severity severity, List<String> saw, String remedy, Optional<String> override) {
+        PreflightCheck check, Severity severity, List<String> saw, String remedy, Optional<String> override) implements Finding {
     /** How bad it is. */
     public enum Severity {
         /** Nothing is wrong. */
@@ -62,10 +65,16 @@ public record PreflightFinding(
             // A list of things to do, so none is left out.
             return verdict + ":\n    - " + String.join("\n    - ", saw) + (remedy.isEmpty() ? "" : "\n    " + remedy);
         }
-        String found = saw.stream().limit(10).collect(Collectors.joining("; "))
-                + (saw.size() > 10 ? "; and " + (saw.size() - 10) + " more" : "");
+        String found = Text.clauses(saw, 10);
         return verdict
                 + (found.isEmpty() ? "" : ": " + found)
                 + (remedy.isEmpty() ? "" : (found.isEmpty() || found.endsWith(".") ? " " : ". ") + remedy);
     }
+
+/** {@return {@code ERROR} if it blocks the plan, {@code INFO} if the check passed, otherwise {@code WARNING}} */
+@Override
+public Level level() { return blocks() ? Level.ERROR : severity == Severity.PASSED ? Level.INFO : Level.WARNING; }
+
+@Override
+public String message() { return check.id() + ": " + (saw.isEmpty() ? severity.name().toLowerCase(Locale.ROOT) : String.join("; ", saw)); }
 }

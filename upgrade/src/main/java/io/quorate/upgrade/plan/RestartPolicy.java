@@ -52,7 +52,7 @@ public record RestartPolicy(SafetyLevel level, int isrMargin, QuorumRule quorumR
         Objects.requireNonNull(quorumRule, "quorumRule");
         interruptibleTopics = Set.copyOf(interruptibleTopics);
         if (isrMargin < 0) {
-            throw new IllegalArgumentException("isrMargin must be 0 or more, not " + isrMargin);
+            throw new IllegalArgumentException("isrMargin must not be negative, found " + isrMargin);
         }
     }
 

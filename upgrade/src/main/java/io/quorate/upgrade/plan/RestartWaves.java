@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.plan;
 
+import io.quorate.internal.Text;
 import io.quorate.cluster.Broker;
 import io.quorate.cluster.ClusterState;
 import java.util.ArrayList;
@@ -128,7 +129,7 @@ public record RestartWaves(List<List<Integer>> waves, RoundCount count) {
             byCap = sizes.values().stream()
                     .mapToInt(size -> (size + max - 1) / max)
                     .sum();
-            cap += ", " + sizes.size() + " racks one after the other";
+            cap += ", " + Text.count(sizes.size(), "rack") + " in sequence";
         }
         return byCap > table.lowerBound()
                 ? new RoundCount(found, byCap, cap)

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.plan;
 
+import io.quorate.internal.Text;
 import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.version.KafkaVersion;
 import java.util.List;
@@ -65,7 +66,7 @@ public record Roll(Purpose purpose, Optional<KafkaVersion> version, ConfigChange
     public String describe() {
         return "roll " + purpose.name().toLowerCase(Locale.ROOT).replace('_', ' ')
                 + version.map(to -> " (" + to + ")").orElse("")
-                + ": " + steps().size() + " nodes in " + waves.size() + " waves, "
+                + ": " + Text.count(steps().size(), "node") + " in " + Text.count(waves.size(), "wave") + ", "
                 + (purpose == Purpose.BACK && change.isEmpty() ? "restores any changed settings" : change.describe());
     }
 }

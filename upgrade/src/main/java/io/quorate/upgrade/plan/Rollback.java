@@ -64,7 +64,7 @@ public sealed interface Rollback {
 
         @Override
         public String describe() {
-            return "Refused: " + String.join(" ", reasons);
+            return "Not possible: " + String.join(" ", reasons);
         }
     }
 }

@@ -39,12 +39,12 @@ final class RollbackRules {
         ReleaseLine to = version.get().line();
         Optional<ReleaseFacts> old = table.release(to);
         if (old.isEmpty()) {
-            return new Rollback.Refused(List.of("Nothing is known of " + to + "."));
+            return new Rollback.Refused(List.of("Quorate has no data for Kafka " + to + "."));
         }
         List<String> reasons = new ArrayList<>();
         if (from.line().isAtLeast(DIRECTORY_IDS) && NO_DIRECTORY_IDS.isAtLeast(to) && maxLogDirs > 1) {
-            reasons.add("From 3.7 on brokers write directory ids, with which " + to
-                    + " does not start on several log dirs (KAFKA-18442).");
+            reasons.add("Since 3.7, brokers write directory ids, with which " + to
+                    + " does not start on multiple log directories (KAFKA-18442).");
         }
         List<RollbackStep> steps = lowered(finalized, old.get(), reasons);
         if (!reasons.isEmpty()) {
@@ -68,7 +68,7 @@ final class RollbackRules {
                 return;
             }
             if (feature.equals(ReleaseTable.KRAFT_VERSION)) {
-                reasons.add("kraft.version " + level + " cannot be lowered, and " + old.line() + " knows up to " + max
+                reasons.add("kraft.version " + level + " cannot be lowered, and " + old.line() + " supports up to " + max
                         + ".");
             } else {
                 steps.add(new RollbackStep.LowerFeature(feature, level, max));
@@ -78,8 +78,7 @@ final class RollbackRules {
             if (table.canLowerMetadataVersion(metadataVersion, known)) {
                 steps.add(new RollbackStep.LowerFeature(ReleaseTable.METADATA_VERSION, metadataVersion, known));
             } else {
-                reasons.add("metadata.version " + metadataVersion + " wrote what " + old.line() + " cannot read, which"
-                        + " knows up to " + known + "; the controllers refuse to lower it past that.");
+                reasons.add("metadata.version " + metadataVersion + " uses a metadata format that " + old.line() + " cannot read (it supports up to " + known + "), and the controllers refuse to lower it that far.");
             }
         }
         return steps;
@@ -94,12 +93,10 @@ final class RollbackRules {
 
     static Rollback unpinned() {
         return new Rollback.Refused(
-                List.of("Once a broker has started without the pin it speaks the new protocol, which brokers of the old"
-                        + " release do not understand; they start and never join an ISR."));
+                List.of("Once a broker has started without" + " inter.broker.protocol.version, it uses the new protocol. Brokers on the" + " previous release do not support it: they start but never join an ISR."));
     }
 
     private static Rollback noVersion() {
-        return new Rollback.Refused(List.of("Which patch release the nodes ran is not known, so nobody can say what to"
-                + " install. Name it with UpgradeRequest.Builder.source, or let the lifecycle report it."));
+        return new Rollback.Refused(List.of("The exact release that the nodes ran is unknown, so it cannot be reinstalled. Set" + " it with UpgradeRequest.Builder.source, or have the lifecycle report it."));
     }
 }

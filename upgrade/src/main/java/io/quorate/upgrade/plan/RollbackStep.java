@@ -29,7 +29,7 @@ public sealed interface RollbackStep {
     record AwaitSnapshots() implements RollbackStep {
         @Override
         public String describe() {
-            return "wait until every node has a metadata snapshot that ends after the last lowered level";
+            return "wait until every node has a metadata snapshot taken after the last feature downgrade";
         }
     }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.plan;
 
+import io.quorate.internal.Text;
 /**
  * How many rounds a roll over the brokers takes.
  *
@@ -12,6 +13,6 @@ package io.quorate.upgrade.plan;
 public record RoundCount(int predicted, int lowerBound, String bound) {
     /** {@return the count in words for people} */
     public String describe() {
-        return predicted + " rounds, at least " + lowerBound + " are needed (" + bound + ")";
+        return Text.count(predicted, "round") + ", minimum " + lowerBound + " (" + bound + ")";
     }
 }

@@ -96,7 +96,7 @@ final class SettingChecks {
                     .ifPresent(limit -> add(
                             Kind.BREAKS,
                             (value.equals(change.set().get(key)) ? " would get " : " has ") + key + "=" + value
-                                    + ", and " + to + " starts with " + limit,
+                                    + ", but " + to + " requires " + limit,
                             id));
             if (isRemoved(Of.BROKER, key)) {
                 removedFromBroker(id, key, planned);
@@ -135,7 +135,7 @@ final class SettingChecks {
                     add(
                             Kind.BREAKS,
                             " has the dynamic value " + key + "=" + now.value()
-                                    + ", so the roll's change of it would have no effect. Change or delete that with quorate.configs()",
+                                    + ", which overrides the static value that this plan" + " changes. Change or delete it with quorate.configs()",
                             id);
                 }
             } else if (now.source() != ConfigValue.Source.DEFAULT && !unset) {
@@ -152,7 +152,7 @@ final class SettingChecks {
                 .filter(effect -> !tokens || !planned.containsKey(TOKEN_KEY))
                 .ifPresentOrElse(
                         effect -> add(tokens ? Kind.BREAKS : Kind.DIFFERS, ignored + ": " + effect, id),
-                        () -> add(Kind.OBSOLETE, ignored + ". Remove it once you no longer need the way back", id));
+                        () -> add(Kind.OBSOLETE, ignored + ". Remove it once you no longer need to roll back", id));
     }
 
     /** An unknown key may belong to a plugin, unless Kafka has removed it or has one that is spelt nearly alike. */
@@ -160,13 +160,13 @@ final class SettingChecks {
         if (BrokerKeys.isKnown(key, to.major(), to.minor())) {
             return;
         }
-        String unknown = "the roll sets " + key + ", which " + to + " does not know";
+        String unknown = "the plan sets " + key + ", which " + to + " does not recognize";
         BrokerKeys.nearest(key)
                 .ifPresentOrElse(
                         near -> add(
                                 Kind.BREAKS,
                                 unknown + ", so it would have no effect"
-                                        + (near.equals(key) ? "" : ". The nearest setting is " + near)),
+                                        + (near.equals(key) ? "" : ". The closest known setting is " + near)),
                         () -> add(Kind.DIFFERS, unknown + ". It has no effect unless a plugin reads it"));
     }
 
@@ -178,8 +178,8 @@ final class SettingChecks {
             TABLE.unmetLimit(Of.TOPIC, key, now.value(), to)
                     .ifPresent(limit -> add(
                             Kind.BREAKS,
-                            "topic " + name + " has " + key + "=" + now.value() + ": a broker of " + to
-                                    + " exits when it finds that. Set it to " + limit));
+                            "topic " + name + " has " + key + "=" + now.value() + ": a broker on " + to
+                                    + " exits when it loads that value. Set it to " + limit));
             if (isRemoved(Of.TOPIC, key)) {
                 // Before the roll: some releases refuse every change to a topic that has such a key (KAFKA-19851).
                 add(
@@ -194,8 +194,8 @@ final class SettingChecks {
     private void timestamps() {
         add(
                 Kind.DIFFERS,
-                TIMESTAMPS + " is not set on every broker, and has another default in " + to
-                        + note(Of.BROKER, TIMESTAMPS) + ". To accept them as now, set it to " + Long.MAX_VALUE);
+                TIMESTAMPS + " is not set on every broker, and its default changes in " + to
+                        + note(Of.BROKER, TIMESTAMPS) + ". To keep accepting them, set it to " + Long.MAX_VALUE);
         Map<String, ConfigSet> topics = survey.state().topicConfigs().orElse(Map.of());
         for (String name : new TreeSet<>(survey.topicsAheadOfTheClock().orElse(Set.of()))) {
             boolean ownLimit = Optional.ofNullable(topics.get(name))
@@ -205,13 +205,13 @@ final class SettingChecks {
             if (!ownLimit) {
                 add(
                         Kind.BREAKS,
-                        "topic " + name + " holds records more than an hour ahead of the clock, and " + to
-                                + " refuses new ones like them. Set its " + TOPIC_TIMESTAMPS);
+                        "topic " + name + " has records with timestamps more than an hour in the future, and " + to
+                                + " rejects such records. Set the topic's " + TOPIC_TIMESTAMPS);
             }
         }
         survey.topicsAheadOfTheClock().gaps().stream()
                 .filter(gap -> gap.kind() != Gap.Kind.NOT_ASKED)
-                .forEach(gap -> add(Kind.DIFFERS, "could not see " + gap.describe()));
+                .forEach(gap -> add(Kind.DIFFERS, "could not read " + gap.describe()));
     }
 
     private boolean isRemoved(Of of, String key) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.plan;
 
+import io.quorate.internal.Text;
 import io.quorate.cluster.LogDir;
 import io.quorate.cluster.Observed;
 import io.quorate.upgrade.version.DetectedVersion;
@@ -49,7 +50,7 @@ final class SurroundingsChecks {
             Optional<Integer> java =
                     host == null ? Optional.empty() : host.java().value();
             if (java.isEmpty()) {
-                unseen.add("the Java of node " + node + " is not known");
+                unseen.add("the Java version of node " + node + " is unknown");
             } else if (java.get() < needed) {
                 old.add("node " + node + " starts with Java " + java.get());
             }
@@ -58,11 +59,11 @@ final class SurroundingsChecks {
                 .allMatch(version ->
                         version.line().map(line -> line.isAtLeast(FOUR)).orElse(false));
         if (!old.isEmpty()) {
-            findings.impossible(PreflightCheck.JAVA, old, to + " needs Java " + needed + ". Install it before.");
+            findings.impossible(PreflightCheck.JAVA, old, to + " needs Java " + needed + ". Install it first.");
         } else if (unseen.isEmpty() || runsAlready || needed < 17) {
             findings.passed(PreflightCheck.JAVA, to + " needs Java " + needed);
         } else {
-            findings.warning(PreflightCheck.JAVA, unseen, "Make sure that it is " + needed + " or newer.");
+            findings.warning(PreflightCheck.JAVA, unseen, "Make sure that Java is version " + needed + " or newer.");
         }
     }
 
@@ -74,15 +75,14 @@ final class SurroundingsChecks {
                 dir.problem().ifPresent(problem -> broken.add("broker " + node + ", " + dir.path() + ": " + problem));
                 dir.space()
                         .filter(space -> space.usableBytes() < space.totalBytes() * FULL)
-                        .ifPresent(space -> full.add("broker " + node + ", " + dir.path() + ": " + space.usableBytes()
-                                + " of " + space.totalBytes() + " bytes are free"));
+                        .ifPresent(space -> full.add("broker " + node + ", " + dir.path() + ": " + Text.bytes(space.usableBytes()) + " of " + Text.bytes(space.totalBytes()) + " free"));
             }
         });
         if (broken.isEmpty()) {
-            findings.warningIfAny(PreflightCheck.DISK, full, "A broker that fills its disk while it catches up stops.");
+            findings.warningIfAny(PreflightCheck.DISK, full, "A broker shuts down if its disk fills up while it catches up. Free up space first.");
         } else {
             findings.failed(
-                    PreflightCheck.DISK, broken, "A failed log dir does not come back with a restart. Replace it.");
+                    PreflightCheck.DISK, broken, "A restart does not repair a failed log directory. Replace the disk.");
         }
     }
 
@@ -93,13 +93,12 @@ final class SurroundingsChecks {
         if (saw.isEmpty()) {
             findings.passed(
                     PreflightCheck.GROUPS,
-                    survey.groups().orElse(java.util.Set.of()).size() + " consumer groups, no hanging transaction");
+                    Text.count(survey.groups().orElse(java.util.Set.of()).size(), "consumer group") + ", no hanging transactions");
         } else {
             findings.warning(
                     PreflightCheck.GROUPS,
                     saw,
-                    "Offsets of groups that cannot be seen are not compared; end hanging transactions"
-                            + " (Quorate.transactionChanges()).");
+                    "Offsets of groups that cannot be read are not verified. Abort" + " hanging transactions with Quorate.transactionChanges().");
         }
     }
 
@@ -123,17 +122,13 @@ final class SurroundingsChecks {
             } else if (clients.isPresent()) {
                 clients.get().forEach(client -> old.add("node " + node + ": " + client));
             } else if (requests.isEmpty()) {
-                unseen.add("node " + node + " does not tell whether it has clients older than 2.1");
+                unseen.add("node " + node + " does not report whether it has clients older than 2.1");
             } else if (requests.get() > 0) {
-                old.add("node " + node + " got " + requests.get().longValue()
-                        + " deprecated requests since it started");
+                old.add("node " + node + " received " + Text.count(requests.get().longValue(), "deprecated request") + " since it started");
             }
         }
         String remedy =
-                "Clients older than 2.1 cannot speak to 4.0 (KIP-896): upgrade them before. For their addresses, set the"
-                        + " brokers' logger kafka.request.logger to INFO: from 3.9.1 on it logs only the requests of such clients."
-                        + " Older brokers need DEBUG, which logs every request."
-                        + " The metric kafka.network:type=RequestMetrics,name=DeprecatedRequestsPerSec,* counts them.";
+                "Kafka 4.0 does not support clients older than 2.1 (KIP-896): upgrade them" + " first. To find their addresses, set the brokers' logger" + " kafka.request.logger to INFO: since 3.9.1 it logs only requests from such" + " clients. Older brokers need DEBUG, which logs every request. The metric" + " kafka.network:type=RequestMetrics,name=DeprecatedRequestsPerSec,* counts them.";
         if (old.isEmpty()) {
             findings.warningIfAny(PreflightCheck.CLIENTS, unseen, remedy);
         } else {
@@ -161,23 +156,22 @@ final class SurroundingsChecks {
                         traffic.recordsPerSecondBefore(),
                         traffic.before().toMinutes())));
         findings.warningIfAny(
-                PreflightCheck.TRAFFIC, saw, "This is not known to be a quiet moment; a later one may be better.");
+                PreflightCheck.TRAFFIC, saw, "Traffic may be higher than usual; consider a quieter time.");
     }
 
     private void assumptions(Findings findings) {
         List<String> saw = new ArrayList<>();
         saw.add(
-                "producers with acks=1 or acks=0 may lose records whenever a leader stops; nobody can see them from here");
-        saw.add("clients know more than one broker to start from");
+                "producers with acks=1 or acks=0 may lose records whenever" + " a leader stops, and Quorate cannot detect them");
+        saw.add("clients list more than one broker in bootstrap.servers");
         if (survey.era() == Era.ZOOKEEPER
                 && target.map(to -> to.line().isAtLeast(NEWER_ZOOKEEPER)).orElse(false)) {
             saw.add("the ZooKeeper servers are 3.5 or newer, which Kafka 3.6 and newer need (KIP-902)");
         }
         if (target.isPresent() && target.get().line().isAtLeast(FOUR) && isAnyOlderThanFour()) {
             saw.add(
-                    "you do not rely on a log4j.properties of your own (see KAFKA_LOG4J_OPTS): 4.0 and newer use Log4j 2, which"
-                            + " understands such files only in part. Convert it, or use config/log4j2.yaml");
+                    "you do not rely on a custom log4j.properties (see" + " KAFKA_LOG4J_OPTS): 4.0 and newer use Log4j 2, which supports such" + " files only partly. Convert it, or use config/log4j2.yaml");
         }
-        findings.warning(PreflightCheck.ASSUMPTIONS, saw, "Only acknowledged records with acks=all are promised.");
+        findings.warning(PreflightCheck.ASSUMPTIONS, saw, "Only records acknowledged with acks=all are guaranteed to survive.");
     }
 }

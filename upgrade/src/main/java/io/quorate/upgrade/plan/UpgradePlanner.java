@@ -200,7 +200,7 @@ public final class UpgradePlanner {
                         PointOfNoReturn.Where.FINALIZATION,
                         "when " + step.feature() + " " + step.toLevel() + " is finalized."))
                 .orElseGet(() -> new PointOfNoReturn(
-                        PointOfNoReturn.Where.NOWHERE, "none; every step of this plan can be taken back."));
+                        PointOfNoReturn.Where.NOWHERE, "none; every step of this plan can be rolled back."));
     }
 
     private Rollback before(UpgradeSurvey survey, List<Roll> rolls) {
@@ -220,7 +220,7 @@ public final class UpgradePlanner {
                     rolls.get(0).waves()))));
         }
         if (request.target().isEmpty() || rolls.isEmpty()) {
-            return new Rollback.Refused(List.of("No binaries are replaced, so there are none to put back."));
+            return new Rollback.Refused(List.of("This plan installs no release, so there is nothing to roll back."));
         }
         if (survey.era() == Era.ZOOKEEPER) {
             return rolls.size() == 1 ? RollbackRules.pinned(back(survey, rolls)) : RollbackRules.unpinned();

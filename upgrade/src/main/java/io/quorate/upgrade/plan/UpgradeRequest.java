@@ -213,7 +213,7 @@ public final class UpgradeRequest {
          */
         public Builder override(PreflightCheck check, String reason) {
             if (reason.isBlank()) {
-                throw new IllegalArgumentException("Did not override " + check.id() + ": say why that is acceptable");
+                throw new IllegalArgumentException("Cannot override " + check.id() + ": the reason must not be blank");
             }
             overrides.put(check, reason);
             return this;

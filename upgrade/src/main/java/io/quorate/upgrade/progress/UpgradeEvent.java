@@ -49,7 +49,7 @@ public sealed interface UpgradeEvent {
     record Holding(Instant at, String why) implements UpgradeEvent {
         @Override
         public String describe() {
-            return "waiting: " + why;
+            return "waiting for: " + why;
         }
     }
 

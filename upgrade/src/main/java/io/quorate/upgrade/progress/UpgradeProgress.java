@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.progress;
 
+import io.quorate.internal.Text;
 import io.quorate.upgrade.state.NodeStage;
 import io.quorate.upgrade.state.NodeState;
 import io.quorate.upgrade.state.RunControl;
@@ -45,8 +46,8 @@ public record UpgradeProgress(
      * @return a line, and a line for each node
      */
     public String describe() {
-        return phase + " (" + control + "), " + done() + " of " + nodes.size() + " nodes done"
-                + (waitingFor.isEmpty() ? "" : ", waiting: " + waitingFor)
+        return phase + " (" + control + "), " + done() + " of " + Text.count(nodes.size(), "node") + " done"
+                + (waitingFor.isEmpty() ? "" : ", waiting for: " + waitingFor)
                 + nodes.stream().map(node -> "\n  " + node.describe()).collect(Collectors.joining());
     }
 }

@@ -49,7 +49,7 @@ final class TurnChart {
                 .attr("width", String.valueOf(right))
                 .attr("height", String.valueOf(y))
                 .attr("role", "img")
-                .attr("aria-label", "When each node was out")
+                .attr("aria-label", "Timeline of node restarts")
                 .with(shapes);
     }
 

@@ -26,7 +26,7 @@ public final class UpgradeRunReport {
      */
     public static UpgradeRunReport of(UpgradePlan plan, List<UpgradeResult> results) {
         if (results.isEmpty()) {
-            throw new IllegalArgumentException("There is nothing to report: no part of the upgrade has ended");
+            throw new IllegalArgumentException("Cannot create a report without a result");
         }
         return new UpgradeRunReport(plan, results);
     }

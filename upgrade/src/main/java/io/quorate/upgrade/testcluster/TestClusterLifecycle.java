@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.testcluster;
 
+import io.quorate.internal.Text;
 import io.quorate.cluster.Endpoint;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
@@ -98,16 +99,16 @@ public final class TestClusterLifecycle implements BrokerLifecycle {
         } catch (TimeoutException e) {
             throw new LifecycleException(
                     nodeId,
-                    "Did not stop node " + nodeId + ": process " + process.pid() + " is still there "
-                            + request.timeout() + " after it was asked (" + request.mode()
-                            + "). Look at its log; kill it if it hangs.",
+                    "Could not stop node " + nodeId + ": process " + process.pid() + " is still running "
+                            + Text.duration(request.timeout()) + " after the stop request (" + request.mode()
+                            + "). Check its log, and kill it if it hangs.",
                     e);
         } catch (ExecutionException e) {
             throw new CompletionException(e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new LifecycleException(
-                    nodeId, "Interrupted while process " + process.pid() + " of node " + nodeId + " was to end.", e);
+                    nodeId, "Interrupted while waiting for process " + process.pid() + " of node " + nodeId + " to stop.", e);
         }
     }
 
@@ -178,7 +179,7 @@ public final class TestClusterLifecycle implements BrokerLifecycle {
         TestNode node = cluster.node(nodeId);
         if (process(node).isPresent() || node.clientEndpoint().isPresent()) {
             throw new LifecycleException(
-                    nodeId, "Did not wipe the storage of node " + nodeId + ": it runs, or is a broker.", null);
+                    nodeId, "Could not wipe the storage of node " + nodeId + ": it is running or is a broker.", null);
         }
         try (Stream<Path> files = Files.walk(node.dataDirectory())) {
             for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
@@ -187,7 +188,7 @@ public final class TestClusterLifecycle implements BrokerLifecycle {
         } catch (NoSuchFileException e) {
             // It has never been started.
         } catch (IOException e) {
-            throw new LifecycleException(nodeId, "Did not wipe the storage of node " + nodeId + ": " + e, e);
+            throw new LifecycleException(nodeId, "Could not wipe the storage of node " + nodeId + ": " + e, e);
         }
     }
 
@@ -215,7 +216,7 @@ public final class TestClusterLifecycle implements BrokerLifecycle {
         OptionalDouble told = cluster.node(nodeId).metric(objectName, attribute);
         return told.isPresent()
                 ? Observed.present(told.getAsDouble())
-                : Observed.unavailable(new Gap(objectName + " of node " + nodeId, Gap.Kind.FAILED, "it does not tell"));
+                : Observed.unavailable(new Gap(objectName + " of node " + nodeId, Gap.Kind.FAILED, "the node does not report it"));
     }
 
     @Override
@@ -248,7 +249,7 @@ public final class TestClusterLifecycle implements BrokerLifecycle {
                 .controllerEndpoint()
                 .map(found -> Observed.present(new Endpoint(found.host(), found.port())))
                 .orElseGet(() -> Observed.unavailable(
-                        new Gap("controller endpoint of node " + nodeId, Gap.Kind.FAILED, "it is no controller")));
+                        new Gap("controller endpoint of node " + nodeId, Gap.Kind.FAILED, "the node is not a controller")));
     }
 
     @Override

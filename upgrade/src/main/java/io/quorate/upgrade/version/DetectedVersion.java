@@ -24,7 +24,7 @@ public record DetectedVersion(int nodeId, Optional<ReleaseLine> line, Optional<K
      */
     public DetectedVersion {
         if (exact.isPresent() && !exact.map(KafkaVersion::line).equals(line)) {
-            throw new IllegalArgumentException("Node " + nodeId + " cannot be of " + line + " and be " + exact.get());
+            throw new IllegalArgumentException("Node " + nodeId + " has release line " + line + ", which does not match version " + exact.get());
         }
     }
 

@@ -33,7 +33,7 @@ public record KafkaVersion(int major, int minor, int patch) implements Comparabl
     public KafkaVersion {
         if (major < 1 || minor < 0 || patch < 0) {
             throw new IllegalArgumentException(
-                    "Not a release of Kafka: " + major + "." + minor + "." + patch + ". Use numbers like 4.3.1.");
+                    "Invalid Kafka version: " + major + "." + minor + "." + patch + ". Expected major.minor.patch, such as 4.3.1.");
         }
     }
 
@@ -48,7 +48,7 @@ public record KafkaVersion(int major, int minor, int patch) implements Comparabl
         Matcher form = FORM.matcher(text);
         if (!form.matches()) {
             throw new IllegalArgumentException(
-                    "Not a release of Kafka: '" + text + "'. Write major, minor and patch, like 4.3.1.");
+                    "Invalid Kafka version: '" + text + "'. Expected major.minor.patch, such as 4.3.1.");
         }
         return new KafkaVersion(
                 Integer.parseInt(form.group(1)), Integer.parseInt(form.group(2)), Integer.parseInt(form.group(3)));

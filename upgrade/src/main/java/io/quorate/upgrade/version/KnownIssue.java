@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.version;
 
+import io.quorate.result.Finding;
 import java.util.Optional;
 
 /**
@@ -24,7 +25,7 @@ public record KnownIssue(
         String id,
         KafkaVersion instead,
         String what,
-        Optional<KafkaVersion> upgradeFromBefore) {
+        Optional<KafkaVersion> upgradeFromBefore) implements Finding {
     /**
      * Something that is wrong wherever a cluster comes from.
      *
@@ -85,6 +86,16 @@ public record KnownIssue(
 
     /** {@return the issue as text for people; a sentence} */
     public String describe() {
-        return what + " (" + id + "); take " + instead + " or newer.";
+        return what + " (" + id + "); use " + instead + " or newer.";
     }
+
+/** {@return {@code ERROR} for {@link Severity#BAD}, otherwise {@code WARNING}} */
+@Override
+public Level level() { return severity == Severity.BAD ? Level.ERROR : Level.WARNING; }
+
+@Override
+public String message() { return what + " (" + id + ")"; }
+
+@Override
+public String remedy() { return "Use " + instead + " or newer."; }
 }

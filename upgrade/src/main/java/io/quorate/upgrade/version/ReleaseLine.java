@@ -28,7 +28,7 @@ public record ReleaseLine(int major, int minor) implements Comparable<ReleaseLin
     public ReleaseLine {
         if (major < 1 || minor < 0) {
             throw new IllegalArgumentException(
-                    "Not a minor release of Kafka: " + major + "." + minor + ". Use numbers like 4.3.");
+                    "Invalid Kafka minor release: " + major + "." + minor + ". Expected major.minor, such as 4.3.");
         }
     }
 
@@ -43,7 +43,7 @@ public record ReleaseLine(int major, int minor) implements Comparable<ReleaseLin
         Matcher form = FORM.matcher(text);
         if (!form.matches()) {
             throw new IllegalArgumentException(
-                    "Not a minor release of Kafka: '" + text + "'. Write major and minor, like 4.3.");
+                    "Invalid Kafka minor release: '" + text + "'. Expected major.minor, such as 4.3.");
         }
         return new ReleaseLine(Integer.parseInt(form.group(1)), Integer.parseInt(form.group(2)));
     }

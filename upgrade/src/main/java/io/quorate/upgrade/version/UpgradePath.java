@@ -73,7 +73,7 @@ public sealed interface UpgradePath {
 
         @Override
         public String describe() {
-            return from + " -> " + to + " needs a bridge: " + reason + " Do: " + String.join("; then ", steps) + ".";
+            return from + " -> " + to + " needs an intermediate step: " + reason + " Steps: " + String.join("; then ", steps) + ".";
         }
     }
 
@@ -103,7 +103,7 @@ public sealed interface UpgradePath {
 
         @Override
         public String describe() {
-            return "the binaries stay.";
+            return "the release is unchanged.";
         }
     }
 }

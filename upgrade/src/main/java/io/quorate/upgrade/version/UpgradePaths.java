@@ -48,17 +48,17 @@ public final class UpgradePaths {
                 .sorted()
                 .toList();
         if (lines.isEmpty()) {
-            return new Forbidden("the release of no node is known, so no way can be planned.");
+            return new Forbidden("the release of every node is unknown, so no upgrade path can be planned.");
         }
         Optional<ReleaseFacts> target = table.release(to.line());
         if (target.isEmpty()) {
-            return new Forbidden("nothing is known of " + to.line()
+            return new Forbidden("Quorate has no data for Kafka " + to.line()
                     + ". Add it with ReleaseTable.builtIn().toBuilder(), or choose a release that is in the table.");
         }
         ReleaseLine oldest = Collections.min(lines);
         ReleaseLine newest = Collections.max(lines);
         if (!oldest.isAtLeast(OLDEST)) {
-            return new Forbidden(oldest + " is older than " + OLDEST + ", which clients of today cannot speak to.");
+            return new Forbidden(oldest + " is older than " + OLDEST + ", the oldest release that current clients support.");
         }
         return from.era() == Era.ZOOKEEPER
                 ? zookeeper(from, oldest, newest, to)
@@ -72,9 +72,9 @@ public final class UpgradePaths {
                     to,
                     List.of(
                             "upgrade to " + LAST_WITH_ZOOKEEPER,
-                            "migrate the metadata to KRaft and finish the migration",
+                            "migrate to KRaft and finalize the migration",
                             "upgrade to " + to),
-                    "releases from 4.0 on do not know ZooKeeper.");
+                    "Kafka 4.0 and newer do not support ZooKeeper.");
         }
         if (!to.line().isAtLeast(newest)) {
             return backWithZookeeper(from, oldest, to);
@@ -87,7 +87,7 @@ public final class UpgradePaths {
         new TreeMap<>(from.nodes()).forEach((node, version) -> {
             String protocol = from.protocols().get(node);
             if (protocol == null) {
-                tooNew.add("node " + node + ": not known");
+                tooNew.add("node " + node + ": unknown");
             } else if (PathQuery.protocolLine(protocol)
                     .filter(line -> to.line().isAtLeast(line))
                     .isEmpty()) {
@@ -95,26 +95,25 @@ public final class UpgradePaths {
             }
         });
         return tooNew.isEmpty()
-                ? new Direct(oldest, to, List.of("This is a step back; the protocol was not raised yet."))
+                ? new Direct(oldest, to, List.of("This is a downgrade; the inter-broker protocol has not been raised yet."))
                 : new Forbidden("inter.broker.protocol.version must be at most " + to.line()
-                        + " on every broker before binaries go back to " + to + " (" + String.join(", ", tooNew)
-                        + "). Once a broker has spoken the newer protocol there is no way back.");
+                        + " on every broker before a downgrade to " + to + " (" + String.join(", ", tooNew)
+                        + "). Once a broker has used the newer protocol, it cannot be downgraded.");
     }
 
     private UpgradePath kraft(
             PathQuery from, ReleaseLine oldest, ReleaseLine newest, KafkaVersion to, ReleaseFacts target) {
         if (target.maxMetadataVersion().isEmpty() || target.minMetadataVersion().isEmpty()) {
-            return new Forbidden(to + " does not run KRaft in production; " + KRAFT_READY + " is the first that does.");
+            return new Forbidden(to + " does not support KRaft in production; " + KRAFT_READY + " is the first release that does.");
         }
         if (from.finalized().isEmpty()) {
-            return new Forbidden("the finalized feature levels could not be read, so it is not known whether " + to
-                    + " starts with them.");
+            return new Forbidden("the finalized feature levels could not be read, so it is unknown whether " + to
+                    + " supports them.");
         }
         Map<String, Integer> finalized = from.finalized().get();
         Integer metadataVersion = finalized.get(ReleaseTable.METADATA_VERSION);
         if (metadataVersion == null || metadataVersion < 1) {
-            return new Forbidden("no metadata.version is finalized. Without a quorum brokers report none: bring the"
-                    + " quorum back first.");
+            return new Forbidden("no finalized metadata.version was reported. Brokers report" + " none without a quorum: restore the quorum first.");
         }
         int lowest = target.minMetadataVersion().getAsInt();
         if (metadataVersion < lowest) {
@@ -122,17 +121,17 @@ public final class UpgradePaths {
                     oldest,
                     to,
                     List.of(
-                            "upgrade to " + LAST_WITH_ZOOKEEPER + " unless the cluster runs it",
+                            "upgrade to " + LAST_WITH_ZOOKEEPER + " unless the cluster already runs it",
                             "finalize metadata.version " + lowest + " or higher",
-                            "wait until every node has a metadata snapshot that ends after that",
+                            "wait until every node has a metadata snapshot taken after that",
                             "upgrade to " + to),
-                    "metadata.version " + metadataVersion + " is finalized and " + to + " starts from " + lowest
-                            + " on; a node that finds the older level in its log dies.");
+                    "metadata.version " + metadataVersion + " is finalized, but " + to + " requires at least " + lowest
+                            + "; a node that finds an older level in its metadata log fails to start.");
         }
         List<String> tooHigh = tooHigh(finalized, target);
         if (!tooHigh.isEmpty()) {
             return new Forbidden(to + " cannot start with " + String.join(" and ", tooHigh)
-                    + ". Lower what can be lowered, wait for a snapshot on every node, then plan again.");
+                    + ". Downgrade these features if possible, wait for a" + " metadata snapshot on every node, then plan again.");
         }
         if (!to.line().isAtLeast(newest)) {
             return backInKraft(from, oldest, newest, to);
@@ -147,13 +146,12 @@ public final class UpgradePaths {
         boolean hasDirectoryIds = newest.isAtLeast(DIRECTORY_IDS) && KRAFT_READY.isAtLeast(to.line());
         if (hasDirectoryIds && from.maxLogDirs().orElse(2) > 1) {
             return new Forbidden(newest + " wrote directory ids into meta.properties, with which " + to
-                    + " does not start on several log dirs (KAFKA-18442). Go back to 3.4 or newer.");
+                    + " does not start on multiple log directories (KAFKA-18442). Downgrade to 3.4 or newer instead.");
         }
         return new Direct(
                 oldest,
                 to,
-                List.of("This is a step back: every node needs a metadata snapshot that ends after the last lowered"
-                        + " level, if any was lowered."));
+                List.of("This is a downgrade: if a feature level was lowered, every" + " node needs a metadata snapshot taken after that."));
     }
 
     private static List<String> tooHigh(Map<String, Integer> finalized, ReleaseFacts target) {
@@ -161,7 +159,7 @@ public final class UpgradePaths {
         new TreeMap<>(finalized).forEach((feature, level) -> {
             int max = target.maxLevel(feature);
             if (level > max) {
-                tooHigh.add(feature + "=" + level + " (it knows up to " + max + ")");
+                tooHigh.add(feature + "=" + level + " (it supports up to " + max + ")");
             }
         });
         return tooHigh;

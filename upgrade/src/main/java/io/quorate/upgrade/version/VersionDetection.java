@@ -50,7 +50,7 @@ public final class VersionDetection {
                 && !byFeature.get().line().equals(byProtocol.get().line())) {
             return DetectedVersion.unknown(
                     node.nodeId(),
-                    "the evidence disagrees: " + byFeature.get().evidence() + ", but "
+                    "conflicting evidence: " + byFeature.get().evidence() + ", but "
                             + byProtocol.get().evidence());
         }
         return byFeature
@@ -90,7 +90,7 @@ public final class VersionDetection {
                         .isPresent())
                 .map(line -> DetectedVersion.ofLine(node.nodeId(), line, evidence));
         if (found.isEmpty()) {
-            unknown.add(evidence + ", which no release in the table does");
+            unknown.add(evidence + ", which matches no known release");
         }
         return found;
     }
@@ -103,7 +103,7 @@ public final class VersionDetection {
         if (found.isEmpty()) {
             newest.ifPresentOrElse(
                     protocol -> unknown.add("its newest inter.broker.protocol.version is " + protocol
-                            + ", which is of no release in the table"),
+                            + ", which matches no known release"),
                     () -> node.protocol().gaps().forEach(gap -> unknown.add(gap.describe())));
         }
         return found;
@@ -118,10 +118,10 @@ public final class VersionDetection {
         node.apis().gaps().forEach(gap -> unknown.add(gap.describe()));
         Optional<ReleaseLine> line = ApiSignatures.line(apis);
         if (line.isEmpty() && !apis.isEmpty()) {
-            unknown.add("its requests match no release in the table");
+            unknown.add("its API versions match no known release");
         }
         return line.map(found -> {
-            String evidence = "the newest requests it answers are of " + found;
+            String evidence = "its API versions match " + found;
             VersionRange joinGroup = apis.get(JOIN_GROUP);
             return found.equals(new ReleaseLine(4, 0)) && joinGroup != null && joinGroup.min() == 2
                     ? DetectedVersion.ofExact(node.nodeId(), new KafkaVersion(4, 0, 0), evidence)

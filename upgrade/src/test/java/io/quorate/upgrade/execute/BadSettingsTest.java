@@ -107,7 +107,7 @@ class BadSettingsTest {
                 .start(first);
 
         assertThatThrownBy(() -> simulation.start(simulation.restart(PASSWORD, "second-secret")))
-                .hasMessageContaining("with other secret values")
+                .hasMessageContaining("with different secret values")
                 .hasMessageNotContaining("-secret");
         simulation.start(first).throwIfFailed();
         assertAllRunWith(PASSWORD, "first-secret");

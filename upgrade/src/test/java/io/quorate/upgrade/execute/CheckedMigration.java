@@ -51,8 +51,8 @@ final class CheckedMigration {
         migration.simulation.lifecycle().storageOf = Optional.of(SimulatedCluster.ID);
         operator.access = migration.accessWithDetails();
         operator.settings = builder -> (needsApproval ? builder.awaitApproval() : builder).listener(event -> {
-            if (event instanceof UpgradeEvent.Holding holding && holding.why().matches("the (copy|first) .*")) {
-                isCopyApproved |= holding.why().startsWith("the copy");
+            if (event instanceof UpgradeEvent.Holding holding && holding.why().matches("approval of the (copy|first) .*")) {
+                isCopyApproved |= holding.why().startsWith("approval of the copy");
                 operator.execution.join().approve();
             }
         });
@@ -192,7 +192,7 @@ final class CheckedMigration {
                     .as("with another ZooKeeper, only an interrupted restart is completed")
                     .allMatch(made -> interrupted.contains(nodeOf(made)));
         }
-        assertThat(migration.isFinalized() || !said.contains("migration is finalized,"))
+        assertThat(migration.isFinalized() || !said.contains("migration is finalized and"))
                 .as(said)
                 .isTrue();
         assertThat(said + migration.simulation.journal().read(SimulatedCluster.ID))

@@ -61,7 +61,7 @@ class ComparedOffsetsTest {
         simulation.lifecycle().misfortune = node -> commit(3);
 
         assertThat(simulation.run(coordinator -> coordinator.start(plan)).describe())
-                .contains("BLOCKED", "went back from 100 to 3");
+                .contains("BLOCKED", "moved backwards from 100 to 3");
     }
 
     @Test

@@ -37,7 +37,7 @@ class ControlledRunTest {
                 .listener(event -> {
                     started.onEvent(event);
                     if (event instanceof UpgradeEvent.Holding holding
-                            && holding.why().contains("resumed")) {
+                            && holding.why().contains("resume()")) {
                         paused.countDown();
                     }
                 })

@@ -46,7 +46,7 @@ class DefaultPaceTest {
 
         assertThat(result.timings().get(0).settle()).isGreaterThanOrEqualTo(MINUTE);
         assertThat(result.timings().get(1).settle()).isLessThan(MOMENT);
-        assertThat(result.warnings()).singleElement().asString().contains("No record was seen");
+        assertThat(result.warnings()).singleElement().asString().contains("No records were written");
     }
 
     @Test
@@ -121,7 +121,7 @@ class DefaultPaceTest {
         UpgradeResult result = roll(simulation);
 
         assertThat(result.outcome()).isEqualTo(Outcome.BLOCKED);
-        assertThat(result.describe()).contains("changes between polls");
+        assertThat(result.describe()).contains("changed between polls");
         assertThat(cluster.rounds).hasSize(1);
     }
 
@@ -135,7 +135,7 @@ class DefaultPaceTest {
         UpgradeResult result = roll(simulation);
 
         assertThat(result.outcome()).isEqualTo(Outcome.BLOCKED);
-        assertThat(result.describe()).contains("then ended by itself", "runs 3.9.2 again");
+        assertThat(result.describe()).contains("then exited unexpectedly", "runs 3.9.2 again");
         assertThat(cluster.rounds).hasSize(1);
     }
 

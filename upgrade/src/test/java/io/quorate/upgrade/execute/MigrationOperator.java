@@ -65,7 +65,7 @@ final class MigrationOperator {
                 });
         return settings.apply(RollingUpgradeCoordinator.builder(cluster, watched, journal)
                         .time(cluster)
-                        .looks(Duration.ofSeconds(4), 2)
+                        .polling(Duration.ofSeconds(4), 2)
                         .canarySoak(Duration.ZERO)
                         .nodeTimeout(Duration.ofMinutes(1))
                         .gateTimeout(Duration.ofMinutes(1))

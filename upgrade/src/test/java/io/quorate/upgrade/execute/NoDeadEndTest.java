@@ -25,7 +25,7 @@ class NoDeadEndTest {
         cluster.node(1).runs = KafkaVersion.of("3.9.1");
 
         assertThat(simulation.start(plan).describe())
-                .contains("BLOCKED", "Nodes [4] are not in the plan", "Expected node 1 to run 3.9.2, found 3.9.1");
+                .contains("BLOCKED", "The plan does not include node 4", "Expected node 1 to run 3.9.2, found 3.9.1");
 
         assertThat(cluster.rounds).isEmpty();
         simulation.start(simulation.restart("num.io.threads", "5")).throwIfFailed();
@@ -138,7 +138,7 @@ class NoDeadEndTest {
         assertThatThrownBy(() -> coordinator.start(next)).hasMessageContaining("abandon(reason)");
         try (JournalSession owner = simulation.journal().open(SimulatedCluster.ID)) {
             assertThat(owner.read()).isNotEmpty();
-            assertThat(coordinator.status().orElseThrow().describe()).contains("ROLLED", "Finalize it or roll it back");
+            assertThat(coordinator.status().orElseThrow().describe()).contains("ROLLED", "Next: Call finalizeUpgrade");
             assertThatThrownBy(() -> coordinator.abandon("busy")).isInstanceOf(JournalOwnershipException.class);
         }
 

@@ -30,7 +30,7 @@ class NodeLeftDownTest {
     void saysThatANodeWhichHasNotStoppedYetWillBeDown() {
         simulation.lifecycle().shutdown = Duration.ofMinutes(20);
 
-        assertThat(simulation.start(plan).describe()).contains("BLOCKED", "Node 2 did not stop", "will be down");
+        assertThat(simulation.start(plan).describe()).contains("BLOCKED", "Node 2 did not stop", "will stay down");
 
         cluster.sleep(Duration.ofMinutes(10));
         simulation.lifecycle().shutdown = Duration.ZERO;
@@ -112,7 +112,7 @@ class NodeLeftDownTest {
         simulation.lifecycle().brokerState = node -> Optional.of(1.0);
         simulation.lifecycle().log = node -> loaded(7);
 
-        assertThat(simulation.start(plan).describe()).contains("BLOCKED", "Not back within");
+        assertThat(simulation.start(plan).describe()).contains("BLOCKED", "to rejoin the cluster: no progress for 10 min");
     }
 
     @Test
@@ -120,7 +120,7 @@ class NodeLeftDownTest {
         bootsFor(Duration.ofMinutes(40));
         simulation.lifecycle().log = node -> loaded(cluster.node(node).starts++);
 
-        assertThat(simulation.start(plan).describe()).contains("BLOCKED", "Not back within");
+        assertThat(simulation.start(plan).describe()).contains("BLOCKED", "to rejoin the cluster: no progress for 10 min");
     }
 
     private void bootsFor(Duration duration) {
@@ -137,6 +137,6 @@ class NodeLeftDownTest {
                 node -> cluster.partitions.get(0).lagging.put(node, Long.MAX_VALUE);
         cluster.bytesBehind = () -> cluster.logEnd % 7;
 
-        assertThat(simulation.start(plan).describe()).contains("BLOCKED", "Not back within");
+        assertThat(simulation.start(plan).describe()).contains("BLOCKED", "to rejoin the cluster: no progress for 10 min");
     }
 }

@@ -33,7 +33,7 @@ class PostStopCheckTest {
         UpgradeResult blocked = simulation.run(coordinator -> coordinator.start(plan));
 
         assertThat(blocked.outcome()).as(blocked.describe()).isEqualTo(Outcome.BLOCKED);
-        assertThat(blocked.describe()).contains("started again as it was").contains("no leader any more");
+        assertThat(blocked.describe()).contains("started again unchanged").contains("have no leader: ");
         assertThat(downTime()).isLessThanOrEqualTo(Duration.ofSeconds(2));
         assertThat(stopped().runs).isEqualTo(Simulation.OLD);
         assertThat(stopped().installed).isEqualTo(Simulation.OLD);
@@ -66,7 +66,7 @@ class PostStopCheckTest {
         UpgradeResult blocked = simulation.run(coordinator -> coordinator.start(plan));
 
         assertThat(blocked.outcome()).as(blocked.describe()).isEqualTo(Outcome.BLOCKED);
-        assertThat(blocked.describe()).contains("the quorum has no leader any more");
+        assertThat(blocked.describe()).contains("the quorum lost its leader");
         assertThat(stopped().runs).isEqualTo(Simulation.OLD);
         assertThat(stopped().running).isTrue();
         // Longer than any election, so that one that is going on is not taken for a loss.
@@ -89,7 +89,7 @@ class PostStopCheckTest {
                 .start(simulation.plan())
                 .await(Duration.ofMinutes(1));
 
-        assertThat(blocked.describe()).contains("started again as it was", "no leader any more");
+        assertThat(blocked.describe()).contains("started again unchanged", "have no leader: ");
         assertThat(simulation.cluster().violations).isEmpty();
     }
 

@@ -81,7 +81,7 @@ class RollingUpgradeTest {
 
         assertThat(blocked.outcome()).isEqualTo(Outcome.BLOCKED);
         assertThat(blocked.describe())
-                .contains("ended by itself")
+                .contains("exited unexpectedly")
                 .contains("Its log says: Exiting Kafka due to fatal exception: ConfigException: too new.")
                 .contains("runs 3.9.2 again");
         assertThat(runs(simulation)).isEqualTo(ALL_OLD);
@@ -154,7 +154,7 @@ class RollingUpgradeTest {
         UpgradeResult blocked = simulation.run(coordinator -> coordinator.start(plan));
 
         assertThat(blocked.outcome()).as(blocked.describe()).isEqualTo(Outcome.BLOCKED);
-        assertThat(blocked.describe()).contains("changes between polls");
+        assertThat(blocked.describe()).contains("changed between polls");
         assertThat(simulation.cluster().rounds).isEmpty();
     }
 

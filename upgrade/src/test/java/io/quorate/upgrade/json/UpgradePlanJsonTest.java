@@ -73,7 +73,7 @@ class UpgradePlanJsonTest {
 
         assertThatThrownBy(() -> read(text.replaceFirst(java.util.regex.Pattern.quote(right), wrong)))
                 .isInstanceOf(UpgradePlanJsonException.class)
-                .hasMessageStartingWith("Did not read the upgrade plan: ")
+                .hasMessageStartingWith("Could not read the upgrade plan: ")
                 .hasMessageContaining(said);
     }
 
@@ -84,7 +84,7 @@ class UpgradePlanJsonTest {
         assertThatThrownBy(() -> read(text + text)).hasMessageContaining("there is more after its end");
         assertThatThrownBy(() -> read(text.substring(0, text.length() / 2)))
                 .isInstanceOf(UpgradePlanJsonException.class)
-                .hasMessageContaining("it is not JSON");
+                .hasMessageContaining("invalid JSON");
         assertThatThrownBy(() -> read("[]")).hasMessageContaining("the document is not an object");
     }
 

@@ -51,7 +51,7 @@ class CommandLifecycleTest {
     void startsNothingBesideAProcessThatMayBeThere() {
         assertThatExceptionOfType(LifecycleException.class)
                 .isThrownBy(() -> with("false").start(FENCE, 1))
-                .withMessageContaining("Did not start node 1")
+                .withMessageContaining("Refused to start node 1")
                 .withMessageContaining("log dirs");
     }
 
@@ -59,7 +59,7 @@ class CommandLifecycleTest {
     void doesNotTakeAnUnknownStateForTheEndOfAProcess() {
         assertThatExceptionOfType(LifecycleException.class)
                 .isThrownBy(() -> with("false").stop(FENCE, 1, STOP))
-                .withMessageContaining("Did not stop node 1")
+                .withMessageContaining("Node 1 did not stop")
                 .withMessageContaining("UNKNOWN");
     }
 
@@ -112,7 +112,7 @@ class CommandLifecycleTest {
         assertThat(told).hasContent("set a=1 $(x)\nunset b");
         assertThatExceptionOfType(LifecycleException.class)
                 .isThrownBy(() -> lifecycle.applyConfig(FENCE, 1, ConfigChange.setting("a", "1\nset c=2")))
-                .withMessageContaining("more than one line");
+                .withMessageContaining("line breaks are not allowed");
     }
 
     @Test
@@ -155,7 +155,7 @@ class CommandLifecycleTest {
 
         assertThatExceptionOfType(LifecycleException.class)
                 .isThrownBy(() -> lifecycle.install(FENCE, 1, VERSION))
-                .withMessageContaining("PT0.05S")
+                .withMessageContaining("50 ms")
                 .withMessageContaining("not known");
     }
 

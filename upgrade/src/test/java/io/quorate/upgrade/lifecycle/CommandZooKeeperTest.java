@@ -57,7 +57,7 @@ class CommandZooKeeperTest {
         assertThatExceptionOfType(ZooKeeperException.class)
                 .isThrownBy(
                         () -> printing("KeeperErrorCode = ConnectionLoss", 1).read(Place.MIGRATION))
-                .withMessageContaining("Did not read /migration")
+                .withMessageContaining("Could not read /migration")
                 .withMessageContaining("ConnectionLoss");
         assertThatExceptionOfType(ZooKeeperException.class)
                 .isThrownBy(() -> printing(HELLO, 0).read(Place.CONTROLLER_EPOCH));

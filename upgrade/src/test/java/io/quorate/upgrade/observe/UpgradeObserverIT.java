@@ -136,7 +136,7 @@ class UpgradeObserverIT {
                     .containsEntry(
                             1,
                             Observed.present(List.of(
-                                    "a client that does not tell its name sent ListOffsets requests of version 0 (1)")))
+                                    "an unidentified client sent ListOffsets requests of version 0 (1)")))
                     .containsEntry(2, Observed.present(List.of()));
             assertThat(survey.versions().get(1))
                     .extracting(DetectedVersion::describe)
@@ -151,7 +151,7 @@ class UpgradeObserverIT {
                     .extracting(PreflightFinding::check)
                     .contains(PreflightCheck.VERSIONS, PreflightCheck.REDUNDANCY, PreflightCheck.QUORUM);
             assertThat(plan.finalization()).isNotEmpty();
-            assertThat(plan.describe()).contains("alone has 1 replicas");
+            assertThat(plan.describe()).contains("alone has 1 replica and");
 
             // Transactional id "b" belongs to partition 0, so to the broker with 4.2.1; "a" to the one with 4.2.0.
             assertThat(planTo("4.2.1", survey)).doesNotContain("KAFKA-20322");

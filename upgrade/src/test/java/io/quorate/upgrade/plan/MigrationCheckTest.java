@@ -22,10 +22,10 @@ class MigrationCheckTest {
         UpgradePlan plan = plan(sketch(), Era.KRAFT, Observed.present(Set.of(11, 12, 13)), FOUR);
 
         assertThat(plan.isExecutable()).isFalse();
-        assertThat(plan.path().describe()).contains("on its way from ZooKeeper to KRaft");
+        assertThat(plan.path().describe()).contains("from ZooKeeper to KRaft is in progress");
         assertThat(finding(plan).severity()).isEqualTo(Severity.IMPOSSIBLE);
         assertThat(finding(plan).describe())
-                .contains("controllers [11, 12, 13] run with " + FLAG + "=true", "Finalize the migration first");
+                .contains("controllers [11, 12, 13] run with " + FLAG + "=true", "Finalize the migration or roll it back first");
     }
 
     @Test
@@ -51,7 +51,7 @@ class MigrationCheckTest {
                 .build();
 
         assertThat(finding(plan(sketch(), Era.KRAFT, seen, FOUR)).describe())
-                .contains("FAILED", "migration of controller 12", "Name where controllers listen");
+                .contains("FAILED", "migration of controller 12", "Set the controllers' endpoints");
         assertThat(plan(sketch(), Era.KRAFT, seen, born).isExecutable()).isTrue();
         // Before metadata.version 3.4-IV0 there was no migration.
         assertThat(finding(plan(sketch().level("metadata.version", 7), Era.KRAFT, seen, FOUR))
@@ -67,7 +67,7 @@ class MigrationCheckTest {
         for (Era era : Era.values()) {
             assertThat(finding(plan(sketch, era, Observed.present(Set.of()), patch))
                             .describe())
-                    .contains("FAILED", "broker 1 has " + FLAG + "=true: the migration to KRaft is under way");
+                    .contains("FAILED", "broker 1 has " + FLAG + "=true: the migration to KRaft is in progress");
         }
         assertThat(finding(plan(
                                 sketch,

@@ -34,15 +34,15 @@ class NewerReleaseTest {
 
         assertThat(plan.isExecutable()).as(plan.describe()).isTrue();
         assertThat(plan.describe())
-                .contains("Nothing is known of 4.9; it is planned like 4.4.")
-                .contains("known-issues WARNING: nothing is known of 4.9");
+                .contains("Quorate has no data for Kafka 4.9; it is planned like 4.4.")
+                .contains("known-issues WARNING: Quorate has no data for Kafka 4.9");
         assertThat(plan.finalization())
                 .filteredOn(step -> step.feature().equals("metadata.version"))
                 .singleElement()
                 .satisfies(step -> assertThat(step.toLevel()).isEqualTo(33));
         assertThat(plan(cluster(30).survey(Era.KRAFT, "4.3.1"), KafkaVersion.of("4.4.9"))
                         .describe())
-                .doesNotContain("othing is known");
+                .doesNotContain("has no data");
     }
 
     @Test

@@ -88,7 +88,7 @@ final class PreflightProof {
         finds(PreflightCheck.CONFIGS, "segment.bytes=1048575");
         setOnTopic("segment.bytes", "1048576");
         passes(PreflightCheck.CONFIGS);
-        finds(PreflightCheck.ELR, "not set for the whole cluster");
+        finds(PreflightCheck.ELR, "not set cluster-wide");
         set(new ConfigResource(ConfigResource.Type.BROKER, ""), "min.insync.replicas", "2");
         passes(PreflightCheck.ELR);
     }
@@ -105,7 +105,7 @@ final class PreflightProof {
     private void nodes() throws Exception {
         passes(PreflightCheck.SHUTDOWN);
         cluster.stop(3);
-        finds(PreflightCheck.NODES, "broker 3 is registered and fenced");
+        finds(PreflightCheck.NODES, "broker 3 is registered but fenced");
         finds(PreflightCheck.QUORUM, "3");
         finds(PreflightCheck.REPLICATION, "t-0 has 1 of 2");
         passes(PreflightCheck.AVAILABILITY);
@@ -126,7 +126,7 @@ final class PreflightProof {
                         PreflightCheck.VERSIONS,
                         PreflightCheck.DISK)
                 .forEach(this::passes);
-        finds(PreflightCheck.SHUTDOWN, "brokers [3]");
+        finds(PreflightCheck.SHUTDOWN, "on broker 3");
 
         cluster.stop(3);
         cluster.install(3, KafkaDistribution.of("4.1.2"));

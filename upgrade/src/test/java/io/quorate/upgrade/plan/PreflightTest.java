@@ -77,7 +77,7 @@ class PreflightTest {
 
         assertThat(found.blocks()).isTrue();
         assertThat(found.describe())
-                .contains("nodes FAILED: broker 3 is registered and fenced")
+                .contains("nodes FAILED: broker 3 is registered but fenced")
                 .contains("unregister");
     }
 
@@ -196,7 +196,7 @@ class PreflightTest {
                 .partition("tight", 2, 3);
 
         assertThat(finding(sketch, PreflightCheck.AVAILABILITY).saw())
-                .containsExactly("offline-0 has no leader", "under-0 has 1 in-sync replicas and min.insync.replicas=2");
+                .containsExactly("offline-0 has no leader", "under-0 has 1 in-sync replica and min.insync.replicas=2");
         assertThat(finding(sketch, PreflightCheck.REPLICATION).saw())
                 .containsExactly("offline-0 has 0 of 2 replicas in sync", "under-0 has 1 of 3 replicas in sync");
         assertThat(finding(sketch, PreflightCheck.REDUNDANCY).saw()).hasSize(2);
@@ -268,7 +268,7 @@ class PreflightTest {
         assertThat(finding(healthy().leader(-1), PreflightCheck.QUORUM).describe())
                 .contains("has no leader");
         Sketch one = Sketch.ofBrokers(3).voters(1).level("metadata.version", 21);
-        assertThat(finding(one, PreflightCheck.QUORUM).describe()).contains("1 voters cannot lose one");
+        assertThat(finding(one, PreflightCheck.QUORUM).describe()).contains("a quorum of 1 voter cannot tolerate a failure");
         UpgradeRequest.Builder accepted = UpgradeRequest.to(TARGET)
                 .policy(new RestartPolicy(
                         SafetyLevel.ALL_PARTITIONS_STAY_HEALTHY, 0, QuorumRule.MAY_BE_LOST, Set.of()));
@@ -277,7 +277,7 @@ class PreflightTest {
                 .isEqualTo(Severity.PASSED);
         assertThat(finding(Sketch.ofBrokers(4).voters(1, 2, 3, 4).level("metadata.version", 21), PreflightCheck.QUORUM)
                         .describe())
-                .contains("4 voters survive no more losses than 3");
+                .contains("4 voters tolerate no more failures than 3");
     }
 
     @Test
@@ -324,7 +324,7 @@ class PreflightTest {
 
         assertThat(finding(disks(sketch, full), UpgradeRequest.to(TARGET), PreflightCheck.DISK)
                         .describe())
-                .contains("WARNING: broker 1, /full: 10 of 1000 bytes are free");
+                .contains("WARNING: broker 1, /full: 10 B of 1000 B free");
         assertThat(finding(disks(sketch, broken), UpgradeRequest.to(TARGET), PreflightCheck.DISK)
                         .severity())
                 .isEqualTo(Severity.FAILED);
@@ -360,7 +360,7 @@ class PreflightTest {
         survey.hangingTransactions(Observed.present(List.of())).traffic(Observed.present(quiet));
         assertThat(finding(survey, UpgradeRequest.to(TARGET), PreflightCheck.GROUPS)
                         .saw())
-                .containsExactly("1 consumer groups, no hanging transaction");
+                .containsExactly("1 consumer group, no hanging transactions");
         assertThat(finding(survey, UpgradeRequest.to(TARGET), PreflightCheck.TRAFFIC)
                         .severity())
                 .isEqualTo(Severity.PASSED);

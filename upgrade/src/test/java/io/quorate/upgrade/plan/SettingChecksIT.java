@@ -66,7 +66,7 @@ class SettingChecksIT {
             assertThat(configs(plan(cluster, ConfigChange.NONE)).describe())
                     .contains(
                             "change before: topic small has segment.bytes=1000000",
-                            "change before: topic ahead holds records more than an hour ahead",
+                            "change before: topic ahead has records with timestamps more than an hour in the future",
                             "change before: broker 1 has delegation.token.master.key",
                             "change before: broker 1 has remote.log.manager.copier.thread.pool.size=-1",
                             "check before: broker 1 has metric.reporters without",

@@ -87,7 +87,7 @@ class SettingChecksTest {
     @Test
     void blocksAnUpgradeThatSwitchesDelegationTokensOff() {
         Sketch sketch = prepared().brokerConfig(1, "delegation.token.master.key", "[hidden]");
-        assertThat(check(sketch, to("4.4.0")).describe()).contains("FAILED", "delegation tokens are off");
+        assertThat(check(sketch, to("4.4.0")).describe()).contains("FAILED", "delegation tokens are disabled");
 
         sketch.brokerConfig(1, "delegation.token.secret.key", "[hidden]");
         assertThat(check(sketch, to("4.4.0")).describe())
@@ -101,7 +101,7 @@ class SettingChecksTest {
                         to("4.4.0"))
                 .describe();
 
-        assertThat(ahead.apply(defaults())).contains("FAILED", "topic t holds records");
+        assertThat(ahead.apply(defaults())).contains("FAILED", "topic t has records");
         assertThat(ahead.apply(defaults().topicConfig("t", "message.timestamp.after.max.ms", "86400000")))
                 .contains("WARNING");
         assertThat(ahead.apply(prepared())).contains("PASSED");
@@ -119,7 +119,7 @@ class SettingChecksTest {
     @CsvSource({
         "num.io.threads, 9, FAILED, dynamic value num.io.threads=12",
         "num.io.threads, 12, PASSED, configs",
-        "num.network.thread, 4, FAILED, The nearest setting is num.network.threads",
+        "num.network.thread, 4, FAILED, The closest known setting is num.network.threads",
         "num.network.threads, 0, FAILED, would get num.network.threads=0",
         "num.network.threads, 1, PASSED, configs",
         "advertised.host.name, a, FAILED, would have no effect",

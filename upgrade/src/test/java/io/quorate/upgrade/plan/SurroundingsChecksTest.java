@@ -68,7 +68,7 @@ class SurroundingsChecksTest {
                                 UpgradeRequest.to(TARGET),
                                 PreflightCheck.CLIENTS)
                         .describe())
-                .contains("FAILED: node 1 got 3 deprecated requests")
+                .contains("FAILED: node 1 received 3 deprecated requests")
                 .contains("KIP-896");
         assertThat(finding(
                                 survey.hosts(hosts(host(17, List.of(), 0))),
@@ -108,7 +108,7 @@ class SurroundingsChecksTest {
         assertThat(finding(healthy().brokerConfig(1, "replica.fetch.backoff.ms", "1000"), PreflightCheck.SHUTDOWN)
                         .describe())
                 .contains("WARNING")
-                .contains("0.4 s instead of 2.6 s");
+                .contains("set it to 50");
         assertThat(finding(healthy().brokerConfig(1, "controlled.shutdown.enable", "false"), PreflightCheck.SHUTDOWN)
                         .severity())
                 .isEqualTo(Severity.FAILED);

@@ -178,7 +178,7 @@ class UpgradePlannerTest {
                                 step -> assertThat(step.roll().version()).contains(KafkaVersion.of("3.9.2"))));
         assertThat(plan.rollbackAfterFinalization())
                 .isInstanceOfSatisfying(Rollback.Refused.class, refused -> assertThat(refused.describe())
-                        .contains("metadata.version 30 wrote what 3.9 cannot read"));
+                        .contains("metadata.version 30 uses a metadata format that 3.9 cannot read"));
     }
 
     @Test
@@ -252,7 +252,7 @@ class UpgradePlannerTest {
                         UpgradeRequest.to(V43).source(KafkaVersion.of("3.9.1")).build())
                 .plan(survey);
 
-        assertThat(blind.rollbackBeforeFinalization().describe()).contains("Which patch release");
+        assertThat(blind.rollbackBeforeFinalization().describe()).contains("The exact release that the nodes ran is unknown");
         assertThat(named.rollbackBeforeFinalization().describe()).contains("roll back (3.9.1)");
     }
 
@@ -341,7 +341,7 @@ class UpgradePlannerTest {
 
         assertThat(plan.isExecutable()).isTrue();
         assertThat(plan.finalization()).isEmpty();
-        assertThat(plan.path().describe()).contains("step back");
+        assertThat(plan.path().describe()).contains("This is a downgrade");
     }
 
     @ParameterizedTest

@@ -20,7 +20,7 @@ class UpgradePlanReportTest {
                 .contains("rack a", "rack b", "rack c", "controllers")
                 .contains("irreversible")
                 .contains("class=\"canary\"")
-                .contains("metadata.version 30 wrote what 4.2 cannot read")
+                .contains("metadata.version 30 uses a metadata format that 4.2 cannot read")
                 .doesNotContain("http://", "<script", "null");
         assertThat(UpgradePlanReport.of(plan).describe()).isEqualTo(plan.describe());
     }
@@ -30,8 +30,8 @@ class UpgradePlanReportTest {
         String page = UpgradePlanReport.of(PlanSamples.blocked()).html();
 
         assertThat(page)
-                .contains("checks keep it from starting")
-                .contains("t&lt;one&gt; has 1 replicas")
+                .contains("Blocked by 1 check<")
+                .contains("t&lt;one&gt; has 1 replica and")
                 .contains("badge bad");
     }
 

@@ -61,7 +61,7 @@ class UpgradePathsTest {
 
         assertThat(path).isInstanceOf(Bridge.class);
         assertThat(path.isOpen()).isFalse();
-        assertThat(path.describe()).contains("migrate the metadata to KRaft");
+        assertThat(path.describe()).contains("migrate to KRaft");
     }
 
     @Test
@@ -71,7 +71,7 @@ class UpgradePathsTest {
         UpgradePath late = zookeeper("3.9.2", Map.of(1, "2.8-IV1", 2, "3.9-IV0"), "2.8.2");
         assertThat(late).isInstanceOf(Forbidden.class);
         assertThat(late.describe()).contains("node 2: 3.9-IV0").doesNotContain("node 1");
-        assertThat(zookeeper("3.9.2", Map.of(1, "2.8-IV1"), "2.8.2").describe()).contains("node 2: not known");
+        assertThat(zookeeper("3.9.2", Map.of(1, "2.8-IV1"), "2.8.2").describe()).contains("node 2: unknown");
         assertThat(zookeeper("3.9.2", Map.of(1, "what", 2, "x.y"), "2.8.2").isOpen())
                 .isFalse();
     }
@@ -103,15 +103,15 @@ class UpgradePathsTest {
         assertThat(path).isInstanceOf(Bridge.class);
         assertThat(path.describe())
                 .contains("metadata.version 4 is finalized")
-                .contains("snapshot that ends after that");
+                .contains("snapshot taken after that");
     }
 
     @Test
     void nobodyGoesBackPastWhatIsFinalized() {
-        assertThat(kraft("4.3.1", 30, "4.2.2").describe()).contains("metadata.version=30 (it knows up to 29)");
+        assertThat(kraft("4.3.1", 30, "4.2.2").describe()).contains("metadata.version=30 (it supports up to 29)");
         assertThat(kraft("4.3.1", Map.of("metadata.version", 21, "share.version", 1), "3.9.2", 1)
                         .describe())
-                .contains("share.version=1 (it knows up to 0)");
+                .contains("share.version=1 (it supports up to 0)");
         assertThat(kraft("4.3.1", 29, "4.2.2")).isInstanceOf(Direct.class);
     }
 
@@ -129,10 +129,10 @@ class UpgradePathsTest {
 
     @Test
     void whatIsNotKnownIsNotOpen() {
-        assertThat(kraft("4.3.1", 30, "9.9.0").describe()).contains("nothing is known of 9.9");
-        assertThat(kraft("?", 30, "4.3.1").describe()).contains("the release of no node is known");
-        assertThat(kraft("3.9.2", 21, "3.2.3").describe()).contains("does not run KRaft in production");
-        assertThat(kraft("3.9.2", Map.of(), "4.3.1", 1).describe()).contains("bring the quorum back first");
+        assertThat(kraft("4.3.1", 30, "9.9.0").describe()).contains("Quorate has no data for Kafka 9.9");
+        assertThat(kraft("?", 30, "4.3.1").describe()).contains("the release of every node is unknown");
+        assertThat(kraft("3.9.2", 21, "3.2.3").describe()).contains("does not support KRaft in production");
+        assertThat(kraft("3.9.2", Map.of(), "4.3.1", 1).describe()).contains("restore the quorum first");
         assertThat(zookeeper("2.0.1", Map.of(), "2.8.2").isOpen()).isFalse();
         UpgradePath blind = UpgradePaths.using(ReleaseTable.builtIn())
                 .find(
@@ -140,6 +140,6 @@ class UpgradePathsTest {
                         KafkaVersion.of("4.3.1"));
         assertThat(blind.describe()).contains("could not be read");
         assertThat(new UpgradePath.Unchanged().isOpen()).isTrue();
-        assertThat(List.of(new UpgradePath.Unchanged().describe())).containsExactly("the binaries stay.");
+        assertThat(List.of(new UpgradePath.Unchanged().describe())).containsExactly("the release is unchanged.");
     }
 }

@@ -122,7 +122,7 @@ class VersionDetectionTest {
         assertThat(DETECTION.detect(speaking("2.1", Optional.empty())).line()).isEmpty();
         DetectedVersion stranger = DETECTION.detect(new NodeSoftware(
                 1, Observed.present(Map.of()), nothing(), Observed.present(Map.of(18, new VersionRange(0, 2)))));
-        assertThat(stranger.evidence()).contains("match no release");
+        assertThat(stranger.evidence()).contains("match no known release");
         DetectedVersion silent = DETECTION.detect(new NodeSoftware(1, nothing(), nothing(), nothing()));
         assertThat(silent.describe()).isEqualTo("unknown");
         assertThat(silent.evidence()).contains("nobody did");
@@ -140,6 +140,6 @@ class VersionDetectionTest {
                 nothing());
 
         assertThat(DETECTION.detect(torn).line()).isEmpty();
-        assertThat(DETECTION.detect(torn).evidence()).contains("disagrees");
+        assertThat(DETECTION.detect(torn).evidence()).contains("conflicting evidence");
     }
 }

@@ -112,7 +112,7 @@ final class ControllerFailback {
             awaitElection();
         } catch (RunStoppedException e) {
             List<String> reasons = new ArrayList<>(e.reasons());
-            reasons.add("The cluster may have no controller. Do not stop a broker; call rollBack again at once.");
+            reasons.add("The cluster may have no controller. Do not stop any broker; call rollBack again immediately.");
             throw new RunStoppedException(e.outcome(), reasons);
         }
     }
@@ -149,9 +149,9 @@ final class ControllerFailback {
 
     private void awaitElection() {
         context.await(
-                "a broker to take over from ZooKeeper",
-                context.settings().timeouts().node(),
-                () -> isDone() ? List.of() : List.of("/controller in ZooKeeper names no broker"));
+                "a broker to become the ZooKeeper controller",
+                context.settings().nodeTimeout(),
+                () -> isDone() ? List.of() : List.of("/controller in ZooKeeper does not name a broker"));
     }
 
     /** A broker that does not know the new controller yet sends its controlled shutdown request to the stopped quorum, and hangs. */
@@ -159,7 +159,7 @@ final class ControllerFailback {
         try {
             context.await(
                     "every broker to follow the new controller",
-                    context.settings().timeouts().node(),
+                    context.settings().nodeTimeout(),
                     () -> {
                         try {
                             return context.gateway().brokersNotFollowing(scope.brokers());
@@ -183,7 +183,7 @@ final class ControllerFailback {
             context.gateway().deleteProbeTopic();
         } catch (KafkaException e) {
             context.tracker()
-                    .warn("Topic " + ControllerProbe.TOPIC + " may be left behind; delete it. "
+                    .warn("Topic " + ControllerProbe.TOPIC + " may have been left behind; delete it. "
                             + AdminErrors.reason(e));
         }
     }
@@ -212,7 +212,7 @@ final class ControllerFailback {
         long end = quorum().leadership().highWatermark();
         context.await(
                 "the quorum to write its changes to ZooKeeper",
-                context.settings().timeouts().gate(),
+                context.settings().gateTimeout(),
                 () -> lacking(end));
     }
 
@@ -223,6 +223,6 @@ final class ControllerFailback {
         long written = ZooKeeperTexts.copiedUpTo(zooKeeper.read(Place.MIGRATION).orElse(""))
                 .orElse(-1);
         boolean isBehind = lag.map(behind -> behind > 0).orElse(written < end - 1);
-        return isBehind ? List.of("it has the changes up to offset " + written + " of " + end) : List.of();
+        return isBehind ? List.of("ZooKeeper has the changes up to offset " + written + " of " + end) : List.of();
     }
 }

@@ -78,8 +78,8 @@ final class Controllers {
         }
         down.forEach(this::launch);
         context.await(
-                "every controller to follow the quorum",
-                context.settings().timeouts().node(),
+                "every controller to join the quorum",
+                context.settings().nodeTimeout(),
                 () -> {
                     List<String> missing = notFollowing();
                     if (!missing.isEmpty()) {
@@ -110,7 +110,7 @@ final class Controllers {
     private void refuseExited(int node) {
         throw new RunStoppedException(
                 Outcome.BLOCKED,
-                "Controller " + node + " exited after its start: "
+                "Controller " + node + " exited after it was started: "
                         + context.lifecycle().status(node).describe()
                         + ". Check its log, correct the request's controller settings and start a new plan, or roll back.");
     }
@@ -160,7 +160,7 @@ final class Controllers {
         AtomicBoolean running = new AtomicBoolean();
         context.await(
                 "the quorum to elect a leader (if it cannot, stop the controllers and repeat the call)",
-                context.settings().timeouts().node(),
+                context.settings().nodeTimeout(),
                 () -> {
                     running.set(hasRunningMajority());
                     return running.get()
@@ -176,9 +176,7 @@ final class Controllers {
         if (unknown.size() > ids().size() / 2) {
             throw new RunStoppedException(
                     Outcome.BLOCKED,
-                    "The state of controllers " + unknown + " is unknown, and they could form a quorum."
-                            + " Make the lifecycle report their state, then repeat the call. If their hosts are gone for"
-                            + " good, see " + LOST + ".");
+                    "The state of controllers " + unknown + " is unknown, and they could form a quorum. Make the lifecycle report their" + " state, then repeat the call. If their hosts are permanently lost, see " + LOST + ".");
         }
         for (int node : ids()) {
             NodeStatus status = context.lifecycle().status(node);

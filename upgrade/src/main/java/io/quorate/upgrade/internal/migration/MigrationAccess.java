@@ -58,8 +58,8 @@ public record MigrationAccess(
             Supplier<MigrationScope> scope, RunContext context, Function<MigrationSigns, List<String>> missing) {
         AtomicReference<MigrationSigns> last = new AtomicReference<>();
         context.await(
-                "every node to report its part in the migration (start those that are down)",
-                context.settings().timeouts().node(),
+                "every node to report its migration state (start those that are down)",
+                context.settings().nodeTimeout(),
                 () -> {
                     MigrationSigns found = pollSigns(scope.get());
                     last.set(found);

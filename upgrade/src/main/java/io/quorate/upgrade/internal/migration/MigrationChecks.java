@@ -79,14 +79,12 @@ final class MigrationChecks {
             return;
         }
         if (!steps.failback().isQuorumInCharge()) {
-            refuse(List.of("/migration in ZooKeeper says that an earlier attempt has copied everything, and a quorum"
-                    + " would overwrite or delete the topics in ZooKeeper. Call rollBack, which removes that attempt,"
-                    + " then start again"));
+            refuse(List.of("/migration in ZooKeeper shows that an earlier attempt copied the" + " metadata, so a new quorum would overwrite or delete the topics in" + " ZooKeeper. Call rollBack to remove that attempt, then start again"));
         }
         List<Integer> stopped = steps.controllers().stopped();
         if (!stopped.isEmpty()) {
             refuse(List.of("the metadata is already copied, and controllers " + stopped + " of " + scope.controllers()
-                    + " are down. Start them with their storage as it is and repeat the call, or call rollBack"));
+                    + " are down. Start them with their existing storage and repeat the call, or call rollBack"));
         }
     }
 
@@ -94,8 +92,7 @@ final class MigrationChecks {
     void requireCurrentCopy(MigrationSteps steps) {
         if (!steps.failback().isQuorumInCharge()) {
             refuse(List.of(
-                    "the controllers have metadata, but /controller in ZooKeeper does not name one of them, so it"
-                            + " is that of an earlier attempt. Call rollBack, which wipes them, then start again"));
+                    "the controllers have metadata from an earlier attempt: /controller in ZooKeeper" + " does not name any of them. Call rollBack to wipe them, then start again"));
         }
     }
 

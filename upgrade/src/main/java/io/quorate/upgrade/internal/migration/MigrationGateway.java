@@ -89,7 +89,7 @@ final class MigrationGateway implements ClusterGateway {
 
     @Override
     public void changeFeature(String feature, int level, FeatureChange how) {
-        throw new IllegalStateException("No feature level changes during a migration");
+        throw new IllegalStateException("Feature levels cannot change during a migration");
     }
 
     @Override

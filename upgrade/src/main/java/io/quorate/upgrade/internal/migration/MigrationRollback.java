@@ -63,7 +63,7 @@ final class MigrationRollback {
                 throw e;
             }
             List<String> reasons = new ArrayList<>(e.reasons());
-            reasons.add("No majority of the controllers runs. " + REPAIR + ".");
+            reasons.add("Fewer than a majority of the controllers are running. " + REPAIR + ".");
             throw new RunStoppedException(e.outcome(), reasons);
         }
     }
@@ -98,8 +98,7 @@ final class MigrationRollback {
         }
         if (journal.interruptedStep().equals(Optional.of(MigrationStep.FINALIZE))
                 && !steps().controllers().stopped().isEmpty()) {
-            MigrationChecks.refuse(List.of("a controller was stopped for the finalization, and its start could complete"
-                    + " it. Call finalizeMigration"));
+            MigrationChecks.refuse(List.of("a controller was stopped for the finalization, and starting it" + " could finalize the migration. Call finalizeMigration"));
         }
         boolean isQuorumInCharge = steps().failback().isQuorumInCharge();
         if (isQuorumInCharge && !steps().controllers().hasRunningMajority()) {
@@ -159,8 +158,7 @@ final class MigrationRollback {
         boolean hasQuorum = restoreQuorum(signs);
         if (!kraft.isEmpty()) {
             if (!hasQuorum) {
-                MigrationChecks.refuse(List.of("the phase is unknown, because no majority of the controllers runs or"
-                        + " can be started. Brokers " + kraft + " are in KRaft mode and cannot be restarted safely"
+                MigrationChecks.refuse(List.of("the phase is unknown, because a majority of the" + " controllers is not running and cannot be started. Brokers " + kraft + " are in KRaft mode and cannot be restarted safely"
                         + " without a controller. " + REPAIR));
             }
             scope = checks.withZooKeeperConnect(scope);
@@ -179,7 +177,7 @@ final class MigrationRollback {
     private boolean isBrokerInCharge() {
         AtomicInteger active = new AtomicInteger();
         context.await(
-                "a controller to be elected", context.settings().timeouts().node(), () -> {
+                "a controller to be elected", context.settings().nodeTimeout(), () -> {
                     active.set(steps().failback().activeController().orElse(-1));
                     return active.get() < 0 ? List.of("ZooKeeper has no /controller") : List.of();
                 });

@@ -72,7 +72,7 @@ public final class MigrationRolls {
 
     private DetectedVersion version(int node) {
         return Optional.ofNullable(plan.survey().cluster().versions().get(node))
-                .orElseGet(() -> DetectedVersion.unknown(node, "it was not asked"));
+                .orElseGet(() -> DetectedVersion.unknown(node, "the node was not queried"));
     }
 
     /** What gates and checks ask a plan for: nodes, era and policy. */
@@ -90,7 +90,7 @@ public final class MigrationRolls {
                 .versions(nodes)
                 .path(new UpgradePath.Unchanged())
                 .rolls(isOfBrokers ? List.of(roll) : List.of(roll, brokers(Roll.Purpose.KRAFT_MODE)))
-                .pointOfNoReturn(new PointOfNoReturn(PointOfNoReturn.Where.NOWHERE, "see the plan of the migration"))
+                .pointOfNoReturn(new PointOfNoReturn(PointOfNoReturn.Where.NOWHERE, "see the migration plan"))
                 .preflight(plan.preflight())
                 .rounds(new RoundCount(roll.steps().size(), roll.steps().size(), "one node at a time"))
                 .rollback(back, back)

@@ -56,7 +56,7 @@ public final class MigrationRun {
         } catch (LifecycleException | ZooKeeperException e) {
             throw new RunStoppedException(
                     Outcome.BLOCKED,
-                    List.of(String.valueOf(e.getMessage()), "Fix that and repeat the call: it continues from here."));
+                    List.of(String.valueOf(e.getMessage()), "Fix that, then repeat the call to continue."));
         }
     }
 
@@ -109,7 +109,7 @@ public final class MigrationRun {
                     Outcome.BLOCKED,
                     List.of(
                             "Nothing was finalized: the cluster is in " + phase.describe() + ".",
-                            "Start the migration again, until every broker is in KRaft mode."));
+                            "Call start again, and finalize when every broker is in KRaft mode."));
         }
         if (signs.controllersWithoutFlag().equals(scope.controllers())) {
             return;

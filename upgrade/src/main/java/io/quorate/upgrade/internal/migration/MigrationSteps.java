@@ -52,7 +52,7 @@ final class MigrationSteps {
         context.signals().safePoint(context.tracker());
         begin(step);
         // Recorded, so that a coordinator that resumes the run asks for the approval however it was built.
-        if (context.settings().pauses().approval() == RunSettings.Approval.NEEDED
+        if (context.settings().needsApproval()
                 && !context.journal().isIntended(Action.MIGRATION, COPY)) {
             context.journal().intend(Action.MIGRATION, COPY, Map.of("approval", "needed"));
         }
@@ -242,7 +242,7 @@ final class MigrationSteps {
         }
         context.await(
                 "the controllers to copy the metadata",
-                context.settings().timeouts().gate(),
+                context.settings().gateTimeout(),
                 () -> {
                     boolean isCopied = access.pollSigns(scope)
                             .phase()
@@ -251,8 +251,7 @@ final class MigrationSteps {
                     return isCopied
                             ? List.of()
                             : List.of(
-                                    "they do not know the topics yet; they wait for every broker that ZooKeeper names,"
-                                            + " and log which are missing");
+                                    "they do not have the topics yet; they wait for every" + " broker that ZooKeeper lists, and log the missing ones");
                 });
     }
 

@@ -54,11 +54,11 @@ final class MigrationUpdate implements NodeUpdate {
             case WITHOUT_ZOOKEEPER -> {
                 notFinal.get().ifPresent(why -> {
                     throw new LifecycleException(
-                            nodeId, "Controller " + nodeId + " keeps its migration settings: " + why, null);
+                            nodeId, "Left controller " + nodeId + " in migration mode: " + why, null);
                 });
                 lifecycle.applyConfig(fence, nodeId, settings.finalized());
             }
-            default -> throw new IllegalArgumentException("Not a roll of a migration: " + roll.purpose());
+            default -> throw new IllegalArgumentException("Not a migration roll: " + roll.purpose());
         }
     }
 
@@ -78,7 +78,7 @@ final class MigrationUpdate implements NodeUpdate {
     private String connect(int nodeId) {
         if (scope.zooKeeperConnect().isEmpty()) {
             throw new LifecycleException(
-                    nodeId, "Broker " + nodeId + " keeps its settings: " + RollbackChecks.NO_CONNECT, null);
+                    nodeId, "Cannot restore the settings of broker " + nodeId + ": " + RollbackChecks.NO_CONNECT, null);
         }
         return scope.zooKeeperConnect();
     }
@@ -95,7 +95,7 @@ final class MigrationUpdate implements NodeUpdate {
         }
         ConfigChange change = derived.get();
         context.tracker()
-                .warn("The former settings of broker " + nodeId + " were not saved, so they were derived: removed "
+                .warn("The previous settings of broker " + nodeId + " were not saved, so they were derived: removed "
                         + change.unset() + ", set " + change.set().keySet() + ".");
         context.lifecycle().applyConfig(fence, nodeId, change);
     }

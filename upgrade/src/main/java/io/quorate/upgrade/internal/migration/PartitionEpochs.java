@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.internal.migration;
 
+import io.quorate.internal.Text;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.LeaderCalls;
 import io.quorate.upgrade.internal.run.ControllerProbe;
@@ -201,11 +202,6 @@ final class PartitionEpochs {
     }
 
     private static String describe(Set<TopicPartition> partitions) {
-        return partitions.size() + " partitions "
-                + partitions.stream()
-                        .map(TopicPartition::toString)
-                        .sorted()
-                        .limit(5)
-                        .collect(Collectors.joining(", ", "[", partitions.size() > 5 ? ", ...]" : "]"));
+        return Text.named("partition", partitions.stream().map(TopicPartition::toString).sorted().toList());
     }
 }

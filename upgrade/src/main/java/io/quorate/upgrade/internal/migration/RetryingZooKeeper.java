@@ -55,7 +55,7 @@ record RetryingZooKeeper(ZooKeeperNodes nodes, RunContext context) implements Zo
 
     private <T> T answered(Supplier<T> call) {
         List<T> answer = new ArrayList<>();
-        context.await("ZooKeeper to answer", context.settings().timeouts().node(), () -> {
+        context.await("ZooKeeper to respond", context.settings().nodeTimeout(), () -> {
             try {
                 answer.add(call.get());
                 return List.of();

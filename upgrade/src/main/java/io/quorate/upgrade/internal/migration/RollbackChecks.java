@@ -16,8 +16,7 @@ import java.util.OptionalInt;
 
 /** Everything that a rollback needs later is checked before it stops the first node. */
 final class RollbackChecks {
-    static final String NO_CONNECT = "its former settings were not saved, and zookeeper.connect is neither in the plan"
-            + " nor readable from a controller. Add it to the request with controllerSetting, and roll back a new plan.";
+    static final String NO_CONNECT = "its previous settings were not saved, and zookeeper.connect is neither in" + " the plan nor readable from a controller. Add it to the request with" + " controllerSetting, plan again and call rollBack with the new plan.";
 
     private static final int FINALIZED = 3;
 
@@ -35,7 +34,7 @@ final class RollbackChecks {
     static void requireNotFinalized(MigrationSigns signs) {
         if (signs.state().equals(OptionalInt.of(FINALIZED))
                 || signs.phase().equals(Optional.of(MigrationPhase.FINALIZED))) {
-            MigrationChecks.refuse(List.of("the migration is finalized, and cannot be rolled back"));
+            MigrationChecks.refuse(List.of("the migration is finalized and cannot be rolled back"));
         }
         if (!signs.in(BrokerMode.KRAFT).isEmpty()
                 && !signs.controllersWithoutFlag().isEmpty()) {

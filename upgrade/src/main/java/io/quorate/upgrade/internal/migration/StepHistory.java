@@ -18,9 +18,9 @@ final class StepHistory {
             throw new RunStoppedException(
                     Outcome.BLOCKED,
                     List.of(
-                            "This step was completed, but the cluster does not show it: " + step.describe() + ".",
+                            "This step completed, but the cluster's state does not reflect that: " + step.describe() + ".",
                             "The nodes report: " + signs.describe() + ".",
-                            "Check that they read the settings that their lifecycle writes."));
+                            "Check that they read the config files that the lifecycle writes."));
         }
         last = next;
     }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.internal.phase;
 
+import io.quorate.internal.Text;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Observed;
 import io.quorate.internal.admin.AdminCalls;
@@ -60,7 +61,7 @@ public final class Downgrade {
                 ? new Rollback.Refused(List.of(
                         "This plan was made after nodes had been upgraded, so it does not know which feature levels "
                                 + journal.begun(BACK)
-                                + " needs. Roll back with the plan that the run was started with."))
+                                + " needs. Roll back with the plan that started the run."))
                 : after;
     }
 
@@ -162,8 +163,8 @@ public final class Downgrade {
                 .orElse(0L);
         Set<Integer> blind = new TreeSet<>();
         context.await(
-                "a metadata snapshot behind offset " + needed + " on every node",
-                context.settings().snapshotWait().seen(),
+                "a metadata snapshot at or after offset " + needed + " on every node",
+                context.settings().snapshotWait(),
                 () -> lacking(needed, blind));
         waitBlind(blind);
         context.journal().done(Action.ROLL, SNAPSHOT, Map.of());
@@ -187,18 +188,16 @@ public final class Downgrade {
     }
 
     private void waitBlind(Set<Integer> blind) {
-        Duration wait = context.settings().snapshotWait().unseen();
+        Duration wait = context.settings().fixedSnapshotWait();
         if (blind.isEmpty()) {
             return;
         }
         if (wait.isZero()) {
             throw new RunStoppedException(
                     Outcome.BLOCKED,
-                    "The lifecycle does not tell which metadata snapshots nodes " + blind + " have, and the old release"
-                            + " dies without a new one. Wait longer than metadata.log.max.snapshot.interval.ms (1 h by"
-                            + " default) and say so with unseenSnapshotWait.");
+                    "The lifecycle does not report the metadata snapshots of " + Text.named("node", blind) + ", and the previous release does not start without a new snapshot. Set" + " fixedSnapshotWait on the coordinator's builder to more than" + " metadata.log.max.snapshot.interval.ms (1 h by default), then repeat the call.");
         }
-        context.tracker().note("Waiting " + wait + " for the metadata snapshots of nodes " + blind);
+        context.tracker().note("Waiting " + Text.duration(wait) + " for the metadata snapshots of nodes " + blind);
         context.signals().waitFor(wait);
     }
 

@@ -88,7 +88,7 @@ final class FeatureFinalizer {
             }
             if (!strangers.isEmpty()) {
                 missing.add("brokers " + strangers
-                        + " are registered and not in the plan; start or unregister them, then finalize again");
+                        + " are registered but not in the plan; start or unregister them, then finalize again");
             }
             state.quorum().gaps().forEach(gap -> missing.add(gap.describe()));
             MetadataQuorum quorum = state.quorum().value().orElse(null);
@@ -102,7 +102,7 @@ final class FeatureFinalizer {
     private void raise(FinalizationStep step) {
         int level = level(step.feature());
         if (level >= step.toLevel()) {
-            context.tracker().note(step.feature() + " is " + level + " already");
+            context.tracker().note(step.feature() + " is already at level " + level);
             awaitSeen(step);
             return;
         }
@@ -121,7 +121,7 @@ final class FeatureFinalizer {
                     List.of(
                             step.feature() + " cannot be raised from " + level + " to " + step.toLevel() + ": "
                                     + AdminErrors.reason(e),
-                            "Nothing was raised in this step. Fix what the controllers name, and finalize again."));
+                            "This feature level is unchanged. Fix the error that the controller reported, then finalize again."));
         }
         context.journal()
                 .intend(
@@ -149,7 +149,7 @@ final class FeatureFinalizer {
     }
 
     private void awaitSeen(FinalizationStep step) {
-        await("every broker to know " + step.feature() + "=" + step.toLevel(), () -> {
+        await("every broker to report " + step.feature() + "=" + step.toLevel(), () -> {
             List<String> missing = new ArrayList<>();
             for (int node : context.plan().brokerIds()) {
                 Observed<Map<String, Integer>> seen = context.gateway().finalizedFeatures(node);
@@ -159,7 +159,7 @@ final class FeatureFinalizer {
                 int level = any ? level(step.feature()) : seen.orElse(Map.of()).getOrDefault(step.feature(), 0);
                 seen.gaps().stream().filter(gap -> !gap.needsNewerClient()).forEach(gap -> missing.add(gap.describe()));
                 if ((any || seen.isComplete()) && level < step.toLevel()) {
-                    missing.add("broker " + node + " sees level " + level);
+                    missing.add("broker " + node + " reports level " + level);
                 }
             }
             return missing;
@@ -167,6 +167,6 @@ final class FeatureFinalizer {
     }
 
     private void await(String what, Supplier<List<String>> poll) {
-        context.await(what, context.settings().timeouts().node(), poll);
+        context.await(what, context.settings().nodeTimeout(), poll);
     }
 }

@@ -55,7 +55,7 @@ record Membership(RunContext context) {
                 node -> context.tracker()
                         .warn(
                                 "Broker " + node
-                                        + " is no longer in the cluster (it is not listed, not running and has no replica), so it keeps its release and settings."));
+                                        + " is no longer in the cluster (not listed, not running and without replicas), so it was skipped."));
         return removed.isEmpty() && added.isEmpty()
                 ? context
                 : context.with(rebuild(removed, added), context.gateway(), context.update());
@@ -65,7 +65,7 @@ record Membership(RunContext context) {
     void awaitAllUp() {
         context.await(
                 "every node to be up (start those that are down, then repeat the call)",
-                context.settings().timeouts().node(),
+                context.settings().nodeTimeout(),
                 () -> {
                     Set<Integer> online = context.gateway().observeBrokers().onlineBrokers();
                     Set<Integer> brokers = context.plan().brokerIds();
@@ -133,7 +133,7 @@ record Membership(RunContext context) {
         if (!status.isRunning() && !context.journal().interrupted().contains(nodeId)) {
             throw new RunStoppedException(
                     Outcome.BLOCKED,
-                    "Broker " + nodeId + " joined after the plan was made, and the lifecycle does not see it running ("
+                    "Broker " + nodeId + " joined after the plan was made, and the lifecycle does not report it as running ("
                             + status.describe() + "). Add it to the lifecycle, then repeat the call.");
         }
         return new NodeStep(

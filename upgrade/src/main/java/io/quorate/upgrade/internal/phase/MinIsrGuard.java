@@ -35,15 +35,14 @@ final class MinIsrGuard {
         if (values.isEmpty()) {
             throw new RunStoppedException(
                     Outcome.BLOCKED,
-                    "The brokers do not report min.insync.replicas, so ELR is not finalized. Set it for the cluster with quorate.configs() and Configs.cluster(), and finalize again.");
+                    "The brokers do not report min.insync.replicas, so ELR was not enabled. Set it" + " cluster-wide with quorate.configs() and Configs.cluster(), then finalize again.");
         }
         Set<Integer> different = new TreeSet<>(values.values());
         if (different.size() != 1) {
             throw new RunStoppedException(
                     Outcome.BLOCKED,
-                    "Brokers have different min.insync.replicas in their files, " + values
-                            + ", and ELR makes one for all of them. Set the one that is right for the cluster with"
-                            + " quorate.configs() and Configs.cluster(), and finalize again.");
+                    "Brokers have different static values of min.insync.replicas, " + values
+                            + ", but ELR uses one value for all of them. Set it cluster-wide with" + " quorate.configs() and Configs.cluster(), then finalize again.");
         }
         int value = different.iterator().next();
         context.journal().intend(Action.MIN_ISR, "", Map.of("value", String.valueOf(value)));
@@ -54,7 +53,7 @@ final class MinIsrGuard {
         context.journal().done(Action.MIN_ISR, "", Map.of());
         context.tracker()
                 .note("Set min.insync.replicas=" + value
-                        + " for the cluster, as brokers have it in their files, so that ELR does not change it");
+                        + " cluster-wide to match the brokers' static value, so that ELR does not change it");
     }
 
     private Map<Integer, Integer> read() {

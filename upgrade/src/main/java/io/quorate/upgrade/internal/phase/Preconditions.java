@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.internal.phase;
 
+import io.quorate.internal.Text;
 import io.quorate.cluster.Observed;
 import io.quorate.upgrade.internal.run.ClusterIdCheck;
 import io.quorate.upgrade.internal.run.RequiredReads;
@@ -67,7 +68,7 @@ record Preconditions(RunContext context) {
                 .forEach(voter -> added.add(voter.nodeId())));
         added.removeAll(plan.nodeIds());
         if (!added.isEmpty()) {
-            violations.add("Nodes " + added + " are not in the plan.");
+            violations.add("The plan does not include " + Text.named("node", added) + ".");
         }
         for (int node : plan.nodeIds()) {
             otherRelease(plan.versions().get(node), survey.versions().get(node)).ifPresent(violations::add);

@@ -109,7 +109,7 @@ public record PreviousSettings(RunContext context, int nodeId) {
                 throw new LifecycleException(
                         nodeId,
                         "The copy " + copy + " of the settings of node " + nodeId
-                                + " is gone. Abandon the run, and start a plan that sets "
+                                + " no longer exists. Call abandon(reason), then start a plan that sets "
                                 + withPrefix(UNKNOWN).keySet() + ".",
                         null);
             }

@@ -29,10 +29,10 @@ final class VersionCheck {
                 .last();
         if (!against.isEmpty()) {
             List<String> reasons = new ArrayList<>();
-            reasons.add("It is not proven that every node runs the target, so nothing is finalized.");
+            reasons.add("Could not confirm that every node runs the target release, so the finalization was stopped.");
             reasons.addAll(against);
             reasons.add(
-                    "Bring these nodes up on the target release (starting a plan for it does that), then finalize again.");
+                    "Start a plan for the target release to upgrade these nodes, then finalize again.");
             throw new RunStoppedException(Outcome.BLOCKED, reasons);
         }
     }
@@ -46,7 +46,7 @@ final class VersionCheck {
         Map<Integer, DetectedVersion> seen =
                 context.gateway().versions(context.plan().nodeIds());
         for (int node : context.plan().nodeIds()) {
-            doubt(node, target.get(), seen.getOrDefault(node, DetectedVersion.unknown(node, "it was not asked")))
+            doubt(node, target.get(), seen.getOrDefault(node, DetectedVersion.unknown(node, "the node was not queried")))
                     .ifPresent(doubts::add);
         }
         return doubts;
@@ -54,8 +54,8 @@ final class VersionCheck {
 
     private Optional<String> doubt(int node, KafkaVersion target, DetectedVersion seen) {
         NodeStatus status = context.lifecycle().status(node);
-        String what = "Node " + node + ": the protocol says " + seen.describe() + " (" + seen.evidence()
-                + "), its lifecycle says " + status.describe() + ".";
+        String what = "Node " + node + ": Kafka reports " + seen.describe() + " (" + seen.evidence()
+                + "), the lifecycle reports " + status.describe() + ".";
         boolean contradicted = (seen.line().isPresent() && !seen.line().get().equals(target.line()))
                 || status.version().filter(found -> !found.equals(target)).isPresent()
                 || !status.isRunning();

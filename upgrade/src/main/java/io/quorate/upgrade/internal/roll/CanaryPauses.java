@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.internal.roll;
 
+import io.quorate.internal.Text;
+import java.util.Locale;
 import io.quorate.cluster.ClusterState;
 import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.internal.run.RunJournal;
@@ -55,7 +57,7 @@ record CanaryPauses(RunContext context, Roll roll) {
             if (hasCanary(role)
                     && !restarted(role).isEmpty()
                     && !context.journal().isApproved(of)) {
-                context.signals().awaitApproval(context.tracker(), "the first " + role + ", node " + restarted(role));
+                context.signals().awaitApproval(context.tracker(), "the first " + role.name().toLowerCase(Locale.ROOT) + " restart (" + Text.named("node", restarted(role)) + ")");
                 context.journal().approved(of);
             }
         }
@@ -81,13 +83,13 @@ record CanaryPauses(RunContext context, Roll roll) {
     }
 
     private boolean needsApproval() {
-        return context.settings().pauses().approval() == RunSettings.Approval.NEEDED
+        return context.settings().needsApproval()
                 || recorded().containsKey(APPROVAL);
     }
 
     private Optional<Duration> fixedSoak() {
         return Stream.concat(
-                        context.settings().pauses().canarySoak().stream(),
+                        context.settings().canarySoak().stream(),
                         Stream.ofNullable(recorded().get(SOAK)).map(Duration::parse))
                 .max(Duration::compareTo);
     }

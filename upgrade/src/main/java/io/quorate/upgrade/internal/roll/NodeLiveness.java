@@ -42,11 +42,11 @@ final class NodeLiveness {
     /** A broker takes requests only after it has registered, and it cannot register while the old session lasts. */
     private Optional<String> ofBroker(int nodeId) {
         if (!context.gateway().observeBrokers().onlineBrokers().contains(nodeId)) {
-            return Optional.of("broker " + nodeId + " is not registered, or fenced");
+            return Optional.of("broker " + nodeId + " is not registered or is fenced");
         }
         return context.gateway().answers(nodeId)
                 ? Optional.empty()
-                : Optional.of("broker " + nodeId + " does not answer");
+                : Optional.of("broker " + nodeId + " does not respond");
     }
 
     /** Times are only compared with each other: they come from the clock of the quorum's leader. */
@@ -54,13 +54,13 @@ final class NodeLiveness {
         Observed<MetadataQuorum> quorum = context.gateway().observeReplicas().quorum();
         RunStoppedException.ifDenied(quorum.gaps());
         if (quorum.value().isEmpty()) {
-            return Optional.of("could not see " + quorum.gaps().get(0).describe());
+            return Optional.of("could not read " + quorum.gaps().get(0).describe());
         }
         Optional<Instant> fetch = quorum.value().get().replica(nodeId).flatMap(replica -> replica.progress()
                 .lastFetchedAt());
         Optional<Instant> first = firstSeenFetch.computeIfAbsent(nodeId, id -> fetch);
         return fetch.isPresent() && !fetch.equals(first)
                 ? Optional.empty()
-                : Optional.of("controller " + nodeId + " has not fetched the metadata log since its start");
+                : Optional.of("controller " + nodeId + " has not fetched the metadata log since it started");
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.internal.roll;
 
+import io.quorate.internal.Text;
 import io.quorate.cluster.ClusterState;
 import io.quorate.observe.ClusterObservationException;
 import io.quorate.upgrade.internal.run.PollSettings;
@@ -62,7 +63,7 @@ final class NodeReadiness {
 
         Optional<ClusterState> poll(List<NodeStep> steps) {
             PollSettings polling = context.settings().polling();
-            Duration timeout = context.settings().timeouts().node();
+            Duration timeout = context.settings().nodeTimeout();
             Poll poll;
             try {
                 poll = read(steps, liveness);
@@ -141,7 +142,7 @@ final class NodeReadiness {
         String why = ServerLog.explain(context.lifecycle(), step.nodeId());
         if (times == 1) {
             context.tracker()
-                    .warn("Node " + step.nodeId() + " ended by itself and is started once more: " + how + ". " + why);
+                    .warn("Node " + step.nodeId() + " exited unexpectedly; starting it once more. Status of " + how + ". " + why);
             try {
                 new NodeRestart(context, roll, step.nodeId()).start();
             } catch (FencedException e) {
@@ -154,7 +155,7 @@ final class NodeReadiness {
         }
         throw new NodeFailedException(
                 List.of(step),
-                List.of("Node " + step.nodeId() + " ended by itself " + times + " times after its start: " + how + ". "
+                List.of("Node " + step.nodeId() + " exited " + times + " times after it was started. Status of " + how + ". "
                         + why));
     }
 
@@ -163,11 +164,9 @@ final class NodeReadiness {
         List<String> missing = poll.missing();
         Set<Integer> ids = NodeRoller.ids(steps);
         List<String> reasons = new ArrayList<>();
-        reasons.add("Not back within " + context.settings().timeouts().node()
-                + " after the start or the last progress: nodes "
-                + ids.stream().map(String::valueOf).collect(Collectors.joining(", ")) + ".");
+        reasons.add("Timed out waiting for " + Text.named("node", ids) + " to rejoin the cluster: no progress for " + Text.duration(context.settings().nodeTimeout()) + ".");
         missing.stream().limit(10).forEach(what -> reasons.add(what + "."));
-        ids.forEach(node -> reasons.add("Now "
+        ids.forEach(node -> reasons.add("Status of "
                 + context.lifecycle().status(node).describe() + ". " + ServerLog.explain(context.lifecycle(), node)));
         boolean hasNewSettings =
                 !roll.change().isEmpty() && !context.plan().request().change().isEmpty();
@@ -180,7 +179,7 @@ final class NodeReadiness {
         if (poll.state().isPresent()) {
             context.update().isrRemedy().ifPresent(reasons::add);
         }
-        reasons.add("No other node is touched. Fix the cause and repeat the call, or roll back.");
+        reasons.add("No further nodes were restarted. Fix the cause and repeat the call, or call rollBack(plan).");
         return new RunStoppedException(Outcome.BLOCKED, reasons);
     }
 
@@ -205,8 +204,8 @@ final class NodeReadiness {
                 context.tracker().node(step.nodeId(), NodeStage.FAILED, "runs " + other.get());
                 throw new RunStoppedException(
                         Outcome.BLOCKED,
-                        "Node " + step.nodeId() + " is back and runs " + other.get() + ", not "
-                                + roll.version().get() + ". Look at what its lifecycle installs and starts.");
+                        "Node " + step.nodeId() + " rejoined with release " + other.get() + ", expected "
+                                + roll.version().get() + ". Check which release the lifecycle installs and starts.");
             }
         }
     }

@@ -61,7 +61,7 @@ final class NodeRestart {
         if (status.state() == ProcessState.UNKNOWN) {
             throw new RunStoppedException(
                     Outcome.BLOCKED,
-                    "Could not tell whether node " + nodeId + " is running or down (" + status.describe()
+                    "Could not determine whether node " + nodeId + " is running (" + status.describe()
                             + "), so it was neither stopped nor started. Fix the lifecycle's access to it, then repeat the call.");
         }
         return status;
@@ -111,7 +111,7 @@ final class NodeRestart {
                     Outcome.BLOCKED,
                     List.of(
                             "Node " + nodeId + " did not stop: " + failure.get().getMessage(),
-                            "If it is shutting down, it will be down until you repeat the call, which starts it."));
+                            "If it is still shutting down, it will stay down until you repeat the call, which starts it."));
         }
     }
 
@@ -146,13 +146,13 @@ final class NodeRestart {
         context.journal().gate(key + "/exit", lost.get().cause());
         start();
         context.tracker()
-                .failed(nodeId, "started again as it was, because " + lost.get().cause());
+                .failed(nodeId, "started again unchanged, because " + lost.get().cause());
         throw new RunStoppedException(
                 Outcome.BLOCKED,
                 List.of(
-                        "Node " + nodeId + " was started again as it was, right after its stop, because "
+                        "Node " + nodeId + " was started again unchanged, right after its stop, because "
                                 + lost.get().cause() + ".",
-                        "Nothing was replaced on it. " + lost.get().remedy()));
+                        "Its release and settings are the same as before. " + lost.get().remedy()));
     }
 
     /** A process that a supervisor has started meanwhile would not read the update, and would still count as restarted. */
@@ -160,7 +160,7 @@ final class NodeRestart {
         boolean changesNothing =
                 roll.purpose() == Roll.Purpose.RESTART && roll.change().isEmpty();
         if (!changesNothing && lifecycle.status(nodeId).isRunning()) {
-            context.tracker().failed(nodeId, "was started by something else");
+            context.tracker().failed(nodeId, "was started outside this run");
             throw new RunStoppedException(
                     Outcome.BLOCKED,
                     "Node " + nodeId + " was running again before it could be updated, so nothing was changed on it."
@@ -195,7 +195,7 @@ final class NodeRestart {
         context.tracker().failed(nodeId, status.describe());
         List<String> reasons = new ArrayList<>();
         reasons.add("Could not restart node " + nodeId + ": " + e.getMessage());
-        reasons.add("Now " + status.describe() + ".");
+        reasons.add("Status of " + status.describe() + ".");
         if (status.isStopped()) {
             reasons.add(ServerLog.explain(lifecycle, nodeId));
             if (context.journal().isDone(Action.SWAP, key)) {
@@ -206,7 +206,7 @@ final class NodeRestart {
                         reasons);
             }
         }
-        reasons.add("Fix the cause and repeat the call, or roll back.");
+        reasons.add("Fix the cause and repeat the call, or call rollBack(plan).");
         return new RunStoppedException(Outcome.BLOCKED, reasons);
     }
 }

@@ -19,7 +19,7 @@ import java.util.TreeSet;
 /** Restores the previous release and settings of nodes that cannot work with the new ones, so that the run ends with every node up. */
 record NodeRevert(RunContext context, Set<String> outOfSyncBefore) {
     private static final String REMEDY =
-            "Fix the cause and repeat the call, start a plan with corrected settings, or roll back.";
+            "If a setting is wrong, call start with a new plan that corrects it. For any other" + " cause, fix it and repeat the call. To undo the whole run, call rollBack(plan).";
 
     /** Returns why the run ends. Other nodes of the wave that have exited meanwhile are restored too. */
     RunStoppedException of(Roll roll, List<NodeStep> wave, NodeFailedException failure) {
@@ -38,7 +38,7 @@ record NodeRevert(RunContext context, Set<String> outOfSyncBefore) {
             reasons.addAll(stopped.reasons());
             return new RunStoppedException(stopped.outcome(), reasons);
         }
-        reasons.add("No other node was touched. " + REMEDY);
+        reasons.add("No further nodes were restarted; any that this run restarted earlier keep the change. " + REMEDY);
         return new RunStoppedException(Outcome.BLOCKED, reasons);
     }
 
@@ -73,7 +73,7 @@ record NodeRevert(RunContext context, Set<String> outOfSyncBefore) {
                 new NodeReadiness(context, back, outOfSyncBefore, new RecentPolls(context)).await(reverted);
             }
         } catch (NodeFailedException e) {
-            reasons.add("Restoring the node failed too: " + e.getMessage());
+            reasons.add("Restoring the node also failed: " + e.getMessage());
             return;
         }
         reverted.forEach(step -> reasons.add(record(back, step.nodeId())));

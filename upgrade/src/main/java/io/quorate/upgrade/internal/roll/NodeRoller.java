@@ -132,7 +132,7 @@ public final class NodeRoller {
             steps.forEach(step -> context.tracker().node(step.nodeId(), NodeStage.LEADERS_RETURNING, ""));
             Set<TopicPartition> led = new PreferredLeaderElection(context, polls).await(ids(steps), state);
             steps.forEach(step -> context.tracker().node(step.nodeId(), NodeStage.COOLING_DOWN, ""));
-            context.signals().waitFor(context.settings().pauses().coolDown());
+            context.signals().waitFor(context.settings().coolDown());
             soak.await(led);
             steps.forEach(this::warnOfErrors);
             verifier.afterWave();
@@ -160,7 +160,7 @@ public final class NodeRoller {
         if (context.lifecycle().status(step.nodeId()).isStopped()) {
             throw new NodeFailedException(
                     List.of(step),
-                    List.of("Node " + step.nodeId() + " was back in sync, and then ended by itself. "
+                    List.of("Node " + step.nodeId() + " rejoined and then exited unexpectedly. "
                             + ServerLog.explain(context.lifecycle(), step.nodeId())));
         }
     }

@@ -19,7 +19,7 @@ public final class NodeStop {
 
     /** Returns the lifecycle's error if the process has still not ended. */
     public static Optional<LifecycleException> perform(RunContext context, int nodeId, String startId) {
-        Duration timeout = context.settings().timeouts().stop();
+        Duration timeout = context.settings().stopTimeout();
         Stopwatch waited = new Stopwatch(context.time());
         try {
             context.lifecycle()
@@ -32,7 +32,7 @@ public final class NodeStop {
             boolean exited = context.poller()
                     .timeout(
                             waited.hasLasted(timeout)
-                                    ? context.settings().timeouts().node()
+                                    ? context.settings().nodeTimeout()
                                     : AFTER_FAILED_STOP)
                     .until(
                             "the exit of a node",

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.internal.roll;
 
+import io.quorate.internal.Text;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.MetadataQuorum;
@@ -34,7 +35,6 @@ final class PostStopCheck {
     /** Every second between polls is one more without the node. */
     private static final Duration POLL = Duration.ofMillis(500);
 
-    private static final int SHOWN = 5;
 
     private final RunContext context;
     private final Optional<ClusterState> before;
@@ -69,7 +69,7 @@ final class PostStopCheck {
             return Optional.of(
                     new Loss(
                             "node " + nodeId + " of cluster " + before.get().clusterId() + " still responds",
-                            "The lifecycle stopped another process: check that its hosts and node ids are those of this cluster."));
+                            "The lifecycle stopped a different process: check that" + " its hosts and node ids belong to this cluster."));
         }
         if (!isAskable()) {
             return Optional.empty();
@@ -125,13 +125,12 @@ final class PostStopCheck {
             Optional<String> cause = offline.isEmpty()
                     ? quorum.or(() -> gaps.stream()
                             .findFirst()
-                            .map(gap -> "the cluster cannot be seen any more: " + gap.describe()))
-                    : Optional.of(offline.size() + " partitions have no leader any more: "
-                            + offline.stream().limit(SHOWN).toList());
+                            .map(gap -> "the cluster can no longer be read: " + gap.describe()))
+                    : Optional.of(Text.count(offline.size(), "partition has", "partitions have") + " no leader: " + Text.list(offline));
             return cause.map(
                     text -> new Loss(
                             text,
-                            "Find out which other node failed at the same time; when every node is back in sync, start the same plan again, or roll back."));
+                            "Find out which other node failed at the same time. When every node" + " is back in sync, start the same plan again or roll back."));
         }
 
         private void count(Set<String> seen) {
@@ -192,7 +191,7 @@ final class PostStopCheck {
                 .orElse(false);
         return isLed
                 ? Optional.empty()
-                : Optional.of("the quorum has no leader any more"
+                : Optional.of("the quorum lost its leader"
                         + now.quorum().gaps().stream()
                                 .map(Gap::describe)
                                 .findFirst()

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.internal.roll;
 
+import io.quorate.internal.Text;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.MetadataQuorum;
@@ -90,7 +91,7 @@ final class PreStopCheck {
             last = Optional.of(poll);
             if (!poll.isOpen() || !verdict.isSafe()) {
                 context.tracker().control(RunControl.AT_GATE, verdict.describe());
-                if (waited.hasLasted(context.settings().timeouts().gate())) {
+                if (waited.hasLasted(context.settings().gateTimeout())) {
                     throw blocked(verdict);
                 }
             }
@@ -115,7 +116,7 @@ final class PreStopCheck {
     private RunStoppedException blocked(GateVerdict verdict) {
         List<String> reasons = new ArrayList<>();
         reasons.add("The next node could not be stopped safely within "
-                + context.settings().timeouts().gate() + ". No node is down because of this run.");
+                + Text.duration(context.settings().gateTimeout()) + ". No node is down because of this run.");
         verdict.reasons().stream().limit(10).forEach(reason -> reasons.add(reason.describe()));
         return new RunStoppedException(Outcome.BLOCKED, reasons);
     }
@@ -169,9 +170,9 @@ final class PreStopCheck {
             return new GateVerdict(List.of(new GateReason(
                     GateReason.Kind.QUORUM,
                     "cluster",
-                    "changes between polls: nodes " + other.nodes() + " and epoch " + other.quorumEpoch()
-                            + " of the quorum's leader, then nodes " + nodes() + " and epoch " + quorumEpoch() + ".",
-                    "Wait until it is quiet, or find out what keeps changing it.")));
+                    "changed between polls: next nodes " + other.nodes() + " at quorum epoch " + other.quorumEpoch()
+                            + ", then nodes " + nodes() + " at epoch " + quorumEpoch() + ".",
+                    "Wait until the cluster is stable, or find out what keeps changing it.")));
         }
 
         private Set<Integer> nodes() {
@@ -215,7 +216,7 @@ final class PreStopCheck {
                         GateReason.Kind.UNDER_REPLICATED,
                         ongoing.partition().toString(),
                         "is being reassigned.",
-                        "Wait until that is over, or cancel it.")));
+                        "Wait for the reassignment to finish, or cancel it.")));
         state.reassignments().gaps().stream()
                 .filter(gap -> gap.kind() != Gap.Kind.UNSUPPORTED)
                 .forEach(gap -> reasons.add(GateReason.notObserved(gap)));

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.internal.roll;
 
+import io.quorate.internal.Text;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Topic;
@@ -33,20 +34,15 @@ final class PreferredLeaderElection {
     Set<TopicPartition> await(Set<Integer> nodes, ClusterState back) {
         Election election = new Election(nodes, back);
         if (!context.poller()
-                .timeout(context.settings().timeouts().leaders())
+                .timeout(context.settings().leadersTimeout())
                 .until("preferred leaders", election::poll, over -> over)
                 .isMet()) {
             context.tracker()
-                    .warn("Nodes " + nodes + " do not lead "
-                            + election.preferred.away().size() + " of the " + election.preferred.count()
-                            + " partitions that they are the preferred leaders of."
+                    .warn("Preferred leadership was not restored on " + Text.named("node", nodes) + " for " + election.preferred.away().size() + " of " + Text.count(election.preferred.count(), "partition") + "."
                             + (election.problems.isEmpty()
                                     ? ""
                                     : " Errors: "
-                                            + election.problems.stream()
-                                                    .limit(SHOWN)
-                                                    .map(Gap::describe)
-                                                    .toList()));
+                                            + Text.clauses(election.problems.stream().map(Gap::describe).toList(), SHOWN)));
         }
         return election.preferred.led();
     }
@@ -79,7 +75,7 @@ final class PreferredLeaderElection {
             if (problems.stream().anyMatch(gap -> gap.kind() == Gap.Kind.UNSUPPORTED)) {
                 context.tracker()
                         .warn(
-                                "The cluster does not support ElectLeaders, like Kafka before 2.4; auto.leader.rebalance.enable restores the preferred leaders within minutes.");
+                                "The cluster does not support ElectLeaders (Kafka before 2.4). With" + " auto.leader.rebalance.enable, the preferred leaders are restored within minutes.");
                 return true;
             }
             return false;

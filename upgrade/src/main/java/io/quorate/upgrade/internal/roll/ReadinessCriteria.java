@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.internal.roll;
 
+import io.quorate.internal.Text;
 import io.quorate.availability.QuorumImpact;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Gap;
@@ -20,7 +21,6 @@ import org.apache.kafka.common.TopicPartition;
  * version answers clients and never joins an ISR.
  */
 record ReadinessCriteria(Era era, Set<String> outOfSyncBefore) {
-    private static final int SHOWN = 5;
 
     /** Sentences; none if the node is back. */
     List<String> missing(ClusterState state, NodeStep step) {
@@ -36,7 +36,7 @@ record ReadinessCriteria(Era era, Set<String> outOfSyncBefore) {
 
     private void checkController(ClusterState state, int nodeId, List<String> missing) {
         RunStoppedException.ifDenied(state.quorum().gaps());
-        state.quorum().gaps().forEach(gap -> missing.add("could not see " + gap.describe()));
+        state.quorum().gaps().forEach(gap -> missing.add("could not read " + gap.describe()));
         MetadataQuorum quorum = state.quorum().value().orElse(null);
         if (quorum == null) {
             return;
@@ -45,7 +45,7 @@ record ReadinessCriteria(Era era, Set<String> outOfSyncBefore) {
             missing.add("the quorum has no leader");
         }
         if (quorum.replica(nodeId).isEmpty()) {
-            missing.add("controller " + nodeId + " does not follow the quorum");
+            missing.add("controller " + nodeId + " has not joined the quorum");
         }
         missing.addAll(quorum.notCaughtUp(QuorumImpact.TOLERANCE));
     }
@@ -60,7 +60,7 @@ record ReadinessCriteria(Era era, Set<String> outOfSyncBefore) {
         // A topic that was deleted since it was listed is no gap that matters.
         state.topics().gaps().stream()
                 .filter(gap -> gap.kind() != Gap.Kind.VANISHED)
-                .forEach(gap -> missing.add("could not see " + gap.describe()));
+                .forEach(gap -> missing.add("could not read " + gap.describe()));
         List<String> behind = new ArrayList<>();
         for (Topic topic : state.topics().orElse(Map.of()).values()) {
             for (int index = 0; index < topic.partitionCount(); index++) {
@@ -70,8 +70,8 @@ record ReadinessCriteria(Era era, Set<String> outOfSyncBefore) {
             }
         }
         if (!behind.isEmpty()) {
-            missing.add("broker " + nodeId + " is not in the ISR of " + behind.size() + " of its partitions, "
-                    + behind.subList(0, Math.min(SHOWN, behind.size())));
+            missing.add("broker " + nodeId + " is not in the ISR of " + behind.size() + " of its partitions: "
+                    + Text.list(behind));
         }
     }
 

@@ -50,12 +50,12 @@ final class ServerLog {
         Observed<List<String>> log = lifecycle.serverLog(nodeId);
         Observed<List<String>> errors = log.value().isPresent() ? log : lifecycle.loggedErrors(nodeId);
         if (errors.value().isEmpty()) {
-            return "Look into its log for the cause; it was not read: "
+            return "Check its log for the cause; Quorate could not read it: "
                     + log.gaps().get(0).describe() + ".";
         }
         return cause(errors.value().get())
                 .map(cause -> "Its log says: " + cause + (cause.endsWith(".") ? "" : "."))
-                .orElse("Its log names no error.");
+                .orElse("Its log contains no error.");
     }
 
     /**

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.internal.roll;
 
+import io.quorate.internal.Text;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Partition;
 import io.quorate.cluster.Topic;
@@ -113,9 +114,7 @@ public final class Soak {
                 .isPresent())) {
             context.tracker()
                     .warn(
-                            "No record was seen to pass through nodes " + nodes + " within "
-                                    + fixed.toSeconds()
-                                    + " s, although their partitions were written to while they were away. Check the producers.");
+                            "No records were written through " + Text.named("node", nodes) + " within " + Text.duration(fixed) + " after the restart, although the same partitions were written to during it. Check the producers.");
         }
     }
 
@@ -135,7 +134,7 @@ public final class Soak {
         context.signals().safePoint(context.tracker());
         context.tracker()
                 .control(
-                        RunControl.RUNNING, "for the soak of nodes " + nodes + ", at most " + fixed.toSeconds() + " s");
+                        RunControl.RUNNING, "the soak of " + Text.named("node", nodes) + ", at most " + Text.duration(fixed));
         return isProven.getAsBoolean();
     }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.internal.roll;
 
+import io.quorate.internal.Text;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.Gap;
@@ -81,7 +82,7 @@ public final class Verifier {
     private List<String> checkCanary() {
         if (!isCanaryReady) {
             context.await(
-                    "the topic of the canary", context.settings().timeouts().gate(), canary::createTopic);
+                    "the canary topic", context.settings().gateTimeout(), canary::createTopic);
             canary.prepare();
             isCanaryReady = true;
         }
@@ -162,8 +163,7 @@ public final class Verifier {
         if (!committed.gaps().isEmpty()) {
             context.tracker()
                     .warn("Committed offsets were not compared where they could not be read: "
-                            + committed.gaps().size() + " gaps, "
-                            + committed.gaps().stream().limit(SHOWN).toList());
+                            + Text.clauses(committed.gaps(), SHOWN));
         }
     }
 
@@ -175,9 +175,7 @@ public final class Verifier {
                 .toList();
         if (!missing.isEmpty() && committed.gaps().isEmpty()) {
             context.tracker()
-                    .warn(missing.size()
-                            + " committed offsets no longer exist; the groups were deleted, or they expired: "
-                            + missing.stream().limit(SHOWN).toList());
+                    .warn(Text.count(missing.size(), "committed offset no longer exists", "committed offsets no longer exist") + " (expired, or the group was deleted): " + Text.list(missing));
         }
     }
 
@@ -197,7 +195,7 @@ public final class Verifier {
                         new Difference(
                                 name,
                                 String.valueOf(offset),
-                                "The committed " + name + " went back from " + before + " to " + offset + "."));
+                                "The committed " + name + " moved backwards from " + before + " to " + offset + "."));
             }
             offsets.merge(name, offset, Math::max);
         });
@@ -218,7 +216,7 @@ public final class Verifier {
     public void verify() {
         context.tracker().phase(RunPhase.VERIFYING, "");
         ClusterState state = new RequiredReads(context)
-                .state("the cluster to verify it", seen -> List.of(seen.topics(), seen.topicConfigs()));
+                .state("the cluster for verification", seen -> List.of(seen.topics(), seen.topicConfigs()));
         // A topic that seems to be deleted may be hidden, and then nothing has shown that it is in sync.
         if (baseline.keySet().stream()
                 .anyMatch(name -> name.startsWith(TOPIC)
@@ -250,7 +248,7 @@ public final class Verifier {
                             + "), so its offsets and min.insync.replicas were not compared.");
         } else if (!now.equals(before) && !before.equals(Uuid.ZERO_UUID.toString())) {
             problems.add(new Difference(
-                    TOPIC + topic, now, "Topic " + topic + " had the id " + before + " and has none now."));
+                    TOPIC + topic, now, "Topic " + topic + " had id " + before + " and now has none."));
         }
     }
 
@@ -268,7 +266,7 @@ public final class Verifier {
                 && state.minInSyncReplicas(topic).isPresent()) {
             int now = state.minInSyncReplicas(topic).getAsInt();
             if (now != Integer.parseInt(before)) {
-                String text = "The effective min.insync.replicas of topic " + topic + " was " + before + " and is "
+                String text = "The effective min.insync.replicas of topic " + topic + " changed from " + before + " to "
                         + now + ".";
                 if (isSetOnTopic(state, topic) || changesMinIsr()) {
                     context.tracker().warn(text);

@@ -45,7 +45,7 @@ public interface ClusterGateway {
 
     /** Reads everything that a plan is made from. */
     default UpgradeSurvey observeSurvey(UpgradeRequest request) {
-        throw new UnsupportedOperationException("A migration has a survey of its own");
+        throw new UnsupportedOperationException("A migration has its own survey");
     }
 
     /** What a running broker's file says about these keys: empty if it does not set one. Omits values that Kafka does not disclose. */

@@ -36,7 +36,7 @@ public final class ClusterIdCheck {
                 ? Optional.empty()
                 : Optional.of("The plan was made for cluster " + plan.clusterId()
                         + ", but the lifecycle's nodes belong to other clusters: " + others
-                        + ". Check the hosts of the lifecycle.");
+                        + ". Check the lifecycle's hosts.");
     }
 
     /** Empty if the lifecycle cannot tell, or does not have the node. */

@@ -138,7 +138,7 @@ public final class KafkaCanary implements Canary {
         } catch (ExecutionException e) {
             throw e.getCause() instanceof KafkaException known ? known : new KafkaException(e.getCause());
         } catch (TimeoutException e) {
-            throw new KafkaException("no acknowledgement", e);
+            throw new KafkaException("timed out waiting for the acknowledgement", e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new org.apache.kafka.common.errors.InterruptException(e);
@@ -166,7 +166,7 @@ public final class KafkaCanary implements Canary {
                 .collect(Collectors.toList());
         return lost.isEmpty()
                 ? List.of()
-                : List.of("Records of the canary were acknowledged and cannot be read: " + lost + ".");
+                : List.of("Canary records were acknowledged but cannot be read: " + lost + ".");
     }
 
     @Override

@@ -43,13 +43,13 @@ public final class ParallelRunner implements RunSettings.TaskRunner {
                 }
                 RuntimeException cause = e.getCause() instanceof RuntimeException found
                         ? found
-                        : new IllegalStateException("A node's restart ended with an unexpected error", e.getCause());
+                        : new IllegalStateException("A node restart failed with an unexpected error", e.getCause());
                 first = first == null ? cause : first;
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 throw new RunStoppedException(
                         Outcome.DETACHED,
-                        "This process detached from the run. Start the same plan again soon: nodes may be down.");
+                        "This process detached from the run. Nodes may be down:" + " start the same plan again as soon as possible.");
             }
         }
         if (first != null) {

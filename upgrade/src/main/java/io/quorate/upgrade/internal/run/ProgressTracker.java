@@ -45,7 +45,7 @@ public final class ProgressTracker {
     public synchronized void phase(RunPhase next, String text) {
         String detail = redact(text);
         phase = next;
-        LOGGER.info("An upgrade entered a phase: {} {}", next, detail);
+        LOGGER.info("Upgrade entered phase {} {}", next, detail);
         tell(new UpgradeEvent.PhaseEntered(time.now(), next, detail));
     }
 

@@ -54,7 +54,7 @@ public final class RequiredReads {
 
     public <T> T read(String what, Supplier<Observed<T>> call) {
         Observed<T> last = context.poller()
-                .timeout(context.settings().timeouts().gate())
+                .timeout(context.settings().gateTimeout())
                 .until(
                         what,
                         () -> poll(what, call),

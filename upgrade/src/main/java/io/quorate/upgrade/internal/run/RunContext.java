@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.internal.run;
 
+import io.quorate.internal.Text;
 import io.quorate.internal.poll.Poller;
 import io.quorate.observe.ClusterObservationException;
 import io.quorate.time.Time;
@@ -50,7 +51,7 @@ public record RunContext(
 
     public static NodeStatus status(BrokerLifecycle lifecycle, int nodeId) {
         return ifKnown(() -> lifecycle.status(nodeId))
-                .orElseGet(() -> NodeStatus.unknown(nodeId, "the lifecycle does not have this node"));
+                .orElseGet(() -> NodeStatus.unknown(nodeId, "the lifecycle does not know this node"));
     }
 
     /** The result of a lifecycle's read; empty if the lifecycle does not have the node. */
@@ -74,7 +75,7 @@ public record RunContext(
                 .last();
         if (!missing.isEmpty()) {
             List<String> reasons = new ArrayList<>();
-            reasons.add("Waited " + timeout + " for " + what + ".");
+            reasons.add("Timed out after " + Text.duration(timeout) + " waiting for " + what + ".");
             missing.stream().limit(SHOWN).forEach(reason -> reasons.add(reason + "."));
             throw new RunStoppedException(Outcome.BLOCKED, reasons);
         }

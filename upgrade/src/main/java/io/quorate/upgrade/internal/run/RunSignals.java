@@ -70,7 +70,7 @@ public final class RunSignals {
             return;
         }
         if (paused && !aborted) {
-            tracker.control(RunControl.PAUSED, "until it is resumed");
+            tracker.control(RunControl.PAUSED, "resume() to be called");
             awaitSignal(() -> !paused || aborted);
             tracker.control(RunControl.RUNNING, "");
         }
@@ -81,10 +81,10 @@ public final class RunSignals {
 
     /** Waits for the approval; every node is up here. */
     public void awaitApproval(ProgressTracker tracker, String of) {
-        tracker.control(RunControl.AWAITING_APPROVAL, of);
+        tracker.control(RunControl.AWAITING_APPROVAL, "approval of " + of);
         awaitSignal(() -> approved || aborted);
         if (!approved) {
-            throw new RunStoppedException(Outcome.ABORTED, "The run was aborted instead of approving " + of + ".");
+            throw new RunStoppedException(Outcome.ABORTED, "The run was aborted while waiting for approval of " + of + ".");
         }
         approved = false;
         tracker.control(RunControl.RUNNING, "");
@@ -95,7 +95,7 @@ public final class RunSignals {
         if (detached) {
             throw new RunStoppedException(
                     Outcome.DETACHED,
-                    "This process detached from the run. Start the same plan again soon: nodes may be down.");
+                    "This process detached from the run. Nodes may be down:" + " start the same plan again as soon as possible.");
         }
     }
 

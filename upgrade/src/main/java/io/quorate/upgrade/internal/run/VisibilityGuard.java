@@ -27,7 +27,7 @@ public final class VisibilityGuard {
 
     public void require() {
         context.await(
-                "proof that no topic is hidden", context.settings().timeouts().gate(), this::poll);
+                "confirmation that no topic is hidden", context.settings().gateTimeout(), this::poll);
     }
 
     /** Nodes that are down already are only started, which is never refused. */

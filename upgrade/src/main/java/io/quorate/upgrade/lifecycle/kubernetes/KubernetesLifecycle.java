@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.lifecycle.kubernetes;
 
+import io.quorate.internal.Text;
 import io.fabric8.kubernetes.api.model.DeleteOptionsBuilder;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -89,9 +90,7 @@ public final class KubernetesLifecycle implements BrokerLifecycle {
     @Override
     public Optional<String> migrationObstacle() {
         return Optional.of(
-                "On Kubernetes the template of a StatefulSet is one for all of its pods, so no single broker can get other"
-                        + " settings, and no controller beside them can be formatted from here. Where Strimzi runs the cluster, its release"
-                        + " 0.45 migrates it by the annotation strimzi.io/kraft.");
+                "Migration is not supported on Kubernetes: all pods of a StatefulSet share" + " one template, so brokers cannot be reconfigured one at a time, and" + " Quorate cannot format new controllers. If Strimzi manages the cluster," + " Strimzi 0.45 migrates it with the annotation strimzi.io/kraft.");
     }
 
     @Override
@@ -128,7 +127,7 @@ public final class KubernetesLifecycle implements BrokerLifecycle {
         List<ConfigProblem> problems = new ArrayList<>();
         file.forEach((key, value) -> SettingTable.builtIn()
                 .unmetLimit(SettingTable.Of.BROKER, key, value, version.line())
-                .ifPresent(limit -> problems.add(new ConfigProblem(key, value, version + " starts with " + limit))));
+                .ifPresent(limit -> problems.add(new ConfigProblem(key, value, version + " requires " + limit))));
         return problems;
     }
 
@@ -146,9 +145,7 @@ public final class KubernetesLifecycle implements BrokerLifecycle {
             if (!await(nodeId, atMost, () -> isGone(set, nodeId, request.startId()))) {
                 throw new LifecycleException(
                         nodeId,
-                        "Did not stop node " + nodeId + ": pod " + set.pod(nodeId) + " is still there " + atMost
-                                + " after it was deleted. Its machine may not answer: see that the process is gone"
-                                + " before you remove the pod by force.",
+                        "Could not stop node " + nodeId + ": pod " + set.pod(nodeId) + " still exists " + Text.duration(atMost) + " after it was deleted. Its machine may be unreachable: make sure" + " that the process has exited before you force-delete the pod.",
                         null);
             }
         });
@@ -160,8 +157,7 @@ public final class KubernetesLifecycle implements BrokerLifecycle {
         if (!await(nodeId, settings.startTimeout, () -> sets.isObserved(set, nodeId))) {
             throw StatefulSets.refusal(
                     nodeId,
-                    "Kubernetes has not noticed the change of " + set.describe() + " within " + settings.startTimeout
-                            + ", so the pod would not come back with it. Check the kube-controller-manager.");
+                    "Kubernetes did not observe the change to " + set.describe() + " within " + Text.duration(settings.startTimeout) + ", so the pod would be recreated without it. Check the kube-controller-manager.");
         }
         try {
             client.raw(
@@ -201,15 +197,14 @@ public final class KubernetesLifecycle implements BrokerLifecycle {
         if (now.isBitnami()) {
             throw StatefulSets.refusal(
                     nodeId,
-                    now.image() + " is Bitnami's, which has its own tags and does not read KAFKA_* variables."
-                            + " Upgrade with its Helm chart, or name the image with KubernetesLifecycleBuilder.image(...).");
+                    now.image() + " is a Bitnami image, which has its own tags and does not read" + " KAFKA_* variables. Upgrade with its Helm chart, or set the" + " image with KubernetesLifecycleBuilder.image(...).");
         }
         return new KafkaImage(now.image())
                 .of(version)
                 .map(KafkaImage::name)
                 .orElseThrow(() -> StatefulSets.refusal(
                         nodeId,
-                        now.image() + " is pinned by a digest, or its tag is no Kafka release. Name the image of "
+                        now.image() + " is pinned by a digest, or its tag is not a Kafka release. Set the image for "
                                 + version + " with KubernetesLifecycleBuilder.image(...)."));
     }
 
@@ -221,7 +216,7 @@ public final class KubernetesLifecycle implements BrokerLifecycle {
     /** Variables are shared by all pods of a StatefulSet, so they are kept, and restored, for the whole set. */
     @Override
     public void keepSettings(Fence fence, int nodeId, String name) {
-        asking(nodeId, "keep the settings of", set -> configs.keep(set, nodeId, fence, name));
+        asking(nodeId, "save the settings of", set -> configs.keep(set, nodeId, fence, name));
     }
 
     @Override
@@ -242,7 +237,7 @@ public final class KubernetesLifecycle implements BrokerLifecycle {
                     .flatMap(Template::clusterId)
                     .map(Observed::present)
                     .orElseGet(() -> Observed.unavailable(
-                            new Gap(subject, Gap.Kind.UNSUPPORTED, "no running pod names it in its specification")));
+                            new Gap(subject, Gap.Kind.UNSUPPORTED, "no running pod has it in its spec")));
         } catch (KubernetesClientException e) {
             return Observed.unavailable(new Gap(subject, Gap.Kind.FAILED, String.valueOf(e.getMessage())));
         }
@@ -270,7 +265,7 @@ public final class KubernetesLifecycle implements BrokerLifecycle {
             if (!started) {
                 throw new LifecycleException(
                         nodeId,
-                        "Node " + nodeId + " did not start within " + atMost + ": "
+                        "Node " + nodeId + " did not start within " + Text.duration(atMost) + ": "
                                 + status(nodeId).describe() + ". See the events of pod " + set.pod(nodeId) + ".",
                         null);
             }
@@ -297,7 +292,7 @@ public final class KubernetesLifecycle implements BrokerLifecycle {
 
     /** Not through the client's getLog(), which first waits for the pod to be ready. */
     private Observed<List<String>> log(int nodeId, String options) {
-        String failure = "there is no such pod";
+        String failure = "the pod does not exist";
         try {
             NodeSet set = set(nodeId);
             String container = pod(set, nodeId).map(KafkaPod::containerToRead).orElse(settings.container);
@@ -321,7 +316,7 @@ public final class KubernetesLifecycle implements BrokerLifecycle {
         if (named == null && found == null) {
             List<NodeSet> given = new ArrayList<>(settings.sets.values());
             given.addAll(new LinkedHashSet<>(settings.named.values()));
-            throw new IllegalArgumentException("There is no node " + nodeId + "; given were " + given);
+            throw new IllegalArgumentException("Unknown node " + nodeId + "; configured: " + given);
         }
         NodeSet set = named != null ? named : Objects.requireNonNull(found).getValue();
         if (named == null) {
@@ -333,8 +328,7 @@ public final class KubernetesLifecycle implements BrokerLifecycle {
         @Nullable StatefulSet declared = sets.find(set);
         int replicas = declared == null ? Integer.MAX_VALUE : declared.getSpec().getReplicas();
         if (set.ordinal(nodeId) >= replicas) {
-            throw new IllegalArgumentException("There is no node " + nodeId + ": " + set.describe() + " has " + replicas
-                    + " pods, from node " + set.firstNodeId() + " on.");
+            throw new IllegalArgumentException("Unknown node " + nodeId + ": " + set.describe() + " has " + Text.count(replicas, "pod") + ", starting at node " + set.firstNodeId() + ".");
         }
         return set;
     }
@@ -371,8 +365,8 @@ public final class KubernetesLifecycle implements BrokerLifecycle {
         } catch (KubernetesClientException e) {
             throw new LifecycleException(
                     nodeId,
-                    "Did not " + what + " node " + nodeId + ": the API server said " + e.getMessage()
-                            + ". Look at the node's status, then resume.",
+                    "Could not " + what + " node " + nodeId + ": the API server returned " + e.getMessage()
+                            + ". Check the node's status, then repeat the call.",
                     e);
         }
     }

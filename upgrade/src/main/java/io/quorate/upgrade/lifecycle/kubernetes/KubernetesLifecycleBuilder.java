@@ -47,7 +47,7 @@ public final class KubernetesLifecycleBuilder {
         @Nullable NodeSet before = sets.putIfAbsent(firstNodeId, new NodeSet(namespace, name, firstNodeId, List.of()));
         if (before != null && !before.name().equals(name)) {
             throw new IllegalArgumentException(
-                    "StatefulSet " + name + " cannot begin at node " + firstNodeId + ": " + before.name() + " does.");
+                    "StatefulSet " + name + " cannot start at node " + firstNodeId + ": " + before.name() + " already does.");
         }
         return this;
     }
@@ -63,14 +63,14 @@ public final class KubernetesLifecycleBuilder {
      */
     public KubernetesLifecycleBuilder statefulSet(String name, List<Integer> nodeIds) {
         if (nodeIds.isEmpty()) {
-            throw new IllegalArgumentException("StatefulSet " + name + " has no node: give the node id of each pod.");
+            throw new IllegalArgumentException("StatefulSet " + name + " has no nodes: list the node id of each pod.");
         }
         NodeSet set = new NodeSet(namespace, name, nodeIds.get(0), List.copyOf(nodeIds));
         for (int nodeId : nodeIds) {
             @Nullable NodeSet before = named.putIfAbsent(nodeId, set);
             if (before != null && !before.equals(set)) {
                 throw new IllegalArgumentException(
-                        "Node " + nodeId + " cannot be in " + name + " and in " + before.name() + ".");
+                        "Node " + nodeId + " cannot be in both " + name + " and " + before.name() + ".");
             }
         }
         return this;
@@ -123,7 +123,7 @@ public final class KubernetesLifecycleBuilder {
      */
     public KubernetesLifecycle build() {
         if (sets.isEmpty() && named.isEmpty()) {
-            throw new IllegalStateException("A lifecycle in Kubernetes needs statefulSet(...) at least once.");
+            throw new IllegalStateException("KubernetesLifecycle requires at least one statefulSet(...).");
         }
         return new KubernetesLifecycle(copy());
     }

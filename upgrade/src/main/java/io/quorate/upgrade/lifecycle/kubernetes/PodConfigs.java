@@ -50,7 +50,7 @@ final class PodConfigs {
             throw StatefulSets.refusal(
                     nodeId,
                     "pod " + set.pod(nodeId) + " has node.id=" + actual
-                            + ". List the node of each pod with statefulSet(name, nodeIds).");
+                            + ". List the node id of each pod with statefulSet(name, nodeIds).");
         }
     }
 
@@ -64,7 +64,7 @@ final class PodConfigs {
             throw noEffect(
                     nodeId,
                     template.image()
-                            + " is Bitnami's, which does not read KAFKA_* variables as Kafka's own image does");
+                            + " is a Bitnami image, which does not read KAFKA_* variables as the Apache Kafka image does");
         }
         if (template.isStartedByItsImage()) {
             change.unset().forEach(key -> requireRemovable(set, nodeId, template, key));
@@ -194,6 +194,6 @@ final class PodConfigs {
 
     private static LifecycleException noEffect(int nodeId, String why) {
         return new LifecycleException(
-                nodeId, "Did not configure node " + nodeId + ": " + why + ". Change the settings by hand.", null);
+                nodeId, "Could not configure node " + nodeId + ": " + why + ". Change the settings manually.", null);
     }
 }

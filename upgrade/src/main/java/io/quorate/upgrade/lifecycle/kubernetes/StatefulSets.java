@@ -52,8 +52,7 @@ final class StatefulSets {
             pod(set, nodeId).ifPresent(pod -> requireNoOwner(pod, "pod " + set.pod(nodeId), nodeId));
             throw refusal(
                     nodeId,
-                    "there is no " + set.describe()
-                            + ". Check its name. If an operator such as Strimzi manages the pods, upgrade through its resource.");
+                    set.describe() + " does not exist. Check its name. If an operator such as" + " Strimzi manages the pods, upgrade through its resource.");
         }
         return found;
     }
@@ -83,7 +82,7 @@ final class StatefulSets {
         return Template.of(found.getSpec().getTemplate().getSpec(), container)
                 .orElseThrow(() -> new LifecycleException(
                         nodeId,
-                        set.describe() + " has no container " + container + ". Name the one that runs Kafka.",
+                        set.describe() + " has no container " + container + ". Set the Kafka container with KubernetesLifecycleBuilder.container(name).",
                         null));
     }
 
@@ -145,7 +144,7 @@ final class StatefulSets {
     }
 
     static LifecycleException refusal(int nodeId, String why) {
-        return new LifecycleException(nodeId, "Did not touch node " + nodeId + ": " + why, null);
+        return new LifecycleException(nodeId, "Refused to change node " + nodeId + ": " + why, null);
     }
 
     private static void requireNoOwner(HasMetadata object, String name, int nodeId) {

@@ -138,12 +138,12 @@ public final class MigrationObserver {
     /** Problems that would otherwise show only when the first controllers run. */
     private Optional<String> obstacle() {
         if (settings.lifecycle.isEmpty()) {
-            return Optional.of("no lifecycle was given, so no node can be stopped and started");
+            return Optional.of("no lifecycle is configured, so nodes cannot be restarted");
         }
         if (settings.request.protocol().endsWith("SSL") && settings.sockets.equals(SocketFactory.getDefault())) {
             return Optional.of(
                     "controllers will listen with " + settings.request.protocol()
-                            + ", and nothing says how to connect: call sockets(ClientSockets.of(clientConfig)) on Upgrades or on MigrationObserver.Builder");
+                            + ", but no TLS socket factory is configured: call" + " sockets(ClientSockets.of(clientConfig)) on Upgrades or on MigrationObserver.Builder");
         }
         return settings.lifecycle.flatMap(BrokerLifecycle::migrationObstacle);
     }
@@ -164,7 +164,7 @@ public final class MigrationObserver {
     private Observed<Optional<String>> note() {
         if (settings.zooKeeper.isEmpty()) {
             return Observed.unavailable(
-                    new Gap("/migration in ZooKeeper", Gap.Kind.NOT_ASKED, "no access to ZooKeeper was given"));
+                    new Gap("/migration in ZooKeeper", Gap.Kind.NOT_ASKED, "no ZooKeeper access is configured"));
         }
         try {
             return Observed.present(settings.zooKeeper.get().read(ZooKeeperNodes.Place.MIGRATION));

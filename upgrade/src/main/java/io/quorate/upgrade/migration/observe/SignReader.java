@@ -87,7 +87,7 @@ final class SignReader {
             if (flag.value().isPresent()) {
                 told.put(node, flag.value().get());
             } else if (!isDown(node, unseen)) {
-                unseen.add("controller " + node + " does not answer: "
+                unseen.add("controller " + node + " does not respond: "
                         + flag.gaps().get(0).cause());
             }
         }

@@ -86,7 +86,7 @@ public record MigrationPlan(MigrationSurvey survey, MigrationRequest request, Pr
      */
     public boolean isExecutable() {
         return preflight.isPassed()
-                && survey.signs().phase().filter(MigrationPhase::leadsBack).isPresent();
+                && survey.signs().phase().filter(MigrationPhase::canRollBack).isPresent();
     }
 
     /**

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.migration.plan;
 
+import io.quorate.internal.Text;
 import io.quorate.upgrade.migration.state.MigrationPhase;
 import io.quorate.upgrade.migration.state.ZooKeeperTexts;
 import io.quorate.upgrade.plan.Preflight;
@@ -90,9 +91,9 @@ final class MigrationPreflight {
                     Severity.IMPOSSIBLE,
                     other,
                     "Upgrade every node to " + BEST
-                            + " first: it is the last release that knows both, and has the fewest faults.");
+                            + " first: 3.9 is the last release that supports both ZooKeeper and" + " KRaft, and this patch has the fewest known migration bugs.");
         } else if (!older.isEmpty()) {
-            add(PreflightCheck.VERSIONS, Severity.WARNING, older, BEST + " copies also where /migration is empty.");
+            add(PreflightCheck.VERSIONS, Severity.WARNING, older, BEST + " is recommended: it copies the metadata even if /migration is empty.");
         } else {
             add(PreflightCheck.VERSIONS, Severity.PASSED, List.of("every node runs " + BRIDGE), "");
         }
@@ -106,18 +107,17 @@ final class MigrationPreflight {
                 .phase()
                 .filter(phase -> phase == MigrationPhase.ZOOKEEPER || phase == MigrationPhase.CONTROLLERS_UP)
                 .isPresent();
-        String remedy = "Fix that, and plan again.";
+        String remedy = "Fix that and plan again.";
         if (isBefore) {
-            survey.note().gaps().forEach(gap -> impossible.add("could not see " + gap.describe()));
+            survey.note().gaps().forEach(gap -> impossible.add("could not read " + gap.describe()));
             OptionalLong copied = ZooKeeperTexts.copiedUpTo(
                     survey.note().orElse(Optional.empty()).orElse(""));
             if (copied.isPresent()) {
                 impossible.add(
-                        "/migration in ZooKeeper says that an earlier attempt has copied everything, up to offset "
+                        "/migration in ZooKeeper shows that an earlier attempt copied the metadata up to offset "
                                 + copied.getAsLong());
                 remedy =
-                        "A new quorum would believe it and delete every topic from ZooKeeper. Call rollBack, which removes"
-                                + " the attempt. If it had other controllers, stop them and wipe their storage, then delete /migration.";
+                        "A new quorum would skip the copy and delete every topic from" + " ZooKeeper. Call rollBack to remove that attempt. If it used other" + " controllers, stop them and wipe their storage, then delete /migration.";
             }
         }
         if (impossible.isEmpty()) {
@@ -137,8 +137,8 @@ final class MigrationPreflight {
         if (!lost.isEmpty()) {
             failed(
                     PreflightCheck.NODES,
-                    List.of("brokers " + lost + " have replicas and are not up"),
-                    "The copy waits for each of them. Start them, or move their replicas away.");
+                    List.of("brokers " + lost + " have replicas but are offline"),
+                    "The metadata copy waits for each of them. Start them, or move their replicas to other brokers.");
         }
         new TreeMap<>(survey.settings()).forEach(this::broker);
     }
@@ -153,10 +153,10 @@ final class MigrationPreflight {
         }
         settings.value("inter.broker.protocol.version")
                 .filter(protocol -> !protocol.startsWith(BRIDGE.toString()))
-                .ifPresent(protocol -> bad.add("broker " + node + " speaks inter.broker.protocol.version=" + protocol
-                        + ", and the controllers " + BRIDGE + ": finalize the upgrade first"));
+                .ifPresent(protocol -> bad.add("broker " + node + " uses inter.broker.protocol.version=" + protocol
+                        + ", but the controllers need " + BRIDGE + ": finalize the upgrade first"));
         if (!bad.isEmpty()) {
-            failed(PreflightCheck.CONFIGS, bad, "A broker that restarts with it does not start, or cannot register.");
+            failed(PreflightCheck.CONFIGS, bad, "Otherwise the broker fails to start or to register after its restart.");
         }
     }
 
@@ -177,15 +177,15 @@ final class MigrationPreflight {
             add(
                     PreflightCheck.QUORUM,
                     Severity.IMPOSSIBLE,
-                    List.of("ids " + both + " are those of brokers"),
-                    "Controllers are nodes of their own. Give them ids that no broker has.");
+                    List.of("ids " + both + " are already used by brokers"),
+                    "Controllers must be separate nodes. Give them ids that no broker uses.");
         }
         int count = request.controllers().size();
         if (count < 3) {
             failed(
                     PreflightCheck.QUORUM,
-                    List.of(count + " controllers cannot lose one"),
-                    "Take three, or override the check if that is acceptable.");
+                    List.of("a quorum of " + Text.count(count, "controller") + " cannot tolerate a failure"),
+                    "Use three controllers, or override this check if that is acceptable.");
         }
     }
 

@@ -133,7 +133,7 @@ public final class MigrationRequest {
         private Builder(Map<Integer, Endpoint> controllers) {
             this.controllers = new TreeMap<>(controllers);
             if (controllers.isEmpty()) {
-                throw new IllegalArgumentException("Name at least one controller, better three, with its endpoint.");
+                throw new IllegalArgumentException("At least one controller with its endpoint is required; three are recommended.");
             }
         }
 
@@ -198,7 +198,7 @@ public final class MigrationRequest {
          */
         public Builder override(PreflightCheck check, String reason) {
             if (reason.isBlank()) {
-                throw new IllegalArgumentException("Did not override " + check.id() + ": say why that is acceptable");
+                throw new IllegalArgumentException("Cannot override " + check.id() + ": the reason must not be blank");
             }
             overrides.put(check, reason);
             return this;

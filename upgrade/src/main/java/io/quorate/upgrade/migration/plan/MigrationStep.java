@@ -12,9 +12,9 @@ import java.util.Optional;
  */
 public enum MigrationStep {
     /** Controllers get their settings, their storage is formatted, and they start. */
-    START_CONTROLLERS("start the controllers beside ZooKeeper"),
+    START_CONTROLLERS("start the controllers alongside ZooKeeper"),
     /** Brokers restart in migration mode, one by one. */
-    ENTER_MIGRATION("restart each broker in migration mode; with the last one the metadata is copied"),
+    ENTER_MIGRATION("restart each broker in migration mode; the last restart triggers the metadata copy"),
     /** The controllers copy the metadata by themselves. */
     AWAIT_COPY("wait until the metadata is copied"),
     /** Brokers restart in KRaft mode, one by one. */
@@ -22,11 +22,11 @@ public enum MigrationStep {
     /** Controllers restart without ZooKeeper, the active one last. */
     FINALIZE("restart each controller without ZooKeeper; this cannot be rolled back"),
     /** Rollback: brokers in KRaft mode restart in migration mode. */
-    BACK_TO_MIGRATION("restart each broker that is in KRaft mode in migration mode"),
+    BACK_TO_MIGRATION("restart each KRaft broker in migration mode"),
     /** Rollback: controllers stop, and a broker takes over from ZooKeeper. */
-    HAND_OVER("stop the controllers, and let a broker take over from ZooKeeper"),
+    HAND_OVER("stop the controllers, and let a broker become the ZooKeeper controller"),
     /** Rollback: brokers restart with the settings that they had before. */
-    BACK_TO_ZOOKEEPER("restart each broker with the settings that it had before"),
+    BACK_TO_ZOOKEEPER("restart each broker with its original settings"),
     /** Rollback: the controllers' storage and {@code /migration} are deleted. */
     REMOVE_CONTROLLERS("remove the controllers' storage and /migration in ZooKeeper");
 

@@ -14,11 +14,11 @@ final class MigrationText {
     static String of(MigrationPlan plan) {
         Optional<MigrationPhase> now = plan.survey().signs().phase();
         List<String> lines = new ArrayList<>();
-        lines.add("From ZooKeeper to KRaft: cluster " + plan.clusterId() + ", brokers " + plan.brokerIds()
+        lines.add("Migration from ZooKeeper to KRaft: cluster " + plan.clusterId() + ", brokers " + plan.brokerIds()
                 + ", new controllers " + plan.request().voters());
         lines.add("Now: "
                 + now.map(MigrationPhase::describe)
-                        .orElse("not known: " + plan.survey().signs().doubts()));
+                        .orElse("unknown: " + plan.survey().signs().doubts()));
         lines.add("Preflight: " + (plan.preflight().isPassed() ? "passed" : "BLOCKED"));
         plan.preflight().findings().forEach(found -> lines.add("  " + found.describe()));
         Map<String, String> inherited = new InheritedSettings(plan.survey().settings(), plan.request()).values();
@@ -30,12 +30,11 @@ final class MigrationText {
             if (phase != MigrationPhase.ZOOKEEPER) {
                 lines.add((now.equals(Optional.of(phase)) ? "> " : "  ") + phase.describe());
                 lines.add("      reached by: " + reachedBy(phase));
-                lines.add("      rollback: " + phase.wayBack());
+                lines.add("      rollback: " + phase.rollback());
             }
         }
         lines.add(
-                "Point of no return: when a controller that was restarted without ZooKeeper becomes the active one. Only"
-                        + " finalizeMigration restarts them so.");
+                "Point of no return: when a controller that was restarted without ZooKeeper" + " becomes the active controller. Only finalizeMigration does that.");
         return String.join("\n", lines);
     }
 
@@ -44,7 +43,7 @@ final class MigrationText {
             case ZOOKEEPER -> "";
             case CONTROLLERS_UP -> MigrationStep.START_CONTROLLERS.describe();
             case ENTERING -> MigrationStep.ENTER_MIGRATION.describe();
-            case COPIED -> "the controllers do it by themselves when the last broker is in migration mode";
+            case COPIED -> "automatic, when the last broker is in migration mode";
             case HYBRID -> MigrationStep.ENTER_KRAFT.describe();
             case DUAL_WRITE -> "the last of these restarts; stay here as long as you may want to roll back";
             case FINALIZED -> MigrationStep.FINALIZE.describe();

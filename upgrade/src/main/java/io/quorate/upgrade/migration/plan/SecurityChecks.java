@@ -29,10 +29,10 @@ final class SecurityChecks {
     void check(Report report) {
         List<String> missing = new ArrayList<>();
         if (isInFiles(ENCODER) && !given(ENCODER)) {
-            missing.add(ENCODER + ": brokers have it, and without it controllers take encoded passwords for passwords");
+            missing.add(ENCODER + ": set on the brokers; without it, controllers treat encoded passwords as plain text");
         }
         if (brokers.values().stream().anyMatch(one -> one.value(AUTHORIZER).isPresent()) && !given(AUTHORIZER)) {
-            missing.add(AUTHORIZER + " with super.users: brokers check ACLs, for example with "
+            missing.add(AUTHORIZER + " and super.users: the brokers enforce ACLs, so the controllers need an authorizer such as "
                     + MigrationSettings.NEW_AUTHORIZER);
         }
         Set<String> zookeeper = new TreeSet<>();
@@ -42,12 +42,12 @@ final class SecurityChecks {
                         || key.equals("zookeeper.clientCnxnSocket"))
                 .filter(key -> !given(key))
                 .forEach(zookeeper::add));
-        zookeeper.forEach(key -> missing.add(key + ": brokers have it to reach ZooKeeper"));
+        zookeeper.forEach(key -> missing.add(key + ": the brokers use it to connect to ZooKeeper"));
         if (!missing.isEmpty()) {
             report.failed(
                     PreflightCheck.CONFIGS,
                     missing,
-                    "Give it to the controllers with MigrationRequest.Builder.controllerSetting.");
+                    "Set each of them for the controllers with MigrationRequest.Builder.controllerSetting.");
         }
     }
 

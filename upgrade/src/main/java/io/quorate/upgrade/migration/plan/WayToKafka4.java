@@ -60,7 +60,7 @@ public record WayToKafka4(KafkaVersion target, Part part, Optional<UpgradePlan> 
         if (ReleaseTable.builtIn().release(target.line()).isPresent()
                 && MigrationPreflight.BRIDGE.isAtLeast(target.line())) {
             throw new IllegalArgumentException(
-                    target + " knows ZooKeeper: plan an upgrade to it with UpgradePlanner, and no migration.");
+                    target + " supports ZooKeeper, so no migration is needed: plan an upgrade to it instead.");
         }
         Optional<MigrationPhase> phase = survey.signs().phase();
         boolean isOlder = survey.cluster().versions().values().stream()
@@ -116,10 +116,10 @@ public record WayToKafka4(KafkaVersion target, Part part, Optional<UpgradePlan> 
      */
     public String describe() {
         List<String> lines = new ArrayList<>();
-        lines.add("From ZooKeeper to " + target + ", in three parts; the cluster may stay behind each:");
-        lines.add(line(Part.BRIDGE, "1. upgrade to " + MigrationPreflight.BEST + ", and finalize it"));
+        lines.add("From ZooKeeper to " + target + ", in three parts; you can stop after each:");
+        lines.add(line(Part.BRIDGE, "1. upgrade to " + MigrationPreflight.BEST + " and finalize"));
         lines.add(
-                line(Part.MIGRATION, "2. go from ZooKeeper to KRaft, and finalize it: until then nothing goes to 4.x"));
+                line(Part.MIGRATION, "2. migrate from ZooKeeper to KRaft and finalize, which 4.x requires"));
         lines.add(line(Part.UPGRADE, "3. upgrade to " + target));
         switch (part) {
             case BRIDGE -> {

@@ -4,43 +4,43 @@ package io.quorate.upgrade.migration.state;
 /** The phases of a migration from ZooKeeper to KRaft (KIP-866), in order. */
 public enum MigrationPhase {
     /** Nothing has begun. */
-    ZOOKEEPER(0, "brokers use ZooKeeper, and there are no controllers beside it", "There is nothing to roll back."),
+    ZOOKEEPER(0, "brokers use ZooKeeper, and no KRaft controller is running", "There is nothing to roll back."),
     /** Controllers run and wait for the brokers. */
     CONTROLLERS_UP(
             1,
-            "controllers run beside ZooKeeper and wait",
+            "controllers are running and waiting for the brokers",
             "Stop the controllers and wipe their storage. No broker restarts."),
     /** Some brokers may hand their metadata over; when the last one does, it is copied. */
     ENTERING(
             2,
             "some brokers have restarted with zookeeper.metadata.migration.enable",
-            "These brokers restart with their former settings, then the controllers go."),
+            "These brokers restart with their original settings, then the controllers are removed."),
     /** The quorum is the controller, and writes everything to ZooKeeper, too. */
     COPIED(
             3,
-            "the metadata is copied, the quorum is the controller, and ZooKeeper gets everything as well",
-            "The controllers stop, a broker takes over from ZooKeeper, then each broker restarts with its former settings."),
+            "the metadata is copied; the KRaft controller is active and also writes to ZooKeeper",
+            "The controllers stop, a broker becomes the ZooKeeper controller," + " then each broker restarts with its original settings."),
     /** Some brokers do not use ZooKeeper any more. */
     HYBRID(
             4,
             "some brokers run in KRaft mode",
-            "Brokers in KRaft mode restart in migration mode, and then as from the phase before: two restarts for each."),
+            "KRaft brokers restart in migration mode, then the rollback" + " continues as in phase 3: up to two restarts per broker."),
     /** No broker uses ZooKeeper, and the controllers still write to it: the last phase that can be rolled back. */
     DUAL_WRITE(
             5,
-            "every broker runs in KRaft mode, and ZooKeeper still gets everything",
-            "Every broker restarts in migration mode, and then as from the phase before: two restarts for each."),
+            "every broker runs in KRaft mode, and metadata is still written to ZooKeeper",
+            "Every broker restarts in migration mode, then the rollback" + " continues as in phase 3: two restarts per broker."),
     /** ZooKeeper is not written to any more. */
-    FINALIZED(6, "ZooKeeper is not used any more", "None. What was written since is not in ZooKeeper.");
+    FINALIZED(6, "ZooKeeper is no longer used", "Not possible. Later metadata changes are not in ZooKeeper.");
 
     private final int number;
     private final String description;
-    private final String wayBack;
+    private final String rollback;
 
-    MigrationPhase(int number, String description, String wayBack) {
+    MigrationPhase(int number, String description, String rollback) {
         this.number = number;
         this.description = description;
-        this.wayBack = wayBack;
+        this.rollback = rollback;
     }
 
     /**
@@ -48,8 +48,8 @@ public enum MigrationPhase {
      *
      * @return a sentence or two
      */
-    public String wayBack() {
-        return wayBack;
+    public String rollback() {
+        return rollback;
     }
 
     /**
@@ -57,7 +57,7 @@ public enum MigrationPhase {
      *
      * @return {@code true} in all phases but the last
      */
-    public boolean leadsBack() {
+    public boolean canRollBack() {
         return this != FINALIZED;
     }
 
@@ -69,4 +69,22 @@ public enum MigrationPhase {
     public String describe() {
         return "phase " + number + ": " + description;
     }
+
+/**
+ * The former name of {@link #rollback}.
+ *
+ * @return the same value
+ * @deprecated use {@link #rollback}
+ */
+@Deprecated
+public String wayBack() { return rollback(); }
+
+/**
+ * The former name of {@link #canRollBack}.
+ *
+ * @return the same value
+ * @deprecated use {@link #canRollBack}
+ */
+@Deprecated
+public boolean leadsBack() { return canRollBack(); }
 }

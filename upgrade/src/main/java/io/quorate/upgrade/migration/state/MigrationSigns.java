@@ -153,9 +153,9 @@ public record MigrationSigns(
     public String describe() {
         Map<Integer, String> modes = new TreeMap<>();
         brokers.forEach((node, mode) -> modes.put(node, mode.describe()));
-        return "brokers " + modes + ", controllers with the flag " + withFlag()
-                + (controllersWithoutFlag().isEmpty() ? "" : ", without it " + controllersWithoutFlag())
-                + (unseen.isEmpty() ? "" : ", not seen: " + String.join("; ", unseen));
+        return "brokers " + modes + ", controllers with migration enabled " + withFlag()
+                + (controllersWithoutFlag().isEmpty() ? "" : ", with migration disabled " + controllersWithoutFlag())
+                + (unseen.isEmpty() ? "" : ", unknown: " + String.join("; ", unseen));
     }
 
     private Set<Integer> withFlag() {

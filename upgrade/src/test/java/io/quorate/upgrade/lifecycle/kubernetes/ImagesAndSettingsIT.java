@@ -174,7 +174,7 @@ class ImagesAndSettingsIT {
 
         assertThatExceptionOfType(LifecycleException.class)
                 .isThrownBy(() -> lifecycle.applyConfig(FENCE, 0, ConfigChange.unsetting("num.io.threads")))
-                .withMessageContaining("by hand");
+                .withMessageContaining("Change the settings manually");
     }
 
     @Test

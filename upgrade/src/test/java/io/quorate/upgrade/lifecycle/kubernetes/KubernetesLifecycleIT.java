@@ -146,7 +146,7 @@ class KubernetesLifecycleIT {
 
         assertThatExceptionOfType(LifecycleException.class)
                 .isThrownBy(() -> lifecycle.stop(FENCE, 100, stop(lifecycle.status(100))))
-                .withMessageContaining("still there");
+                .withMessageContaining("still exists");
     }
 
     @Test
@@ -161,7 +161,7 @@ class KubernetesLifecycleIT {
                 .build());
 
         assertThatThrownBy(() -> lifecycle.stop(FENCE, 100, stop(lifecycle.status(100))))
-                .hasMessageContaining("still there PT1M40S");
+                .hasMessageContaining("still exists 100 s");
 
         List<String> deletions = new ArrayList<>();
         for (int left = server.getRequestCount(); left > 0; left--) {
@@ -183,7 +183,7 @@ class KubernetesLifecycleIT {
                 .build());
         lifecycle.install(FENCE, 100, NEW);
 
-        assertThatThrownBy(() -> lifecycle.stop(FENCE, 100, stop(before))).hasMessageContaining("has not noticed");
+        assertThatThrownBy(() -> lifecycle.stop(FENCE, 100, stop(before))).hasMessageContaining("did not observe");
         assertThat(lifecycle.status(100)).isEqualTo(before);
     }
 

@@ -232,7 +232,7 @@ final class KubernetesProof {
 
     private RollingUpgradeCoordinator coordinator(UpgradeJournal journal) {
         return RollingUpgradeCoordinator.builder(admin, lifecycle, journal)
-                .looks(Duration.ofMillis(500), 3)
+                .polling(Duration.ofMillis(500), 3)
                 .coolDown(Duration.ZERO)
                 .canarySoak(Duration.ZERO)
                 .build();

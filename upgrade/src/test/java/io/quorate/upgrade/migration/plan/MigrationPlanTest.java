@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.migration.plan;
 
+import static io.quorate.architecture.Golden.assertGolden;
 import static io.quorate.upgrade.migration.state.BrokerMode.KRAFT;
 import static io.quorate.upgrade.migration.state.BrokerMode.MIGRATION;
 import static io.quorate.upgrade.migration.state.BrokerMode.ZOOKEEPER;
@@ -62,6 +63,11 @@ class MigrationPlanTest {
     }
 
     @Test
+    void describesThePlan() {
+        assertGolden("migration-plan", plan().describe());
+    }
+
+    @Test
     void showsPhasesRestartsAndTheLastMomentOfReturn() {
         MigrationPlan plan = plan();
 
@@ -69,9 +75,9 @@ class MigrationPlanTest {
         assertThat(plan.toJson()).contains("\"executable\": true", "\"findings\": [");
         assertThat(plan.describe())
                 .contains("Now: phase 0", "each broker twice, each controller once")
-                .contains("phase 5: every broker runs in KRaft mode, and ZooKeeper still gets everything")
+                .contains("phase 5: every broker runs in KRaft mode, and metadata is still written to ZooKeeper")
                 .contains(
-                        "Point of no return: when a controller that was restarted without ZooKeeper becomes the active one");
+                        "Point of no return: when a controller that was restarted without ZooKeeper becomes the active controller");
     }
 
     @Test
@@ -84,14 +90,14 @@ class MigrationPlanTest {
         obstacle = Optional.empty();
         note = Optional.of("{\"version\":0,\"kraft_metadata_offset\":1234,\"kraft_controller_id\":11}");
         assertThat(blocking())
-                .contains("an earlier attempt has copied everything, up to offset 1234", "delete /migration");
+                .contains("an earlier attempt copied the metadata up to offset 1234", "delete /migration");
         note = Optional.of("{\"version\":0,\"kraft_metadata_offset\":-1}");
         assertThat(plan().isExecutable()).isTrue();
         controllers = Map.of(11, false);
         assertThat(blocking()).contains("controllers [11] run without zookeeper.metadata.migration.enable");
         controllers = Map.of();
         replicas.add(4);
-        assertThat(blocking()).contains("brokers [4] have replicas and are not up");
+        assertThat(blocking()).contains("brokers [4] have replicas but are offline");
     }
 
     @Test
@@ -101,7 +107,7 @@ class MigrationPlanTest {
 
         assertThat(blocking())
                 .contains("broker 1 has a generated id: set broker.id=1")
-                .contains("broker 2 speaks inter.broker.protocol.version=3.6-IV2");
+                .contains("broker 2 uses inter.broker.protocol.version=3.6-IV2");
     }
 
     @Test
@@ -177,12 +183,12 @@ class MigrationPlanTest {
                 .as(old.describe())
                 .isTrue();
         assertThat(ready.part()).isEqualTo(WayToKafka4.Part.MIGRATION);
-        assertThat(ready.describe()).contains("done 1. upgrade to 3.9.2", "> 2. go from ZooKeeper to KRaft");
+        assertThat(ready.describe()).contains("done 1. upgrade to 3.9.2", "> 2. migrate from ZooKeeper to KRaft");
         assertThat(dualWrite.part()).isEqualTo(WayToKafka4.Part.MIGRATION);
         assertThat(WayToKafka4.of(survey(), request.build(), target).next()).contains(target);
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> WayToKafka4.of(survey(), request.build(), KafkaVersion.of("3.9.2")))
-                .withMessageContaining("knows ZooKeeper");
+                .withMessageContaining("supports ZooKeeper");
     }
 
     @Test

@@ -66,7 +66,7 @@ class MigrationSignsTest {
                         "controllers [11] run without zookeeper.metadata.migration.enable while brokers [2] still"
                                 + " use ZooKeeper");
         assertThat(blind.phase()).isEmpty();
-        assertThat(blind.describe()).contains("not seen: broker 2 does not tell");
+        assertThat(blind.describe()).contains("unknown: broker 2 does not tell");
         assertThat(unknown.doubts()).containsExactly("no controller reported whether the metadata is copied");
         assertThat(signs(NONE, false).doubts()).containsExactly("no broker reported its mode");
     }
