@@ -26,7 +26,7 @@ import javax.net.SocketFactory;
 import org.apache.kafka.clients.admin.Admin;
 
 /**
- * Upgrades a cluster, or restarts all of it, node by node and without an outage.
+ * Runs rolling upgrades and rolling restarts of a cluster, without an outage.
  *
  * <pre>{@code
  * Upgrades upgrades = Upgrades.of(Quorate.using(admin), nodes, FileUpgradeJournal.in(Path.of("/var/lib/quorate")));
@@ -34,13 +34,13 @@ import org.apache.kafka.clients.admin.Admin;
  * UpgradePlan plan = upgrades.plan(KafkaVersion.of("4.4.0"));
  * System.out.println(plan.describe());                           // nothing has been changed yet
  *
- * upgrades.start(plan).await(Duration.ofHours(2)).throwIfFailed();               // every node runs the new release; can be undone
- * upgrades.finalizeUpgrade(plan).await(Duration.ofHours(1)).throwIfFailed();     // feature levels; cannot be undone
+ * upgrades.start(plan).await(Duration.ofHours(2)).throwIfFailed();               // every node runs the new release; can be rolled back
+ * upgrades.finalizeUpgrade(plan).await(Duration.ofHours(1)).throwIfFailed();     // feature levels; cannot be rolled back
  * }</pre>
  *
  * <p>If the process dies, call the same method again with the same journal: it continues from the state of the cluster.
  *
- * <p>Immutable and thread-safe: methods such as {@link #listener} return a changed copy.
+ * <p>Immutable and thread-safe: methods such as {@link #listener} return a modified copy.
  */
 public final class Upgrades {
     private final Quorate quorate;
@@ -60,13 +60,12 @@ public final class Upgrades {
     }
 
     /**
-     * Returns the upgrades of a cluster.
+     * Returns the entry point for a cluster.
      *
-     * @param quorate the cluster; its {@code Admin} must reach it while any one node is down, and stay open until every run
-     *     has ended
+     * @param quorate the cluster; its {@code Admin} must reach it while any one node is down, and stay open until every run has ended
      * @param lifecycle stops, updates and starts its nodes
-     * @param journal remembers what was done, should this process die; it must not be in this cluster
-     * @return the entry to planning and upgrading
+     * @param journal records progress, so that a run can resume after a crash; it must not be stored in this cluster
+     * @return an instance with default settings
      */
     public static Upgrades of(Quorate quorate, BrokerLifecycle lifecycle, UpgradeJournal journal) {
         Objects.requireNonNull(quorate, "quorate");
@@ -99,9 +98,9 @@ public final class Upgrades {
     }
 
     /**
-     * Sets how long the first node of each role works before the others follow. If not set, that depends on the risk of the roll.
+     * Sets how long the first node of each role runs before the others are restarted. If not set, that depends on the risk of the roll.
      *
-     * @param value zero or more
+     * @param value zero or a positive duration
      * @return a copy with this setting
      */
     public Upgrades canarySoak(Duration value) {
@@ -109,9 +108,9 @@ public final class Upgrades {
     }
 
     /**
-     * Sets how long a started node may make no progress in log recovery or catch-up. If not set, 10 min.
+     * Sets how long a started node may make no progress in log recovery or catch-up. The default is 10 min.
      *
-     * @param value more than zero
+     * @param value a positive duration
      * @return a copy with this setting
      */
     public Upgrades nodeTimeout(Duration value) {
@@ -119,9 +118,9 @@ public final class Upgrades {
     }
 
     /**
-     * Sets how long to wait until the next node may be stopped. If not set, 30 min.
+     * Sets how long to wait until the next node may be stopped. The default is 30 min.
      *
-     * @param value more than zero
+     * @param value a positive duration
      * @return a copy with this setting
      */
     public Upgrades gateTimeout(Duration value) {
@@ -145,11 +144,11 @@ public final class Upgrades {
     }
 
     /**
-     * Reads the cluster and plans the way to another release. Changes nothing.
+     * Reads the cluster and plans an upgrade to another release. Changes nothing.
      *
-     * @param target the release that every node is to run
-     * @return the steps; a plan that must not be carried out says so ({@link UpgradePlan#isExecutable}) and why
-     * @throws io.quorate.observe.ClusterObservationException if no broker answers
+     * @param target the release to upgrade to
+     * @return the plan; if it is not {@linkplain UpgradePlan#isExecutable executable}, {@link UpgradePlan#describe} says why
+     * @throws io.quorate.observe.ClusterObservationException if no broker responds
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
     public UpgradePlan plan(KafkaVersion target) {
@@ -157,12 +156,11 @@ public final class Upgrades {
     }
 
     /**
-     * Reads the cluster and plans an upgrade with settings of your own, or a restart of every node ({@link
-     * UpgradeRequest#restart}). Changes nothing.
+     * Reads the cluster and plans an upgrade with custom settings, or a rolling restart ({@link UpgradeRequest#restart}). Changes nothing.
      *
-     * @param request what to do, and how careful to be
-     * @return the steps; a plan that must not be carried out says so ({@link UpgradePlan#isExecutable}) and why
-     * @throws io.quorate.observe.ClusterObservationException if no broker answers
+     * @param request the target, config changes and safety policy
+     * @return the plan; if it is not {@linkplain UpgradePlan#isExecutable executable}, {@link UpgradePlan#describe} says why
+     * @throws io.quorate.observe.ClusterObservationException if no broker responds
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
     public UpgradePlan plan(UpgradeRequest request) {
@@ -173,12 +171,13 @@ public final class Upgrades {
     }
 
     /**
-     * Starts, or resumes, what can be undone: node after node is stopped, updated and started again.
+     * Starts or resumes the part that can be rolled back: each node is stopped, updated and started in turn. A plan with corrected
+     * settings takes over a blocked run.
      *
-     * @param plan what to do
-     * @return the run, which continues in a thread of its own
-     * @throws io.quorate.upgrade.execute.UpgradeRefusedException if the plan must not be carried out, or another run is not
-     *     finished; nothing was changed
+     * @param plan the plan to run
+     * @return the run, which continues in a background thread
+     * @throws io.quorate.upgrade.execute.UpgradeRefusedException if the plan is not executable, or another run is unfinished; nothing was
+     *     changed
      * @throws io.quorate.upgrade.journal.JournalOwnershipException if another process is upgrading this cluster
      */
     public UpgradeExecution start(UpgradePlan plan) {
@@ -186,12 +185,12 @@ public final class Upgrades {
     }
 
     /**
-     * Starts, or resumes, what cannot be undone: new feature levels. Every node must run the new release.
+     * Starts or resumes the finalization, which raises feature levels and may be irreversible. Every node must run the new release.
      *
-     * @param plan the plan that was carried out
-     * @return the run, which continues in a thread of its own
-     * @throws io.quorate.upgrade.execute.UpgradeRefusedException if there is nothing to finalize, or {@link #start} has not
-     *     finished; nothing was changed
+     * @param plan the plan that was started
+     * @return the run, which continues in a background thread
+     * @throws io.quorate.upgrade.execute.UpgradeRefusedException if there is nothing to finalize, or {@link #start} has not finished;
+     *     nothing was changed
      * @throws io.quorate.upgrade.journal.JournalOwnershipException if another process is upgrading this cluster
      */
     public UpgradeExecution finalizeUpgrade(UpgradePlan plan) {
@@ -199,11 +198,11 @@ public final class Upgrades {
     }
 
     /**
-     * Starts, or resumes, the rollback to the previous release and settings, node by node.
+     * Starts or resumes the rollback to the previous release and settings, node by node.
      *
-     * @param plan the plan to undo
-     * @return the run, which continues in a thread of its own
-     * @throws io.quorate.upgrade.execute.UpgradeRefusedException if no rollback is possible, and why; nothing was changed
+     * @param plan the plan to roll back
+     * @return the run, which continues in a background thread
+     * @throws io.quorate.upgrade.execute.UpgradeRefusedException if no rollback is possible; nothing was changed
      * @throws io.quorate.upgrade.journal.JournalOwnershipException if another process is upgrading this cluster
      */
     public UpgradeExecution rollBack(UpgradePlan plan) {
@@ -221,9 +220,10 @@ public final class Upgrades {
     }
 
     /**
-     * Gives up the unfinished run, so that the journal accepts another plan. It keeps its fencing token. No node is changed or started.
+     * Abandons the unfinished run, so that the journal accepts another plan. The journal keeps its fencing token. No node is changed or
+     * started.
      *
-     * @param reason why, for the journal
+     * @param reason the reason to record in the journal
      * @return the abandoned run, which names the nodes that may be down; empty if there was no unfinished run
      * @throws io.quorate.upgrade.journal.JournalOwnershipException if a process is running it; abort that first
      * @throws io.quorate.observe.ClusterObservationException if no broker responds
@@ -238,7 +238,7 @@ public final class Upgrades {
      * @param request the new controllers, which the lifecycle must know too
      * @param controllers creates a client with {@code bootstrap.controllers}; the migration closes each one
      * @param zooKeeper the brokers' ZooKeeper, with their chroot
-     * @return the entry to planning and running it
+     * @return the migration, ready to be planned
      */
     public ZooKeeperMigration migration(
             MigrationRequest request, Supplier<Admin> controllers, ZooKeeperNodes zooKeeper) {
@@ -254,7 +254,7 @@ public final class Upgrades {
                 zooKeeper);
     }
 
-    /** {@return a builder with the settings made here, for those that only a coordinator has; it takes the same plans} */
+    /** {@return a coordinator builder with this instance's settings, for advanced options; the coordinator accepts the same plans} */
     public RollingUpgradeCoordinator.Builder coordinatorBuilder() {
         return builder.get();
     }

@@ -26,7 +26,8 @@ import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.Admin;
 
 /**
- * Upgrades a cluster, or restarts every node, one after the other and without an outage.
+ * Runs the plan of a rolling upgrade or restart. {@link io.quorate.upgrade.Upgrades} is the simpler entry point; this class has all
+ * options.
  *
  * <pre>{@code
  * RollingUpgradeCoordinator coordinator = RollingUpgradeCoordinator.builder(quorate, nodes, journal)
@@ -36,14 +37,14 @@ import org.apache.kafka.clients.admin.Admin;
  * }</pre>
  *
  * <ol>
- *   <li>{@link #start} restarts the nodes, wave after wave. No node is stopped before several polls in a row agree that it is safe,
- *       and the next one not before this one is back in every ISR. All of it can be rolled back.
- *   <li>{@link #finalizeUpgrade} does what cannot be rolled back, and is a separate decision.
+ *   <li>{@link #start} restarts the nodes, wave by wave. A node is stopped only when several consecutive polls agree that it is safe and
+ *       the previous node has rejoined every ISR. This part can be rolled back.
+ *   <li>{@link #finalizeUpgrade} is a separate call, because it may be irreversible.
  *   <li>{@link #rollBack} restores the previous release and settings, as long as that is possible.
  * </ol>
  *
- * <p>Every step is journaled before it is taken. After a crash the same call with the same plan and journal continues. A second
- * coordinator for the same cluster is refused; one that lost the journal to another cannot touch a node any more.
+ * <p>Every step is journaled before it is taken. After a crash the same call with the same plan and journal resumes the run. A second
+ * coordinator for the same cluster is refused; one that lost the journal to another can no longer change a node.
  *
  * <p>Thread-safe. The caller owns {@code Admin}, which must be able to reach the cluster while any one node is down.
  */
@@ -59,7 +60,7 @@ public final class RollingUpgradeCoordinator {
      *
      * @param admin a client of the cluster; the caller closes it
      * @param lifecycle stops, updates and starts the nodes
-     * @param journal where to write what must survive; not in this cluster
+     * @param journal records progress, so that a run can resume after a crash; it must not be stored in this cluster
      * @return the builder
      */
     public static Builder builder(Admin admin, BrokerLifecycle lifecycle, UpgradeJournal journal) {
@@ -76,7 +77,7 @@ public final class RollingUpgradeCoordinator {
      *
      * @param quorate the cluster
      * @param lifecycle stops, updates and starts the nodes
-     * @param journal where to write what must survive; not in this cluster
+     * @param journal records progress, so that a run can resume after a crash; it must not be stored in this cluster
      * @return the builder
      */
     public static Builder builder(Quorate quorate, BrokerLifecycle lifecycle, UpgradeJournal journal) {
@@ -92,38 +93,37 @@ public final class RollingUpgradeCoordinator {
     }
 
     /**
-     * Begins, or resumes, the part of an upgrade that can be rolled back: the restarts. Where the plan has nothing that
-     * cannot, that is all of it.
+     * Starts or resumes the restarts, which can be rolled back. If the plan has nothing to finalize, this completes it.
      *
-     * @param plan what to do; after a crash, the same or one that was made again for the same target
-     * @return the run, which continues in a thread of its own
-     * @throws UpgradeRefusedException if its preflight failed, or another run is not finished; nothing was changed
-     * @throws io.quorate.upgrade.journal.JournalOwnershipException if another coordinator is at work
+     * @param plan the plan to run; after a crash, the same plan or a new one for the same request
+     * @return the run, which continues in a background thread
+     * @throws UpgradeRefusedException if its preflight failed, or another run is unfinished; nothing was changed
+     * @throws io.quorate.upgrade.journal.JournalOwnershipException if another coordinator holds the journal
      */
     public UpgradeExecution start(UpgradePlan plan) {
         return begin(plan, Mode.ROLL);
     }
 
     /**
-     * Begins, or resumes, what cannot be rolled back: feature levels, one by one; in the ZooKeeper era the roll that takes the
-     * pin of the protocol away. Every node is proven to run the target first.
+     * Starts or resumes the finalization, which may be irreversible. It first verifies that every node runs the target release. With KRaft
+     * it then raises the feature levels one by one; with ZooKeeper it restarts the brokers without {@code inter.broker.protocol.version}.
      *
-     * @param plan the plan that was rolled
-     * @return the run, which continues in a thread of its own
+     * @param plan the plan that was started
+     * @return the run, which continues in a background thread
      * @throws UpgradeRefusedException if there is nothing to finalize or the rolls are not finished; nothing was changed
-     * @throws io.quorate.upgrade.journal.JournalOwnershipException if another coordinator is at work
+     * @throws io.quorate.upgrade.journal.JournalOwnershipException if another coordinator holds the journal
      */
     public UpgradeExecution finalizeUpgrade(UpgradePlan plan) {
         return begin(plan, Mode.FINALIZE);
     }
 
     /**
-     * Begins, or resumes, the rollback to the previous release and settings.
+     * Starts or resumes the rollback to the previous release and settings.
      *
-     * @param plan the plan to take back
-     * @return the run, which continues in a thread of its own
-     * @throws UpgradeRefusedException if no rollback is possible, and why; nothing was changed
-     * @throws io.quorate.upgrade.journal.JournalOwnershipException if another coordinator is at work
+     * @param plan the plan to roll back
+     * @return the run, which continues in a background thread
+     * @throws UpgradeRefusedException if no rollback is possible; nothing was changed
+     * @throws io.quorate.upgrade.journal.JournalOwnershipException if another coordinator holds the journal
      */
     public UpgradeExecution rollBack(UpgradePlan plan) {
         return begin(plan, Mode.ROLL_BACK);
@@ -140,9 +140,10 @@ public final class RollingUpgradeCoordinator {
     }
 
     /**
-     * Gives up the unfinished run, so that the journal accepts another plan. It keeps its fencing token. No node is changed or started.
+     * Abandons the unfinished run, so that the journal accepts another plan. The journal keeps its fencing token. No node is changed or
+     * started.
      *
-     * @param reason why, for the journal
+     * @param reason the reason to record in the journal
      * @return the abandoned run, which names the nodes that may be down; empty if there was no unfinished run
      * @throws io.quorate.upgrade.journal.JournalOwnershipException if a coordinator is running it; abort that first
      * @throws io.quorate.observe.ClusterObservationException if no broker responds
@@ -194,10 +195,10 @@ public final class RollingUpgradeCoordinator {
         }
 
         /**
-         * Sets how long a controlled shutdown may take. If not set, 5 min. The node is never killed: after a warning, the
-         * run waits up to {@link #nodeTimeout} longer.
+         * Sets how long a controlled shutdown may take. The default is 5 min. The node is never killed: after a warning, the run waits up
+         * to {@link #nodeTimeout} longer.
          *
-         * @param value more than zero
+         * @param value a positive duration
          * @return this builder
          */
         public Builder stopTimeout(Duration value) {
@@ -206,9 +207,9 @@ public final class RollingUpgradeCoordinator {
         }
 
         /**
-         * Sets how long a started node may make no progress in log recovery or catch-up. If not set, 10 min.
+         * Sets how long a started node may make no progress in log recovery or catch-up. The default is 10 min.
          *
-         * @param value more than zero
+         * @param value a positive duration
          * @return this builder
          */
         public Builder nodeTimeout(Duration value) {
@@ -217,9 +218,9 @@ public final class RollingUpgradeCoordinator {
         }
 
         /**
-         * Sets how long to wait until the next node may be stopped. If not set, 30 min. Then the run ends, blocked.
+         * Sets how long to wait until the next node may be stopped. The default is 30 min. After that, the run ends as {@code BLOCKED}.
          *
-         * @param value more than zero
+         * @param value a positive duration
          * @return this builder
          */
         public Builder gateTimeout(Duration value) {
@@ -228,9 +229,10 @@ public final class RollingUpgradeCoordinator {
         }
 
         /**
-         * Sets how long a node may take to lead its partitions again. If not set, 1 min. Then it is a warning.
+         * Sets how long to wait for a node to regain leadership of its preferred partitions. The default is 1 min. After that, the run
+         * continues with a warning.
          *
-         * @param value more than zero
+         * @param value a positive duration
          * @return this builder
          */
         public Builder leadersTimeout(Duration value) {
@@ -239,9 +241,9 @@ public final class RollingUpgradeCoordinator {
         }
 
         /**
-         * Sets the deadline of each single call. If not set, 10 s.
+         * Sets the timeout of each call to Kafka. The default is 10 s.
          *
-         * @param value more than zero
+         * @param value a positive duration
          * @return this builder
          */
         public Builder callTimeout(Duration value) {
@@ -250,11 +252,11 @@ public final class RollingUpgradeCoordinator {
         }
 
         /**
-         * Sets how often to poll the cluster, and how many polls in a row must agree before a node is stopped or counts as
-         * back. If not set, three polls: 0.1 s apart while all is well, up to 2 s apart in a long wait or after trouble.
+         * Sets how often to poll the cluster, and how many consecutive polls must agree before a node is stopped or counts as rejoined. If
+         * not set, three polls: 0.1 s apart on a healthy cluster, up to 2 s apart in a long wait or after a problem.
          *
-         * @param interval from one poll to the next, more than zero
-         * @param agreeing 1 or more
+         * @param interval the time between polls; positive
+         * @param agreeing the number of consecutive polls that must agree; at least 1
          * @return this builder
          * @throws IllegalArgumentException if {@code agreeing} is less than 1
          */
@@ -276,7 +278,7 @@ public final class RollingUpgradeCoordinator {
         /**
          * Sets a pause after each node, for example to let its caches fill. If not set, there is none.
          *
-         * @param value zero or more
+         * @param value zero or a positive duration
          * @return this builder
          */
         public Builder coolDown(Duration value) {
@@ -285,10 +287,10 @@ public final class RollingUpgradeCoordinator {
         }
 
         /**
-         * Sets how long the first node of each role works before the others follow. If not set: no time for a restart or a patch
+         * Sets how long the first node of each role runs before the others are restarted. If not set: no soak for a restart or a patch
          * release; until records have passed through it, at most 1 min, for another release; 1 min for a new protocol.
          *
-         * @param value zero or more
+         * @param value zero or a positive duration
          * @return this builder
          */
         public Builder canarySoak(Duration value) {
@@ -298,7 +300,7 @@ public final class RollingUpgradeCoordinator {
 
         /**
          * Makes the run wait for {@link UpgradeExecution#approve()} after the first node of each role. If not set, it continues
-         * by itself.
+         * automatically.
          *
          * @return this builder
          */
@@ -308,12 +310,11 @@ public final class RollingUpgradeCoordinator {
         }
 
         /**
-         * Makes the run write records of its own with {@code acks=all}, and read them back, before the first node and after
-         * each wave. It creates the topic if it is not there, with a partition for each broker, and leaves it there. If not
-         * set, it writes nothing.
+         * Makes the run produce test records with {@code acks=all}, and consume them, before the first node and after each wave. It
+         * creates the topic if necessary, with one partition per broker, and does not delete it. If not set, it writes nothing.
          *
-         * @param topic a topic that nobody else writes to
-         * @param clientConfig how its producer and consumer reach the cluster
+         * @param topic a topic that no other client writes to
+         * @param clientConfig the connection settings of the producer and the consumer
          * @return this builder
          */
         public Builder canary(String topic, Map<String, ?> clientConfig) {
@@ -323,10 +324,10 @@ public final class RollingUpgradeCoordinator {
         }
 
         /**
-         * Sets how long to wait for metadata snapshots before old binaries go back behind a lowered feature level. If not set,
-         * 3 h where the lifecycle shows snapshots.
+         * Sets how long a rollback that lowers a feature level waits for new metadata snapshots before it installs the previous release.
+         * The default is 3 h. Applies if the lifecycle reports snapshots.
          *
-         * @param value more than zero
+         * @param value a positive duration
          * @return this builder
          */
         public Builder snapshotWait(Duration value) {
@@ -335,8 +336,8 @@ public final class RollingUpgradeCoordinator {
         }
 
         /**
-         * Sets how long to wait for metadata snapshots that the lifecycle cannot show. If not set, such a rollback ends,
-         * blocked.
+         * Sets a fixed wait for metadata snapshots, used if the lifecycle does not report them. If not set, such a rollback ends as {@code
+         * BLOCKED}.
          *
          * @param value longer than {@code metadata.log.max.snapshot.interval.ms}
          * @return this builder
@@ -366,7 +367,7 @@ public final class RollingUpgradeCoordinator {
         }
 
         /**
-         * Sets the clock. If not set, {@link Time#system()}.
+         * Sets the clock. The default is {@link Time#system()}.
          *
          * @param clock the clock
          * @return this builder

@@ -16,7 +16,7 @@ import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** An upgrade that is running: wait for it, pause it, approve the next node, abort it. Thread-safe. */
+/** A handle to a running upgrade, restart, rollback or migration. Use it to wait, pause, approve or abort. Thread-safe. */
 public final class UpgradeExecution implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(UpgradeExecution.class);
 
@@ -38,14 +38,14 @@ public final class UpgradeExecution implements AutoCloseable {
         return runId;
     }
 
-    /** {@return how far it has come; as of now} */
+    /** {@return a snapshot of the current progress} */
     public UpgradeProgress progress() {
         return tracker.progress();
     }
 
     /**
-     * Asks it to pause. It brings the nodes that are down back first, and stops no more until {@link #resume()}. Returns at
-     * once.
+     * Requests a pause. The run completes the restarts in progress, then stops no further node until {@link #resume()}. Returns
+     * immediately.
      */
     public void pause() {
         control.pause();
@@ -54,33 +54,33 @@ public final class UpgradeExecution implements AutoCloseable {
         }
     }
 
-    /** Ends a pause. Does nothing if there is none. */
+    /** Resumes a paused run. Does nothing if it is not paused. */
     public void resume() {
         control.resume();
     }
 
     /**
-     * Approves continuing after the first node of a role, where the coordinator was told to wait for that. Returns at once; an
-     * approval that is given early counts for the next wait.
+     * Lets a run that awaits approval continue after the first node of a role. Returns immediately; an early approval applies to the next
+     * wait.
      */
     public void approve() {
         control.approve();
     }
 
     /**
-     * Asks it to end. It brings the nodes that are down back first. What is done stays: starting the same plan again continues.
-     * Returns at once.
+     * Requests an abort. The run first completes the restarts in progress. Nothing is rolled back, and starting the same plan again
+     * resumes it. Returns immediately.
      */
     public void abort() {
         control.abort();
     }
 
     /**
-     * Waits for the end.
+     * Waits for the run to end.
      *
-     * @param timeout for how long
-     * @return how it ended, in success or not
-     * @throws StillRunningException if it has not ended yet; it continues
+     * @param timeout the maximum time to wait
+     * @return the result, which may be a failure: check it, for example with {@link UpgradeResult#throwIfFailed()}
+     * @throws StillRunningException if the timeout expires; the run continues
      * @throws OperationInterruptedException if the calling thread is interrupted; the run continues
      */
     public UpgradeResult await(Duration timeout) {
@@ -96,18 +96,14 @@ public final class UpgradeExecution implements AutoCloseable {
         }
     }
 
-    /**
-     * Returns the end to come.
-     *
-     * @return completed with the result, in success or not
-     */
+    /** {@return a stage that completes with the result, whether or not the run succeeded} */
     public CompletionStage<UpgradeResult> completion() {
         return completion.minimalCompletionStage();
     }
 
     /**
-     * Detaches from a run that has not ended, wherever it is: nodes may be down. Starting the same plan again, with the same
-     * journal, brings them back and continues. Does nothing after the end.
+     * Detaches from an unfinished run immediately, so nodes may be left down. Starting the same plan again with the same journal starts
+     * them and resumes the run. Does nothing if the run has ended.
      */
     @Override
     public void close() {

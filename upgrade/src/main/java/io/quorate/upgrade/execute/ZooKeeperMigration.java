@@ -29,22 +29,22 @@ import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.Admin;
 
 /**
- * Takes a running cluster from ZooKeeper to KRaft (KIP-866), with the gates, the journal and the fencing of a
- * {@link RollingUpgradeCoordinator}.
+ * Migrates a running cluster from ZooKeeper to KRaft (KIP-866), with the safety checks, journal and fencing of a {@link
+ * RollingUpgradeCoordinator}.
  *
  * <ol>
  *   <li>{@link #plan} observes the cluster, and changes nothing.
- *   <li>{@link #start} starts the controllers, and restarts each broker twice. The quorum is then the controller, and still writes
- *       everything to ZooKeeper, so all of it can be rolled back.
+ *   <li>{@link #start} starts the controllers, and restarts each broker twice. The KRaft controller is then active and still writes all
+ *       metadata to ZooKeeper, so this part can be rolled back.
  *   <li>{@link #finalizeMigration} stops using ZooKeeper, and cannot be rolled back.
  *   <li>{@link #rollBack} returns to ZooKeeper from any phase before that.
  * </ol>
  *
- * <p>{@link #upgradeAndFinalize} does all of it, with the upgrades before and after, in one call.
+ * <p>{@link #upgradeAndFinalize} runs all steps, including the upgrades before and after, in one call.
  *
- * <p>Each step is chosen from what the nodes report. So a migration that was started with another tool can be continued, and after
- * a crash the same call continues. A run that finds a ZooKeeper or controllers of another cluster ends as {@link Outcome#BLOCKED}
- * before it changes anything. Thread-safe.
+ * <p>Each step is chosen from what the nodes report. So a migration that was started with another tool can be continued, and after a crash
+ * the same call resumes it. A run that finds a ZooKeeper or controllers of another cluster ends as {@link Outcome#BLOCKED} before it
+ * changes anything. Thread-safe.
  */
 public final class ZooKeeperMigration {
     private static final Duration CALL = Duration.ofSeconds(10);
@@ -70,7 +70,7 @@ public final class ZooKeeperMigration {
      *
      * @param coordinator runs the migration; its lifecycle knows the new controllers, too
      * @param observer observes the cluster, with the same lifecycle
-     * @param controllers makes a client with {@code bootstrap.controllers}; each is closed here
+     * @param controllers creates a client with {@code bootstrap.controllers}; the migration closes each one
      * @param zooKeeper how to reach ZooKeeper
      * @return the migration
      */
@@ -94,63 +94,63 @@ public final class ZooKeeperMigration {
     }
 
     /**
-     * Starts, or resumes, the part that can be rolled back. It ends when every broker is in KRaft mode, and the controllers still
-     * write everything to ZooKeeper. Releases and settings are checked again, and the controllers get the brokers' current settings.
+     * Starts or resumes the part that can be rolled back. It ends when every broker is in KRaft mode, and the controllers still write all
+     * metadata to ZooKeeper. Releases and settings are checked again, and the controllers get the brokers' current settings.
      *
-     * @param plan what to do; after a crash, the same or a new one
-     * @return the run, which continues in a thread of its own
-     * @throws UpgradeRefusedException if its preflight failed, or another run is not finished; nothing was changed
-     * @throws io.quorate.upgrade.journal.JournalOwnershipException if another coordinator is at work
+     * @param plan the plan to run; after a crash, the same or a new one
+     * @return the run, which continues in a background thread
+     * @throws UpgradeRefusedException if its preflight failed, or another run is unfinished; nothing was changed
+     * @throws io.quorate.upgrade.journal.JournalOwnershipException if another coordinator holds the journal
      */
     public UpgradeExecution start(MigrationPlan plan) {
         return begin(plan, Mode.ROLL);
     }
 
     /**
-     * Starts, or resumes, the part that cannot be rolled back: the controllers restart without ZooKeeper. Before each of them, every
-     * broker must report KRaft mode.
+     * Starts or resumes the part that cannot be rolled back: the controllers restart without ZooKeeper. Before each of them, every broker
+     * must report KRaft mode.
      *
      * @param plan the plan that was started, or a new one
-     * @return the run, which continues in a thread of its own
-     * @throws UpgradeRefusedException if another run is not finished; nothing was changed
-     * @throws io.quorate.upgrade.journal.JournalOwnershipException if another coordinator is at work
+     * @return the run, which continues in a background thread
+     * @throws UpgradeRefusedException if another run is unfinished; nothing was changed
+     * @throws io.quorate.upgrade.journal.JournalOwnershipException if another coordinator holds the journal
      */
     public UpgradeExecution finalizeMigration(MigrationPlan plan) {
         return begin(plan, Mode.FINALIZE);
     }
 
     /**
-     * Starts, or resumes, the rollback to ZooKeeper, with the brokers that the cluster has now. It removes the controllers, so a later
-     * migration begins from scratch. If the quorum is down, its controllers are started first. While the cluster has no controller,
-     * an abort or a pause is deferred.
+     * Starts or resumes the rollback to ZooKeeper, with the brokers that the cluster has now. It removes the controllers, so a later
+     * migration begins from scratch. If the quorum is down, its controllers are started first. While the cluster has no controller, an
+     * abort or a pause is deferred.
      *
      * @param plan the plan that was started, or a new one
-     * @return the run, which continues in a thread of its own
-     * @throws UpgradeRefusedException if the migration is finalized, or another run is not finished; nothing was changed
-     * @throws io.quorate.upgrade.journal.JournalOwnershipException if another coordinator is at work
+     * @return the run, which continues in a background thread
+     * @throws UpgradeRefusedException if the migration is finalized, or another run is unfinished; nothing was changed
+     * @throws io.quorate.upgrade.journal.JournalOwnershipException if another coordinator holds the journal
      */
     public UpgradeExecution rollBack(MigrationPlan plan) {
         return begin(plan, Mode.ROLL_BACK);
     }
 
     /**
-     * Takes a ZooKeeper cluster to a release without ZooKeeper: to 3.9.2, to KRaft, to the target. Each part is finalized, and cannot
-     * be rolled back afterwards. Blocks. After a crash at any point, the same call continues.
+     * Upgrades a ZooKeeper cluster to Kafka 4 in three parts: an upgrade to 3.9.2, the migration to KRaft, and an upgrade to the target.
+     * Each part is finalized, and cannot be rolled back afterwards. This call blocks. After a crash at any point, the same call continues.
      *
      * <pre>{@code
      * migration.upgradeAndFinalize(KafkaVersion.of("4.4.0"), way -> true, Duration.ofHours(6))
      *         .forEach(UpgradeResult::throwIfFailed);
      * }</pre>
      *
-     * @param target the release to arrive at
-     * @param proceed asked before each part, with its plan; with {@code false} the cluster stays as it is. It is also asked before a
+     * @param target the release to upgrade to
+     * @param proceed called before each part, with its plan; with {@code false} the cluster stays as it is. It is also called before a
      *     part is resumed, when the plan may show a node that is down
      * @param timeout how long a run may take; each part has two
      * @return how each run ended, in order. The last is {@link Outcome#FINISHED} unless it was blocked. Empty if an earlier call has
      *     reached the target
      * @throws IllegalArgumentException if the target supports ZooKeeper
-     * @throws UpgradeRefusedException if the next part must not begin; nothing of it was changed
-     * @throws io.quorate.upgrade.journal.JournalOwnershipException if another coordinator is at work
+     * @throws UpgradeRefusedException if the next part cannot start; that part changed nothing
+     * @throws io.quorate.upgrade.journal.JournalOwnershipException if another coordinator holds the journal
      * @throws StillRunningException if a run takes longer; it continues
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted; a run continues
      */
@@ -162,8 +162,8 @@ public final class ZooKeeperMigration {
     /**
      * The same as {@link #upgradeAndFinalize}, under its former name.
      *
-     * @param target the release to arrive at
-     * @param goOn asked before each part, with its plan
+     * @param target the release to upgrade to
+     * @param goOn called before each part, with its plan
      * @param atMost how long a run may take
      * @return how each run ended, in order
      */

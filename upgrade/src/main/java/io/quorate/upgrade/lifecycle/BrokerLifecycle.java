@@ -11,76 +11,75 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * Stops, updates and starts the nodes of a cluster: what cannot be done through Kafka itself. Implement it for the
- * place where your brokers run, or take {@link CommandLifecycle} or {@code KubernetesLifecycle}.
+ * Stops, updates and starts the nodes of a cluster, which Kafka's API cannot do. Use {@link CommandLifecycle} or {@code
+ * KubernetesLifecycle}, or implement it for your platform.
  *
- * <p>Every method can be called again with the same arguments after a crash of the caller, and then brings the node to the
- * same state as if it had been called once. None decides whether it is safe; the coordinator does that before it calls. All
- * that change a node refuse a {@link Fence} lower than one seen before ({@link FenceGuard} does it for one process).
+ * <p>Every method must be idempotent, because a call may be repeated after a crash. No method decides whether an action is safe; the
+ * coordinator does that first. Methods that change a node must reject a {@link Fence} with a lower token than an earlier one ({@link
+ * FenceGuard} does this within one process).
  *
- * <p>What a lifecycle cannot tell it leaves to the methods with a body here: each says what the coordinator does without.
+ * <p>The default methods are optional. Those that read return a gap; each documents what the coordinator does without the value.
  *
- * <p>Implementations are thread-safe: nodes of one wave are handled at the same time, and no call waits for one of another
- * node.
+ * <p>Implementations must be thread-safe: the nodes of a wave are handled concurrently, and a call must not block calls for other nodes.
  */
 public interface BrokerLifecycle {
     /**
-     * Looks at the process and files of a node. Changes nothing.
+     * Returns the state of a node's process and its release. Changes nothing.
      *
-     * @param nodeId which node
-     * @return what is seen; unknown rather than a guess, and rather than an exception if the node cannot be reached
+     * @param nodeId the node id
+     * @return the status; {@code UNKNOWN}, rather than a guess or an exception, if the node is unreachable
      * @throws IllegalArgumentException if there is no such node
      */
     NodeStatus status(int nodeId);
 
     /**
-     * Ends the process that the request names, and returns when it is proven to be gone. Returns at once if it is gone
-     * already, whatever runs by now.
+     * Stops the process that the request identifies, and returns once its exit is confirmed. Returns immediately if it has already exited,
+     * even if another process has replaced it.
      *
-     * @param fence on whose behalf
-     * @param nodeId which node
-     * @param request which process, how, and how long it may take
+     * @param fence the caller's run id and fencing token
+     * @param nodeId the node id
+     * @param request the process, the stop mode and the timeout
      * @throws FencedException if another coordinator has taken over; nothing was done
-     * @throws LifecycleException if the process is still there when the time is over, or that cannot be told
+     * @throws LifecycleException if the process is still running after the timeout, or its state is unknown
      */
     void stop(Fence fence, int nodeId, StopRequest request);
 
     /**
-     * Makes the next start run a release. With {@link SwapOrder#STOP_INSTALL_START} the node is stopped before. Changes no
-     * process, no log dir and no configuration. Does nothing if that release is installed.
+     * Installs a release for the node's next start. With {@link SwapOrder#STOP_INSTALL_START} the node is stopped first. Does not affect
+     * the process, the log directories or the configuration. Does nothing if that release is installed.
      *
-     * @param fence on whose behalf
-     * @param nodeId which node
-     * @param version what to run
+     * @param fence the caller's run id and fencing token
+     * @param nodeId the node id
+     * @param version the release to install
      * @throws FencedException if another coordinator has taken over; nothing was done
-     * @throws LifecycleException if it was not installed; what was installed before still is
+     * @throws LifecycleException if the installation failed; the previous release remains installed
      */
     void install(Fence fence, int nodeId, KafkaVersion version);
 
     /**
-     * Changes what the next start reads as its static configuration, and returns when that is written.
+     * Changes the static configuration for the node's next start, and returns once it is written.
      *
-     * @param fence on whose behalf
-     * @param nodeId which node
-     * @param change what to change
+     * @param fence the caller's run id and fencing token
+     * @param nodeId the node id
+     * @param change the keys to set and remove
      * @throws FencedException if another coordinator has taken over; nothing was done
-     * @throws LifecycleException if it was not changed
+     * @throws LifecycleException if the configuration could not be changed
      */
     void applyConfig(Fence fence, int nodeId, ConfigChange change);
 
     /**
-     * Starts what is installed, unless a process runs already, and returns when there is a process: not when it has joined
-     * the cluster, which the coordinator waits for, nor when it is certain to stay.
+     * Starts the installed release, unless the node is already running. Returns once the process exists; the coordinator then waits for it
+     * to join the cluster, and handles an early exit.
      *
-     * @param fence on whose behalf
-     * @param nodeId which node
+     * @param fence the caller's run id and fencing token
+     * @param nodeId the node id
      * @throws FencedException if another coordinator has taken over; nothing was done
-     * @throws LifecycleException if there is no process, or it cannot be told whether there was one before
+     * @throws LifecycleException if the start failed, or it is unknown whether a process was already running
      */
     void start(Fence fence, int nodeId);
 
     /**
-     * Tells in which order binaries are replaced here.
+     * Returns whether a release is installed before or after the node is stopped.
      *
      * @return if not overridden, {@link SwapOrder#STOP_INSTALL_START}
      */
@@ -89,11 +88,11 @@ public interface BrokerLifecycle {
     }
 
     /**
-     * Returns the id of the cluster that the node's storage was formatted for, from its {@code meta.properties}. Changes nothing.
-     * Report a controller's empty storage as a gap of kind {@code FAILED}: the rollback of a migration then does not start it.
+     * Returns the id of the cluster that the node's storage was formatted for, from its {@code meta.properties}. Changes nothing. Report a
+     * controller's empty storage as a gap of kind {@code FAILED}: the rollback of a migration then does not start it.
      *
-     * @param nodeId which node
-     * @return the id. Without: hosts of another cluster are noticed only after the first stop, and that node is started again
+     * @param nodeId the node id
+     * @return the id. If unavailable, hosts of another cluster are noticed only after the first stop, and that node is started again
      */
     default Observed<String> clusterId(int nodeId) {
         return notAvailable("cluster id of node " + nodeId);
@@ -102,9 +101,9 @@ public interface BrokerLifecycle {
     /**
      * Checks whether {@link #install} would find a release for the node. Changes nothing.
      *
-     * @param nodeId which node
-     * @param version which release
-     * @return why it cannot be installed, or nothing if it can. Without: the plan warns, and a missing release is noticed only when
+     * @param nodeId the node id
+     * @param version the release
+     * @return why it cannot be installed, or empty if it can. If unavailable, the plan warns, and a missing release is noticed only when
      *     the node is upgraded
      */
     default Observed<Optional<String>> installObstacle(int nodeId, KafkaVersion version) {
@@ -112,34 +111,34 @@ public interface BrokerLifecycle {
     }
 
     /**
-     * Asks whether a release will start with the node's static configuration. Changes nothing.
+     * Checks whether a release will start with the node's static configuration. Changes nothing.
      *
-     * @param nodeId which node
-     * @param version which release
-     * @return each problem. Without: preflight checks what brokers report of their configuration against the rules it knows
+     * @param nodeId the node id
+     * @param version the release
+     * @return the problems found. If unavailable, preflight checks the configuration that brokers report against its built-in rules
      */
     default Observed<List<ConfigProblem>> validateConfig(int nodeId, KafkaVersion version) {
         return notAvailable("config validation of node " + nodeId + " for " + version);
     }
 
     /**
-     * Returns the end offset of the node's newest metadata snapshot, from the name of the newest file
-     * {@code __cluster_metadata-0/<offset>-<epoch>.checkpoint}. After a lower {@code metadata.version} older binaries only start
-     * behind such a snapshot.
+     * Returns the end offset of the node's newest metadata snapshot, from the name of the newest file {@code
+     * __cluster_metadata-0/<offset>-<epoch>.checkpoint}. After {@code metadata.version} is lowered, an older release starts only from a
+     * newer snapshot.
      *
-     * @param nodeId which node
-     * @return the offset, or nothing if the node has no snapshot. Without: a rollback after the feature change waits longer than
-     *     {@code metadata.log.max.snapshot.interval.ms}, or needs an override
+     * @param nodeId the node id
+     * @return the offset, or empty if the node has no snapshot. If unavailable, a rollback that lowers a feature level is blocked, unless
+     *     the coordinator has a {@code fixedSnapshotWait}
      */
     default Observed<OptionalLong> latestMetadataSnapshot(int nodeId) {
         return notAvailable("latest metadata snapshot of node " + nodeId);
     }
 
     /**
-     * Returns the version of the Java that the node's next start runs on.
+     * Returns the Java version for the node's next start.
      *
-     * @param nodeId which node
-     * @return the feature version, for example 17. Without: preflight says that it was not checked (4.0 needs 17)
+     * @param nodeId the node id
+     * @return the feature version, for example 17. If unavailable, preflight says that it was not checked (4.0 needs 17)
      */
     default Observed<Integer> javaVersion(int nodeId) {
         return notAvailable("Java version of node " + nodeId);
@@ -148,22 +147,22 @@ public interface BrokerLifecycle {
     /**
      * Returns a JMX attribute of the node.
      *
-     * @param nodeId which node
+     * @param nodeId the node id
      * @param objectName for example {@code kafka.server:type=KafkaServer,name=BrokerState}
      * @param attribute for example {@code Value}
-     * @return its value. Without: a start is given a fixed time, however much log it has to recover
+     * @return its value. If unavailable, log recovery extends the node timeout only if {@link #serverLog} shows progress
      */
     default Observed<Double> metric(int nodeId, String objectName, String attribute) {
         return notAvailable(objectName + " of node " + nodeId);
     }
 
     /**
-     * Returns a JMX attribute of all MBeans of the node that have such a name.
+     * Returns a JMX attribute of all MBeans of the node that match a pattern.
      *
-     * @param nodeId which node
+     * @param nodeId the node id
      * @param pattern for example {@code kafka.network:type=RequestMetrics,name=DeprecatedRequestsPerSec,*}
      * @param attribute for example {@code Count}
-     * @return the value by the name of the MBean. Without: clients that are too old for 4.0 are not looked for
+     * @return the values by MBean name. If unavailable, clients that are too old for 4.0 are not detected
      */
     default Observed<Map<String, Double>> metrics(int nodeId, String pattern, String attribute) {
         return notAvailable(pattern + " of node " + nodeId);
@@ -172,40 +171,41 @@ public interface BrokerLifecycle {
     /**
      * Returns where the node's controller listens.
      *
-     * @param nodeId which node
-     * @return the endpoint. Without: what the quorum itself reports, and else the controller's release stays unknown
+     * @param nodeId the node id
+     * @return the endpoint. If unavailable, the endpoint that the quorum reports is used; if there is none, the controller's release stays
+     *     unknown
      */
     default Observed<Endpoint> controllerEndpoint(int nodeId) {
         return notAvailable("controller endpoint of node " + nodeId);
     }
 
     /**
-     * Returns what the process that runs, or the last one, has logged as ERROR or FATAL, the newest last.
+     * Returns the ERROR and FATAL log lines of the current or most recent process, newest last.
      *
-     * @param nodeId which node
-     * @return at most 100 lines. Without: errors that show nowhere else are not noticed
+     * @param nodeId the node id
+     * @return at most 100 lines. If unavailable, errors that appear only in the log go unnoticed
      */
     default Observed<List<String>> loggedErrors(int nodeId) {
         return notAvailable("logged errors of node " + nodeId);
     }
 
     /**
-     * Returns the end of what the node's process has logged: the one that runs or, if none does, the last one.
+     * Returns the end of the log of the current or most recent process.
      *
-     * @param nodeId which node
-     * @return whole lines, exceptions with their causes included; lines of level INFO and below can be left out. Without: when a node
-     *     does not come back, the run names only what {@link #loggedErrors} tells
+     * @param nodeId the node id
+     * @return complete lines, including exceptions and their causes; lines of level INFO and below can be left out. If unavailable, when a
+     *     node fails to start, the run reports only {@link #loggedErrors}
      */
     default Observed<List<String>> serverLog(int nodeId) {
         return notAvailable("log of node " + nodeId);
     }
 
     /**
-     * Tells what keeps the nodes here from being taken from ZooKeeper to KRaft: that needs the four methods below, for brokers and
-     * for the new controllers. Their hosts are prepared as for any other node; whatever is to run there is installed, configured,
-     * formatted and started.
+     * Returns why this lifecycle cannot migrate a cluster from ZooKeeper to KRaft. A migration needs {@link #formatStorage}, {@link
+     * #wipeStorage}, {@link #keepSettings} and {@link #restoreSettings}, for the brokers and the new controllers. Controller hosts are
+     * prepared like any other; the migration configures, formats and starts them.
      *
-     * @return a sentence for people; empty if nothing does. If not overridden, that this lifecycle does not offer it
+     * @return a human-readable reason, or empty if migration is supported. By default, it is not
      */
     default Optional<String> migrationObstacle() {
         return Optional.of(
@@ -214,52 +214,52 @@ public interface BrokerLifecycle {
     }
 
     /**
-     * Formats the storage of a controller by its static configuration ({@code kafka-storage.sh format}), unless it is formatted.
+     * Formats the storage of a controller from its static configuration ({@code kafka-storage.sh format}), unless it is already formatted.
      *
-     * @param fence on whose behalf
-     * @param nodeId which node; no process runs there
+     * @param fence the caller's run id and fencing token
+     * @param nodeId the node id; it must be stopped
      * @param clusterId the id of the cluster
      * @throws FencedException if another coordinator has taken over; nothing was done
-     * @throws LifecycleException if it is not formatted, or, if not overridden, always
+     * @throws LifecycleException if formatting failed, or this method is not overridden
      */
     default void formatStorage(Fence fence, int nodeId, String clusterId) {
         throw notOffered(nodeId, "format the storage of");
     }
 
     /**
-     * Deletes the metadata log of a controller, and what its storage was formatted with. Refuses nodes that hold partitions.
+     * Deletes the metadata log of a controller, and the files that formatting created. Refuses nodes that hold partitions.
      *
-     * @param fence on whose behalf
-     * @param nodeId which node; no process runs there
+     * @param fence the caller's run id and fencing token
+     * @param nodeId the node id; it must be stopped
      * @throws FencedException if another coordinator has taken over; nothing was done
-     * @throws LifecycleException if it is not deleted, or, if not overridden, always
+     * @throws LifecycleException if the deletion failed, or this method is not overridden
      */
     default void wipeStorage(Fence fence, int nodeId) {
         throw notOffered(nodeId, "wipe the storage of");
     }
 
     /**
-     * Keeps a copy of a node's static configuration, secrets included, on the node. Does nothing if there is one by that name.
+     * Saves a copy of a node's static configuration, secrets included, on the node. Does nothing if a copy with that name exists.
      *
-     * @param fence on whose behalf
-     * @param nodeId which node
-     * @param name what to call it: letters, digits, dots and dashes
+     * @param fence the caller's run id and fencing token
+     * @param nodeId the node id
+     * @param name the name of the copy: letters, digits, dots and dashes
      * @throws FencedException if another coordinator has taken over; nothing was done
-     * @throws LifecycleException if it is not kept, or, if not overridden, always
+     * @throws LifecycleException if saving failed, or this method is not overridden
      */
     default void keepSettings(Fence fence, int nodeId, String name) {
         throw notOffered(nodeId, "save the settings of");
     }
 
     /**
-     * Makes the next start read what was kept.
+     * Restores a configuration that {@link #keepSettings} saved, for the node's next start.
      *
-     * @param fence on whose behalf
-     * @param nodeId which node
-     * @param name what it is called
-     * @return {@code false} if nothing is kept by that name; then nothing was changed
+     * @param fence the caller's run id and fencing token
+     * @param nodeId the node id
+     * @param name the name of the copy
+     * @return {@code false} if there is no such copy, in which case nothing was changed
      * @throws FencedException if another coordinator has taken over; nothing was done
-     * @throws LifecycleException if it was not brought back, or, if not overridden, always
+     * @throws LifecycleException if restoring failed, or this method is not overridden
      */
     default boolean restoreSettings(Fence fence, int nodeId, String name) {
         throw notOffered(nodeId, "restore the previous settings of");

@@ -17,11 +17,10 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The steps of an upgrade or a rolling restart, and whether they may be carried out. Immutable; making it changes
- * nothing.
+ * The steps of an upgrade or a rolling restart, and whether they can be started. Immutable; planning changes nothing in the cluster.
  *
- * <p>The nodes of a roll and their order are what is expected now. The order is fixed between roles; which brokers share a
- * wave, and which controller is the active one and therefore last, is decided again before every stop.
+ * <p>The order of the nodes is a forecast. The order is fixed between roles; which brokers share a wave, and which controller is the
+ * active one and therefore last, is decided again before every stop.
  */
 public final class UpgradePlan {
     private final String clusterId;
@@ -56,8 +55,8 @@ public final class UpgradePlan {
      * Returns a builder of a plan.
      *
      * @param clusterId the cluster
-     * @param era where it keeps its metadata
-     * @param request what is wanted
+     * @param era ZooKeeper or KRaft
+     * @param request the request to plan
      * @return the builder
      */
     public static Builder builder(String clusterId, Era era, UpgradeRequest request) {
@@ -69,18 +68,18 @@ public final class UpgradePlan {
         return clusterId;
     }
 
-    /** {@return where the cluster keeps its metadata} */
+    /** {@return whether the cluster uses ZooKeeper or KRaft} */
     public Era era() {
         return era;
     }
 
-    /** {@return what was asked for} */
+    /** {@return the request that was planned} */
     public UpgradeRequest request() {
         return request;
     }
 
     /**
-     * Returns what every node ran when the plan was made.
+     * Returns the release of every node when the plan was made.
      *
      * @return versions by node id; its keys are the node set of the plan
      */
@@ -88,13 +87,13 @@ public final class UpgradePlan {
         return versions;
     }
 
-    /** {@return what the release tables say about source and target} */
+    /** {@return the upgrade path from the current release to the target, or why there is none} */
     public UpgradePath path() {
         return path;
     }
 
     /**
-     * Returns the passes over the nodes, in order. Empty if the path is closed.
+     * Returns the passes over the nodes, in order. Empty if the path is not open.
      *
      * @return the rolls
      */
@@ -103,8 +102,7 @@ public final class UpgradePlan {
     }
 
     /**
-     * Returns the feature levels to raise afterwards, in order. Empty in the ZooKeeper era, for patch releases and for
-     * restarts.
+     * Returns the feature levels to raise afterwards, in order. Empty with ZooKeeper, for patch releases and for restarts.
      *
      * @return the steps
      */
@@ -112,7 +110,7 @@ public final class UpgradePlan {
         return finalization;
     }
 
-    /** {@return from where there is no way back} */
+    /** {@return the step after which the upgrade cannot be rolled back} */
     public PointOfNoReturn pointOfNoReturn() {
         return pointOfNoReturn;
     }
@@ -122,39 +120,27 @@ public final class UpgradePlan {
         return preflight;
     }
 
-    /**
-     * Returns how many rounds a roll takes, and how many it takes at least.
-     *
-     * @return the count, of one roll
-     */
+    /** {@return the predicted and the minimum number of rounds in one roll} */
     public RoundCount rounds() {
         return rounds;
     }
 
-    /**
-     * Returns the way back before the point of no return: after any part of the first roll, before anything is finalized.
-     *
-     * @return the way back
-     */
+    /** {@return the rollback that applies after any part of the first roll, before anything is finalized} */
     public Rollback rollbackBeforeFinalization() {
         return rollbackBefore;
     }
 
-    /**
-     * Returns the way back after everything was done.
-     *
-     * @return the way back, or why there is none
-     */
+    /** {@return the rollback that applies after finalization, or why there is none} */
     public Rollback rollbackAfterFinalization() {
         return rollbackAfter;
     }
 
-    /** {@return the nodes of the plan; node ids in ascending order} */
+    /** {@return the ids of the plan's nodes, in ascending order} */
     public Set<Integer> nodeIds() {
         return new TreeSet<>(versions.keySet());
     }
 
-    /** {@return the nodes of the plan that hold replicas; node ids in ascending order} */
+    /** {@return the ids of the plan's brokers, in ascending order} */
     public Set<Integer> brokerIds() {
         Set<Integer> ids = new TreeSet<>();
         rolls.stream()
@@ -170,7 +156,7 @@ public final class UpgradePlan {
     }
 
     /**
-     * Tells whether the plan may be carried out.
+     * Returns whether the plan can be started.
      *
      * @return {@code true} if the preflight passed and there is something to do
      */
@@ -178,11 +164,7 @@ public final class UpgradePlan {
         return preflight.isPassed() && path.isOpen() && !rolls.isEmpty();
     }
 
-    /**
-     * Returns the plan as text for people.
-     *
-     * @return some lines: preflight, rolls with their waves, finalization, point of no return, ways back
-     */
+    /** {@return the plan as human-readable text: preflight, rolls and their waves, finalization, point of no return and rollbacks} */
     public String describe() {
         return PlanText.of(this);
     }
@@ -203,10 +185,10 @@ public final class UpgradePlan {
     }
 
     /**
-     * Returns what makes two plans the same for somebody who resumes a run: cluster, nodes, target, config changes and
-     * levels, and not the order of the nodes, which changes with the cluster.
+     * Returns a key for comparing plans: cluster, nodes, target, config changes and feature levels. It omits the order of the nodes, which
+     * depends on the state of the cluster.
      *
-     * @return a line
+     * @return the key, on one line
      */
     public String identity() {
         List<String> parts = new ArrayList<>();
@@ -246,7 +228,7 @@ public final class UpgradePlan {
         }
 
         /**
-         * Sets the nodes and what they run. If not set, there are none.
+         * Sets the nodes and their releases. If not set, there are none.
          *
          * @param byNode versions by node id
          * @return this builder
@@ -257,7 +239,7 @@ public final class UpgradePlan {
         }
 
         /**
-         * Sets what the release tables say. If not set, {@link #build} fails.
+         * Sets the upgrade path. If not set, {@link #build} fails.
          *
          * @param value the path
          * @return this builder
@@ -290,9 +272,9 @@ public final class UpgradePlan {
         }
 
         /**
-         * Sets from where there is no way back. If not set, {@link #build} fails.
+         * Sets the point of no return. If not set, {@link #build} fails.
          *
-         * @param value the place
+         * @param value the point of no return
          * @return this builder
          */
         public Builder pointOfNoReturn(PointOfNoReturn value) {
@@ -301,7 +283,7 @@ public final class UpgradePlan {
         }
 
         /**
-         * Sets what the checks found. If not set, {@link #build} fails.
+         * Sets the preflight report. If not set, {@link #build} fails.
          *
          * @param value the report
          * @return this builder
@@ -323,10 +305,10 @@ public final class UpgradePlan {
         }
 
         /**
-         * Sets the ways back. If not set, {@link #build} fails.
+         * Sets the rollbacks. If not set, {@link #build} fails.
          *
-         * @param before before anything is finalized
-         * @param after after everything was done
+         * @param before the rollback before finalization
+         * @param after the rollback after finalization
          * @return this builder
          */
         public Builder rollback(Rollback before, Rollback after) {
@@ -339,7 +321,7 @@ public final class UpgradePlan {
          * Returns the plan.
          *
          * @return an immutable plan
-         * @throws NullPointerException if something that has no default was not set
+         * @throws NullPointerException if a required value was not set
          */
         public UpgradePlan build() {
             return new UpgradePlan(this);

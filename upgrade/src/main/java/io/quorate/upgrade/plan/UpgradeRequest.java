@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** What to do with a cluster: upgrade it to a release, or restart every node. Immutable. */
+/** Describes a rolling upgrade to a release, or a rolling restart. Immutable. */
 public final class UpgradeRequest {
     private final Optional<KafkaVersion> target;
     private final Optional<KafkaVersion> source;
@@ -35,7 +35,7 @@ public final class UpgradeRequest {
     }
 
     /**
-     * Returns a builder of a request to bring every node to a release.
+     * Returns a builder for a rolling upgrade to a release.
      *
      * @param target the release
      * @return the builder
@@ -44,22 +44,22 @@ public final class UpgradeRequest {
         return new Builder(Optional.of(target));
     }
 
-    /** {@return a builder of a request to restart every node with the binaries that it has} */
+    /** {@return a builder for a rolling restart, which keeps each node's release} */
     public static Builder restart() {
         return new Builder(Optional.empty());
     }
 
-    /** {@return the release that every node is to run; or empty if the binaries stay} */
+    /** {@return the release to upgrade to; empty for a rolling restart} */
     public Optional<KafkaVersion> target() {
         return target;
     }
 
-    /** {@return the release that every node runs now; or empty if nobody named it} */
+    /** {@return the release that every node runs now; empty if it was not set} */
     public Optional<KafkaVersion> source() {
         return source;
     }
 
-    /** {@return how careful stopping nodes must be} */
+    /** {@return the safety policy for stopping nodes} */
     public RestartPolicy policy() {
         return policy;
     }
@@ -69,40 +69,36 @@ public final class UpgradeRequest {
         return parallelism;
     }
 
-    /** {@return what changes in every node's properties file, beside what the upgrade itself needs} */
+    /** {@return the changes to every node's properties file, in addition to those that the upgrade needs} */
     public ConfigChange change() {
         return change;
     }
 
-    /** {@return whether the first node of each role goes alone} */
+    /** {@return whether the first node of each role is restarted alone, as a canary} */
     public CanaryRule canaryRule() {
         return canaryRule;
     }
 
-    /** {@return the features that are finalized although that must be asked for} */
+    /** {@return the opt-in features to finalize} */
     public Set<String> optionalFeatures() {
         return optionalFeatures;
     }
 
-    /** {@return the nodes that are named as controllers beside those that the quorum names} */
+    /** {@return the controllers that were listed in addition to the quorum's voters} */
     public Set<Integer> controllers() {
         return controllers;
     }
 
-    /**
-     * Returns the preflight checks that may fail, and why.
-     *
-     * @return reasons by check
-     */
+    /** {@return the overridden preflight checks, each with its reason} */
     public Map<PreflightCheck, String> overrides() {
         return overrides;
     }
 
-    /** Whether the first node of each role goes alone and is watched longer. */
+    /** Whether the first node of each role is restarted alone, as a canary. */
     public enum CanaryRule {
-        /** It does, in every roll: a release or a config that does not start hits one node at most. */
+        /** Every roll has canaries, so a release or config that fails to start affects at most one node. */
         FIRST_OF_EACH_ROLE,
-        /** It does not. */
+        /** There are no canaries. */
         NONE
     }
 
@@ -123,8 +119,8 @@ public final class UpgradeRequest {
         }
 
         /**
-         * Names the release that every node runs now, with its patch number, which no protocol tells: the way back needs it.
-         * If not set, what the lifecycle of the nodes reports.
+         * Sets the exact release that every node runs now. A rollback needs the patch number, which Kafka does not report. The default is
+         * the release that the lifecycle reports.
          *
          * @param value the release
          * @return this builder
@@ -135,7 +131,7 @@ public final class UpgradeRequest {
         }
 
         /**
-         * Sets how careful stopping nodes must be. If not set, {@link RestartPolicy#DEFAULT}.
+         * Sets the safety policy for stopping nodes. The default is {@link RestartPolicy#DEFAULT}.
          *
          * @param value the policy
          * @return this builder
@@ -146,9 +142,9 @@ public final class UpgradeRequest {
         }
 
         /**
-         * Sets how many nodes may be down at the same time. If not set, one.
+         * Sets how many nodes may be down at the same time. The default is one.
          *
-         * @param value the cap
+         * @param value the limit
          * @return this builder
          */
         public Builder parallelism(Parallelism value) {
@@ -157,7 +153,7 @@ public final class UpgradeRequest {
         }
 
         /**
-         * Sets what changes in every node's properties file. If not set, only what the upgrade itself needs.
+         * Sets the changes to every node's properties file. If not set, only the changes that the upgrade needs are made.
          *
          * @param value the change
          * @return this builder
@@ -168,7 +164,7 @@ public final class UpgradeRequest {
         }
 
         /**
-         * Sets whether the first node of each role goes alone. If not set, it does.
+         * Sets whether the first node of each role is restarted alone, as a canary. The default is {@link CanaryRule#FIRST_OF_EACH_ROLE}.
          *
          * @param value the rule
          * @return this builder
@@ -179,11 +175,11 @@ public final class UpgradeRequest {
         }
 
         /**
-         * Adds a feature that is finalized only if it is asked for: {@code eligible.leader.replicas.version}, because it
-         * can change the effective {@code min.insync.replicas}, and {@code kraft.version}, because it makes the quorum
-         * dynamic forever. If not set, they stay as they are.
+         * Adds an opt-in feature to finalize: {@code eligible.leader.replicas.version}, because it can change the effective {@code
+         * min.insync.replicas}, and {@code kraft.version}, because it permanently makes the quorum dynamic. If not set, they are
+         * unchanged.
          *
-         * @param feature its name
+         * @param feature the feature name
          * @return this builder
          */
         public Builder alsoFinalize(String feature) {
@@ -192,8 +188,7 @@ public final class UpgradeRequest {
         }
 
         /**
-         * Adds a controller that is no voter yet, or of a quorum that cannot be read. If not set, the voters are the
-         * controllers.
+         * Adds a controller that is not a voter yet, or whose quorum cannot be read. If not set, the voters are the controllers.
          *
          * @param nodeId its node id
          * @return this builder
@@ -204,9 +199,10 @@ public final class UpgradeRequest {
         }
 
         /**
-         * Lets a preflight check fail. If not set, a check that fails keeps from starting.
+         * Overrides a preflight check, so that its failure does not block the plan. Findings of severity {@code IMPOSSIBLE} still block
+         * it.
          *
-         * @param check which
+         * @param check the check to override
          * @param reason why that is acceptable; recorded with the run
          * @return this builder
          * @throws IllegalArgumentException if the reason is blank

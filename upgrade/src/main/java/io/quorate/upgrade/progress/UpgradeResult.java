@@ -10,16 +10,15 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * The result of an upgrade, a finalization or a rollback. Every expected outcome is a result; only unexpected failures are
- * thrown.
+ * The result of an upgrade, a finalization or a rollback. Every expected outcome is a result; only unexpected failures are thrown.
  *
- * @param outcome how
- * @param runId the run, the same after a resume
- * @param began when this part of the run began
+ * @param outcome how the run ended
+ * @param runId the id of the run, unchanged after a resume
+ * @param began when this call began
  * @param ended when it ended
- * @param reasons why it did not get further; empty if it did
- * @param warnings what is not as it should be and did not stop it
- * @param timings how long each node's turn took, in order; only turns that this part of the run saw from the beginning
+ * @param reasons why the run stopped, and what to do; empty on success
+ * @param warnings problems that did not stop the run
+ * @param timings the duration of each node's restart, in order; only restarts that this call completed
  */
 public record UpgradeResult(
         Outcome outcome,
@@ -32,17 +31,17 @@ public record UpgradeResult(
         implements OperationResult {
     /** How a run can end. */
     public enum Outcome {
-        /** Every node runs the new release and the cluster was verified. What is irreversible waits for a separate call. */
+        /** Every node runs the new release and the cluster was verified. Finalization is a separate call. */
         ROLLED,
-        /** Everything that the plan holds is done and verified. */
+        /** Every step of the plan is complete, and the cluster was verified. */
         FINISHED,
-        /** Every node runs the old release again, and the cluster was verified. */
+        /** Every node runs the previous release and settings again, and the cluster was verified. */
         ROLLED_BACK,
-        /** It would not have been safe to continue. Fix the cause and start the same plan again, or roll back. */
+        /** The run could not continue safely. Fix the cause and repeat the call, start a plan with corrected settings, or roll back. */
         BLOCKED,
-        /** Somebody aborted it, and the nodes that were down are back. Starting the same plan again continues. */
+        /** The run was aborted after completing the restarts in progress. Starting the same plan again resumes it. */
         ABORTED,
-        /** This process let go of it. Nodes may be down: start the same plan again soon. */
+        /** This process detached from the run. Nodes may be down: start the same plan again as soon as possible. */
         DETACHED,
         /** Another coordinator has taken over. */
         FENCED
@@ -51,13 +50,13 @@ public record UpgradeResult(
     /**
      * Copies the lists.
      *
-     * @param outcome how
+     * @param outcome how the run ended
      * @param runId the run
      * @param began when it began
      * @param ended when it ended
-     * @param reasons why it did not get further
-     * @param warnings what is not as it should be
-     * @param timings how long each node's turn took
+     * @param reasons why the run stopped, and what to do
+     * @param warnings problems that did not stop the run
+     * @param timings the duration of each node's restart
      */
     public UpgradeResult {
         reasons = List.copyOf(reasons);
@@ -65,16 +64,12 @@ public record UpgradeResult(
         timings = List.copyOf(timings);
     }
 
-    /**
-     * Tells whether it did what it was asked to.
-     *
-     * @return {@code true} if nothing stopped it
-     */
+    /** {@return whether the outcome is {@code ROLLED}, {@code FINISHED} or {@code ROLLED_BACK}} */
     public boolean isDone() {
         return outcome == Outcome.ROLLED || outcome == Outcome.FINISHED || outcome == Outcome.ROLLED_BACK;
     }
 
-    /** {@return how long it took; from the beginning to the end of this part of the run} */
+    /** {@return the duration of this call, excluding earlier attempts of the same run} */
     public Duration duration() {
         return Duration.between(began, ended);
     }

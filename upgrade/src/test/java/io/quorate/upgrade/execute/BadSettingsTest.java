@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.plan.UpgradePlan;
+import io.quorate.upgrade.plan.UpgradePlanner;
+import io.quorate.upgrade.plan.UpgradeRequest;
 import io.quorate.upgrade.progress.UpgradeResult;
 import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import java.time.Duration;
@@ -78,6 +80,19 @@ class BadSettingsTest {
         assertThatThrownBy(() -> simulation.start(simulation.restart(KEY, "other")))
                 .hasMessageContaining("must also set or remove [" + PASSWORD);
         simulation.start(simulation.restart(PASSWORD, "right-secret")).throwIfFailed();
+        assertAllRunWith(PASSWORD, "right-secret");
+    }
+
+    @Test
+    void aCorrectedPlanStartsAlthoughTheNodeThatIsDownFailsItsChecks() {
+        simulation.lifecycle().keepsSettings = false;
+        simulation.start(simulation.restart(PASSWORD, "old-secret")).throwIfFailed();
+        simulation.start(simulation.restart(PASSWORD, SimulatedLifecycle.FATAL));
+        UpgradePlan corrected = UpgradePlanner.targeting(UpgradeRequest.restart().change(ConfigChange.setting(PASSWORD, "right-secret")).build()).plan(simulation.survey());
+
+        assertThat(corrected.isExecutable()).isFalse();
+        simulation.start(corrected).throwIfFailed();
+
         assertAllRunWith(PASSWORD, "right-secret");
     }
 

@@ -72,7 +72,7 @@ class ResumedPausesTest {
         run.complete(coordinator
                 .listener(event -> {
                     if (event instanceof UpgradeEvent.Holding
-                            && event.describe().contains("the first COMBINED")) {
+                            && event.describe().contains("approval of the first combined")) {
                         action.accept(run.join());
                     }
                 })

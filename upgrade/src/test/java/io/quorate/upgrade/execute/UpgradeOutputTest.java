@@ -43,7 +43,7 @@ class UpgradeOutputTest {
     @Test
     void restartWithASettingThatCannotBeReverted() {
         simulation.lifecycle().keepsSettings = false;
-        UpgradePlan bad = simulation.restart("ssl.keystore.password", SimulatedLifecycle.FATAL);
+        simulation.start(simulation.restart("ssl.keystore.password", "old-secret")).throwIfFailed();        UpgradePlan bad = simulation.restart("ssl.keystore.password", SimulatedLifecycle.FATAL);
         UpgradeResult result = simulation.start(bad);
 
         assertRun("restart-node-left-down", result, refusal(() -> simulation.rollBack(bad)) + "\n\n" + refusal(() -> simulation.start(simulation.restart(KEY, "other"))));
