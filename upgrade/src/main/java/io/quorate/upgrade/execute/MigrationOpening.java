@@ -63,7 +63,8 @@ final class MigrationOpening {
                 && isSamePlan()
                 && migration.isFinalizationCommitted()
                 && plan.survey().signs().phase().isEmpty()) {
-            reasons.add("Run " + journal.runId() + " began the finalization, and the current phase is" + " unknown. Start the nodes that are down and plan again.");
+            reasons.add("Run " + journal.runId() + " began the finalization, and the current phase is"
+                    + " unknown. Start the nodes that are down and plan again.");
         }
         if (!reasons.isEmpty()) {
             throw new UpgradeRefusedException(describe(mode), reasons);

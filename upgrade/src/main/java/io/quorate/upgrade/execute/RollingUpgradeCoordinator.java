@@ -264,7 +264,9 @@ public final class RollingUpgradeCoordinator {
             if (agreeing < 1) {
                 throw new IllegalArgumentException("The number of polls must be at least 1, found " + agreeing);
             }
-            this.polling = new PollSettings(Durations.positive("interval", interval), interval, agreeing); return this; }
+            this.polling = new PollSettings(Durations.positive("interval", interval), interval, agreeing);
+            return this;
+        }
 
         /**
          * The former name of {@link #polling}.
@@ -273,7 +275,9 @@ public final class RollingUpgradeCoordinator {
          * @param agreeing the number of consecutive polls that must agree; at least 1
          * @return this builder
          */
-        public Builder looks(Duration interval, int agreeing) { return polling(interval, agreeing); }
+        public Builder looks(Duration interval, int agreeing) {
+            return polling(interval, agreeing);
+        }
 
         /**
          * Sets a pause after each node, for example to let its caches fill. If not set, there is none.
@@ -343,7 +347,9 @@ public final class RollingUpgradeCoordinator {
          * @return this builder
          */
         public Builder fixedSnapshotWait(Duration value) {
-            this.fixedSnapshotWait = Durations.positive("fixedSnapshotWait", value); return this; }
+            this.fixedSnapshotWait = Durations.positive("fixedSnapshotWait", value);
+            return this;
+        }
 
         /**
          * The former name of {@link #fixedSnapshotWait}.
@@ -353,7 +359,9 @@ public final class RollingUpgradeCoordinator {
          * @deprecated use {@link #fixedSnapshotWait}
          */
         @Deprecated
-        public Builder unseenSnapshotWait(Duration value) { return fixedSnapshotWait(value); }
+        public Builder unseenSnapshotWait(Duration value) {
+            return fixedSnapshotWait(value);
+        }
 
         /**
          * Sets a listener. If not set, there is none.
@@ -395,7 +403,16 @@ public final class RollingUpgradeCoordinator {
         /** {@return the coordinator} */
         public RollingUpgradeCoordinator build() {
             RunSettings settings = new RunSettings(
-                    stopTimeout, nodeTimeout, gateTimeout, leadersTimeout, polling, coolDown, canarySoak, needsApproval, snapshotWait, fixedSnapshotWait,
+                    stopTimeout,
+                    nodeTimeout,
+                    gateTimeout,
+                    leadersTimeout,
+                    polling,
+                    coolDown,
+                    canarySoak,
+                    needsApproval,
+                    snapshotWait,
+                    fixedSnapshotWait,
                     runner);
             return new RollingUpgradeCoordinator(
                     new RunLauncher(gateways.apply(this), lifecycle, journal, settings, canary, listener, time));

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.execute;
 
-import io.quorate.internal.Text;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Observed;
+import io.quorate.internal.Text;
 import io.quorate.upgrade.internal.phase.Downgrade;
 import io.quorate.upgrade.internal.phase.PreviousSettings;
 import io.quorate.upgrade.internal.phase.UpgradeRun;
@@ -85,7 +85,8 @@ final class RunOpening {
         }
         if (!isRolling) {
             throw refusal(
-                    START, "Run " + journal.runId() + " of the same plan is in state " + mode() + ". " + remedy(journal));
+                    START,
+                    "Run " + journal.runId() + " of the same plan is in state " + mode() + ". " + remedy(journal));
         }
         requireInterruptedNodes(Mode.ROLL, START);
         // Nodes that are down or upgraded already fail the preflight of a plan that was made again.
@@ -165,8 +166,8 @@ final class RunOpening {
     /** The plan of another upgrade would install a release that the nodes did not have before. */
     private void requireOnlyThisPlansReleases(KafkaVersion previous) {
         KafkaVersion target = plan.request().target().orElse(previous);
-        String remedy =
-                " Roll back with the plan that started the upgrade, or plan" + " again with the release that you want as the target.";
+        String remedy = " Roll back with the plan that started the upgrade, or plan"
+                + " again with the release that you want as the target.";
         if (previous.equals(target) && (!isSamePlan || plan.request().change().isEmpty())) {
             throw refusal(
                     ROLL_BACK,
@@ -237,7 +238,11 @@ final class RunOpening {
         if (!missing.isEmpty()) {
             throw refusal(
                     what,
-                    "The restart of " + Text.named("node", missing) + " was interrupted, and this plan does not include " + Text.plural(missing.size(), "it", "them") + ". Use the plan that started the run, or start the missing nodes and" + " plan again. If they were decommissioned, call abandon(reason).");
+                    "The restart of " + Text.named("node", missing)
+                            + " was interrupted, and this plan does not include "
+                            + Text.plural(missing.size(), "it", "them")
+                            + ". Use the plan that started the run, or start the missing nodes and"
+                            + " plan again. If they were decommissioned, call abandon(reason).");
         }
     }
 

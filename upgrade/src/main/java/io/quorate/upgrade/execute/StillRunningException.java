@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.execute;
 
-import io.quorate.internal.Text;
 import io.quorate.error.KafkaOperationException;
+import io.quorate.internal.Text;
 import java.time.Duration;
 
 /** An upgrade did not finish in the time that the caller wanted to wait. It continues. */
@@ -11,7 +11,8 @@ public final class StillRunningException extends KafkaOperationException {
 
     StillRunningException(Duration timeout, String progress) {
         super(
-                "The run did not finish within " + Text.duration(timeout) + " and is still in progress. Call await again, or pause or abort it. Progress: " + progress,
+                "The run did not finish within " + Text.duration(timeout)
+                        + " and is still in progress. Call await again, or pause or abort it. Progress: " + progress,
                 null);
     }
 }

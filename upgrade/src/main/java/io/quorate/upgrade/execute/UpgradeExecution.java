@@ -109,7 +109,8 @@ public final class UpgradeExecution implements AutoCloseable {
     public void close() {
         if (!completion.isDone()) {
             LOGGER.warn(
-                    "Detaching from an unfinished upgrade. Nodes may be down: start the" + " same plan again as soon as possible (runId: {}, progress: {})",
+                    "Detaching from an unfinished upgrade. Nodes may be down: start the"
+                            + " same plan again as soon as possible (runId: {}, progress: {})",
                     runId,
                     progress().describe());
             control.detach();

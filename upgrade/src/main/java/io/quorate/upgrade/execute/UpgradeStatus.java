@@ -37,8 +37,7 @@ public final class UpgradeStatus {
         lines.add(phase + ": "
                 + (journal.isAbandoned()
                         ? "abandoned"
-                        : outcome.map(Outcome::name)
-                                .orElse("running, waiting for approval, or its process has exited"))
+                        : outcome.map(Outcome::name).orElse("running, waiting for approval, or its process has exited"))
                 + (journal.reason().isEmpty() ? "" : ". " + journal.reason()));
         interrupted.forEach(node -> lines.add(
                 "Interrupted restart: " + RunContext.status(lifecycle, node).describe()));

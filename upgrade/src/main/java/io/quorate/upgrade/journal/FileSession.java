@@ -125,7 +125,9 @@ final class FileSession implements JournalSession {
             return 0;
         } catch (NumberFormatException e) {
             throw new JournalException(
-                    "Could not open the journal: " + file + " does not contain a fencing token. Write a number into it that" + " is higher than every token in the journal next to it.",
+                    "Could not open the journal: " + file
+                            + " does not contain a fencing token. Write a number into it that"
+                            + " is higher than every token in the journal next to it.",
                     e);
         }
     }
@@ -161,14 +163,14 @@ final class FileSession implements JournalSession {
             owner = owners(tokenFile);
         } catch (IOException e) {
             throw new JournalException(
-                    "Could not write to the journal: " + tokenFile + ", which holds the fencing token, is unreadable: " + e
-                            + ". The next step was not started.",
+                    "Could not write to the journal: " + tokenFile + ", which holds the fencing token, is unreadable: "
+                            + e + ". The next step was not started.",
                     e);
         }
         if (owner != token) {
             throw new JournalOwnershipException(
-                    "Could not write to the journal next to " + tokenFile + ": this coordinator has fencing token " + token
-                            + ", but another one has taken over with " + owner + ". Stop this coordinator.",
+                    "Could not write to the journal next to " + tokenFile + ": this coordinator has fencing token "
+                            + token + ", but another one has taken over with " + owner + ". Stop this coordinator.",
                     null);
         }
         file.append(List.of(new RecordLine(records.size() + 1, token, record).write()));

@@ -41,7 +41,8 @@ record RecordLine(long sequence, long token, UpgradeRecord record) {
         } catch (IOException | IllegalArgumentException e) {
             throw new JournalException(
                     "Could not read the journal: " + where + " is corrupt: " + e.getMessage()
-                            + ". Restore the file from a backup, or move it away (keep" + " the file 'token' next to it) and plan again.",
+                            + ". Restore the file from a backup, or move it away (keep"
+                            + " the file 'token' next to it) and plan again.",
                     e);
         }
     }

@@ -87,8 +87,8 @@ public final class UpgradePlanJson {
             JsonTree document = JsonTree.parse(json);
             int format = document.get("format").integer();
             if (format != FORMAT && format != WITHOUT_SECRETS) {
-                throw new IllegalArgumentException("unsupported format " + format + ", expected " + FORMAT
-                        + " or " + WITHOUT_SECRETS + ". Read it with the release that wrote it, or plan again");
+                throw new IllegalArgumentException("unsupported format " + format + ", expected " + FORMAT + " or "
+                        + WITHOUT_SECRETS + ". Read it with the release that wrote it, or plan again");
             }
             return PlanReader.plan(document, secrets);
         } catch (JsonProcessingException e) {

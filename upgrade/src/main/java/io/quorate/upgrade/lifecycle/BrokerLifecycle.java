@@ -208,9 +208,8 @@ public interface BrokerLifecycle {
      * @return a human-readable reason, or empty if migration is supported. By default, it is not
      */
     default Optional<String> migrationObstacle() {
-        return Optional.of(
-                getClass().getSimpleName()
-                        + " cannot format or wipe controller storage, or save and restore broker settings.");
+        return Optional.of(getClass().getSimpleName()
+                + " cannot format or wipe controller storage, or save and restore broker settings.");
     }
 
     /**

@@ -220,8 +220,8 @@ public final class CommandLifecycleBuilder {
         command.check(step);
         CommandTemplate before = commands.putIfAbsent(step, command);
         if (before != null && !before.equals(command)) {
-            throw new IllegalStateException("The command for " + step.describe() + " is already set to " + before.arguments()
-                    + "and cannot be changed to " + command.arguments() + ".");
+            throw new IllegalStateException("The command for " + step.describe() + " is already set to "
+                    + before.arguments() + "and cannot be changed to " + command.arguments() + ".");
         }
         return this;
     }

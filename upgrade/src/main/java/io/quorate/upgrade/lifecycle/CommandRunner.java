@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.lifecycle;
 
-import io.quorate.internal.Text;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.quorate.internal.Text;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -87,7 +87,8 @@ final class CommandRunner {
             if (!process.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
                 throw new LifecycleException(
                         nodeId,
-                        command + whom(nodeId) + " timed out after " + Text.duration(timeout) + " and was killed; its effect is unknown. Output: " + tail(output),
+                        command + whom(nodeId) + " timed out after " + Text.duration(timeout)
+                                + " and was killed; its effect is unknown. Output: " + tail(output),
                         null);
             }
             return process.exitValue();

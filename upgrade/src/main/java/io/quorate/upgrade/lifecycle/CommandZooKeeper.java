@@ -41,7 +41,8 @@ public final class CommandZooKeeper implements ZooKeeperNodes {
      */
     public static CommandZooKeeper of(String... shell) {
         if (shell.length == 0) {
-            throw new IllegalArgumentException("The ZooKeeper shell command is empty: expected the program and ZooKeeper's host:port.");
+            throw new IllegalArgumentException(
+                    "The ZooKeeper shell command is empty: expected the program and ZooKeeper's host:port.");
         }
         for (int index = 0; index < shell.length; index++) {
             String word = shell[index];
@@ -86,8 +87,8 @@ public final class CommandZooKeeper implements ZooKeeperNodes {
                 .map(line -> line.group(1))
                 .findFirst()
                 .orElseThrow(() -> new ZooKeeperException(
-                        "Could not read " + CLUSTER_ID + " in ZooKeeper: " + shell.get(0) + " printed '" + said(finished)
-                                + "'. Run the command manually to diagnose it.",
+                        "Could not read " + CLUSTER_ID + " in ZooKeeper: " + shell.get(0) + " printed '"
+                                + said(finished) + "'. Run the command manually to diagnose it.",
                         null)));
     }
 

@@ -35,8 +35,7 @@ public record ConfigChange(SortedMap<String, String> set, SortedSet<String> unse
         Set<String> both = new TreeSet<>(set.keySet());
         both.retainAll(unset);
         if (!both.isEmpty()) {
-            throw new IllegalArgumentException(
-                    "Invalid config change: " + both + " cannot be both set and unset.");
+            throw new IllegalArgumentException("Invalid config change: " + both + " cannot be both set and unset.");
         }
     }
 

@@ -2,6 +2,7 @@
 package io.quorate.upgrade.lifecycle;
 
 import io.quorate.result.Finding;
+
 /**
  * A setting of a node that a release will not start with, or will ignore.
  *
@@ -10,13 +11,19 @@ import io.quorate.result.Finding;
  * @param reason what that release makes of it, and what to do
  */
 public record ConfigProblem(String key, String value, String reason) implements Finding {
-/** {@return {@code ERROR}, because it fails the preflight check of configs} */
-@Override
-public Level level() { return Level.ERROR; }
+    /** {@return {@code ERROR}, because it fails the preflight check of configs} */
+    @Override
+    public Level level() {
+        return Level.ERROR;
+    }
 
-@Override
-public String message() { return key + "=" + value + ": " + reason; }
+    @Override
+    public String message() {
+        return key + "=" + value + ": " + reason;
+    }
 
-@Override
-public String remedy() { return ""; }
+    @Override
+    public String remedy() {
+        return "";
+    }
 }

@@ -62,7 +62,8 @@ final class NodeAnswer {
         if (List.of(releases.split("\\s*,\\s*", -1)).contains(version.toString())) {
             return Optional.of(Optional.empty());
         }
-        String why = text("obstacle." + version).orElse("it is not unpacked on the host; available releases: [" + releases + "]");
+        String why = text("obstacle." + version)
+                .orElse("it is not unpacked on the host; available releases: [" + releases + "]");
         return Optional.of(Optional.of(why));
     }
 

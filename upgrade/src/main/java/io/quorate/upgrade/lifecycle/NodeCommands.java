@@ -93,7 +93,8 @@ final class NodeCommands {
         if (finished.exitCode() != 0) {
             String why = finished.isUnknownCommand()
                     ? "the script on its host does not support this command. Install the current quorate-node there."
-                    : "the command failed with " + finished.describe() + ". Run it manually to find the cause, then repeat the call.";
+                    : "the command failed with " + finished.describe()
+                            + ". Run it manually to find the cause, then repeat the call.";
             throw new LifecycleException(nodeId, "Could not " + step.describe() + " node " + nodeId + ": " + why, null);
         }
     }

@@ -42,7 +42,9 @@ public record NodeStatus(
         Objects.requireNonNull(exitCode, "exitCode");
         Objects.requireNonNull(lastError, "lastError");
         if (state == ProcessState.RUNNING && startId.isEmpty()) {
-            throw new IllegalArgumentException("Node " + nodeId + " is reported as RUNNING without a start id. Identify its" + " process, for example by process id and start time.");
+            throw new IllegalArgumentException(
+                    "Node " + nodeId + " is reported as RUNNING without a start id. Identify its"
+                            + " process, for example by process id and start time.");
         }
     }
 

@@ -25,8 +25,7 @@ public record StopRequest(String startId, StopMode mode, Duration timeout) {
         Objects.requireNonNull(startId, "startId");
         Objects.requireNonNull(mode, "mode");
         if (timeout.isNegative() || timeout.isZero()) {
-            throw new IllegalArgumentException("The stop timeout must be positive, found " + timeout
-                    + ".");
+            throw new IllegalArgumentException("The stop timeout must be positive, found " + timeout + ".");
         }
     }
 }

@@ -40,7 +40,9 @@ final class TransactionReader {
         boolean tooOld = found.gaps().stream().anyMatch(gap -> gap.kind() == Gap.Kind.UNSUPPORTED);
         return tooOld
                 ? Observed.unavailable(new Gap(
-                        "transactions", Gap.Kind.UNSUPPORTED, "brokers before 3.8 do not report how long a transaction has been open"))
+                        "transactions",
+                        Gap.Kind.UNSUPPORTED,
+                        "brokers before 3.8 do not report how long a transaction has been open"))
                 : found;
     }
 }

@@ -228,7 +228,8 @@ public final class UpgradeObserver {
                         seen.nodeId(), told, "its lifecycle reports it" + (isUp ? "; " + seen.evidence() : ""))
                 : DetectedVersion.unknown(
                         seen.nodeId(),
-                        "Kafka reports " + seen.describe() + " (" + seen.evidence() + "), but the lifecycle reports " + told);
+                        "Kafka reports " + seen.describe() + " (" + seen.evidence() + "), but the lifecycle reports "
+                                + told);
     }
 
     /** It is only kept for the end: where it is not told, it goes when its turn comes. */

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.plan;
 
-import io.quorate.internal.Text;
 import io.quorate.cluster.ConfigSet;
+import io.quorate.internal.Text;
 import io.quorate.upgrade.version.KafkaVersion;
 import io.quorate.upgrade.version.ReleaseLine;
 import io.quorate.upgrade.version.ReleaseTable;
@@ -57,13 +57,15 @@ final class ConfigChecks {
                         .value()
                         .flatMap(defaults -> defaults.value("min.insync.replicas"))
                         .isEmpty()) {
-            saw.add(
-                    "min.insync.replicas is not set cluster-wide, so the" + " active controller would set it to its own value");
+            saw.add("min.insync.replicas is not set cluster-wide, so the"
+                    + " active controller would set it to its own value");
         }
         findings.failedIfAny(
                 PreflightCheck.ELR,
                 saw,
-                "Set it first (quorate.configs() with" + " ConfigUpdate.of(Configs.cluster()).set(\"min.insync.replicas\", ...)): a" + " controller that lacks the brokers' static value lowers it for every topic.");
+                "Set it first (quorate.configs() with"
+                        + " ConfigUpdate.of(Configs.cluster()).set(\"min.insync.replicas\", ...)): a"
+                        + " controller that lacks the brokers' static value lowers it for every topic.");
     }
 
     /** Lists what to change before the roll, then what to do or to expect after it. */
@@ -126,9 +128,9 @@ final class ConfigChecks {
                 .toList();
         return unchecked.isEmpty()
                 ? Optional.empty()
-                : Optional.of(
-                        "the settings of controllers " + unchecked
-                                + " cannot be read through the brokers. Check their files: the same" + " limits apply, for example to metadata.log.segment.bytes");
+                : Optional.of("the settings of controllers " + unchecked
+                        + " cannot be read through the brokers. Check their files: the same"
+                        + " limits apply, for example to metadata.log.segment.bytes");
     }
 
     /** A value that a broker reports is in force, unless the roll itself changes it. */
@@ -162,7 +164,8 @@ final class ConfigChecks {
             findings.warning(
                     PreflightCheck.SHUTDOWN,
                     List.of("replica.fetch.backoff.ms is 500 or more (default 1000) on " + Text.named("broker", slow)),
-                    "Producers can stall for a second or two when leaders move. To shorten that, set it to" + " 50, and set retry.backoff.ms=20 and retry.backoff.max.ms=100 in producers.");
+                    "Producers can stall for a second or two when leaders move. To shorten that, set it to"
+                            + " 50, and set retry.backoff.ms=20 and retry.backoff.max.ms=100 in producers.");
         } else {
             findings.passed(PreflightCheck.SHUTDOWN);
         }

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.plan;
 
-import io.quorate.internal.Text;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
+import io.quorate.internal.Text;
 import io.quorate.upgrade.plan.PreflightFinding.Severity;
 import java.util.ArrayList;
 import java.util.List;

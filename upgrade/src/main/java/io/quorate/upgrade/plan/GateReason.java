@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.plan;
 
-import io.quorate.result.Finding;
 import io.quorate.availability.UnsafeReason;
 import io.quorate.cluster.Gap;
+import io.quorate.result.Finding;
 import java.util.Map;
 
 /**
@@ -84,10 +84,14 @@ public record GateReason(Kind kind, String subject, String saw, String remedy) i
         return subject + ": " + saw + " " + remedy;
     }
 
-/** {@return {@code ERROR}, because every reason blocks the stop} */
-@Override
-public Level level() { return Level.ERROR; }
+    /** {@return {@code ERROR}, because every reason blocks the stop} */
+    @Override
+    public Level level() {
+        return Level.ERROR;
+    }
 
-@Override
-public String message() { return subject + ": " + saw; }
+    @Override
+    public String message() {
+        return subject + ": " + saw;
+    }
 }

@@ -3,7 +3,6 @@ package io.quorate.upgrade.plan;
 
 import io.quorate.internal.Text;
 import java.util.List;
-import java.util.stream.Collectors;
 
 /**
  * Internal, public only for another package of Quorate: whether nodes may be stopped now.
@@ -40,6 +39,9 @@ public record GateVerdict(List<GateReason> reasons) {
         if (isSafe()) {
             return "Safe.";
         }
-        return "Not safe to stop:\n" + String.join("\n", Text.lines(reasons.stream().map(GateReason::describe).toList(), SHOWN, "- "));
+        return "Not safe to stop:\n"
+                + String.join(
+                        "\n",
+                        Text.lines(reasons.stream().map(GateReason::describe).toList(), SHOWN, "- "));
     }
 }

@@ -54,7 +54,8 @@ final class HostChecks {
             findings.warningIfAny(
                     PreflightCheck.HOSTS,
                     unchecked,
-                    "Check these hosts manually: otherwise a missing" + " release is only noticed when its node is restarted.");
+                    "Check these hosts manually: otherwise a missing"
+                            + " release is only noticed when its node is restarted.");
         }
     }
 

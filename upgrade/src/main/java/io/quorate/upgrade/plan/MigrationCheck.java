@@ -55,8 +55,8 @@ final class MigrationCheck {
         if (target.isEmpty()) {
             findings.warningIfAny(PreflightCheck.MIGRATION, saw, "Restart nodes only between migration steps.");
         } else if (!saw.isEmpty()) {
-            String remedy =
-                    "Finalize the migration or roll it back first: until" + " then, all nodes must stay on the same release.";
+            String remedy = "Finalize the migration or roll it back first: until"
+                    + " then, all nodes must stay on the same release.";
             if (leaves) {
                 findings.impossible(PreflightCheck.MIGRATION, saw, remedy);
             } else {
@@ -103,8 +103,9 @@ final class MigrationCheck {
     private void unseen(Findings findings) {
         List<Gap> gaps = survey.migratingControllers().gaps();
         List<String> unseen = Findings.unseen(survey.migratingControllers());
-        String remedy =
-                "Set the controllers' endpoints (UpgradeObserver.Builder.controller, with" + " sockets(ClientSockets.of(clientConfig)) for TLS). If the cluster never" + " used ZooKeeper, or its migration was finalized, override this check.";
+        String remedy = "Set the controllers' endpoints (UpgradeObserver.Builder.controller, with"
+                + " sockets(ClientSockets.of(clientConfig)) for TLS). If the cluster never"
+                + " used ZooKeeper, or its migration was finalized, override this check.";
         if (gaps.stream().allMatch(gap -> gap.kind() == Gap.Kind.NOT_ASKED)) {
             findings.warningIfAny(PreflightCheck.MIGRATION, unseen, remedy);
         } else {

@@ -88,7 +88,8 @@ final class NewerRelease {
                 PreflightCheck.KNOWN_ISSUES,
                 List.of("Quorate has no data for Kafka " + target.line()
                         + ", so its known issues and invalid settings were not checked; the plan uses the requirements of "
-                        + newest(table).line() ),
-                "Read its upgrade notes. When every node runs it, plan again: the" + " brokers then report which feature levels they support.");
+                        + newest(table).line()),
+                "Read its upgrade notes. When every node runs it, plan again: the"
+                        + " brokers then report which feature levels they support.");
     }
 }

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.plan;
 
-import io.quorate.internal.Text;
 import io.quorate.availability.QuorumImpact;
 import io.quorate.cluster.Broker;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.MetadataQuorum;
 import io.quorate.cluster.QuorumReplica;
+import io.quorate.internal.Text;
 import io.quorate.upgrade.plan.RestartPolicy.QuorumRule;
 import io.quorate.upgrade.version.DetectedVersion;
 import io.quorate.upgrade.version.Era;
@@ -68,7 +68,8 @@ final class NodeChecks {
             findings.failed(
                     PreflightCheck.NODES,
                     saw,
-                    "Start it, or unregister it if it was decommissioned (ReassignmentExecutor.unregister):" + " a registered node on an old release blocks the finalization of feature levels.");
+                    "Start it, or unregister it if it was decommissioned (ReassignmentExecutor.unregister):"
+                            + " a registered node on an old release blocks the finalization of feature levels.");
         } else if (!departed.isEmpty()) {
             unseen.addAll(departed);
             findings.warning(
@@ -99,7 +100,9 @@ final class NodeChecks {
             findings.failed(
                     PreflightCheck.VERSIONS,
                     unknown,
-                    "Have the lifecycle report the release, or set it with" + " UpgradeRequest.Builder.source. No feature level is" + " finalized until the release of every node is known.");
+                    "Have the lifecycle report the release, or set it with"
+                            + " UpgradeRequest.Builder.source. No feature level is"
+                            + " finalized until the release of every node is known.");
         } else if (lines.size() > 1) {
             List<String> saw = survey.versions().values().stream()
                     .map(version -> "node " + version.nodeId() + " runs " + version.describe())
@@ -123,7 +126,9 @@ final class NodeChecks {
         List<String> bad = words(issues, KnownIssue.Severity.BAD);
         if (bad.isEmpty()) {
             findings.warningIfAny(
-                    PreflightCheck.KNOWN_ISSUES, words(issues, KnownIssue.Severity.NOTE), "Review these issues before you start.");
+                    PreflightCheck.KNOWN_ISSUES,
+                    words(issues, KnownIssue.Severity.NOTE),
+                    "Review these issues before you start.");
         } else {
             findings.failed(PreflightCheck.KNOWN_ISSUES, bad, "Choose a target release that has the fix.");
         }
@@ -147,7 +152,8 @@ final class NodeChecks {
             saw.addAll(quorum.notCaughtUp(QuorumImpact.TOLERANCE));
             int voters = quorum.voters().size();
             if (voters < 3 && request.policy().quorumRule() != QuorumRule.MAY_BE_LOST) {
-                saw.add("a quorum of " + Text.count(voters, "voter") + " cannot tolerate a failure: restarting a controller blocks all metadata changes");
+                saw.add("a quorum of " + Text.count(voters, "voter")
+                        + " cannot tolerate a failure: restarting a controller blocks all metadata changes");
             } else if (voters % 2 == 0) {
                 notes.add(voters + " voters tolerate no more failures than " + (voters - 1));
             }
@@ -158,7 +164,8 @@ final class NodeChecks {
             findings.failed(
                     PreflightCheck.QUORUM,
                     saw,
-                    "Start every controller and let it catch up. With fewer than" + " three, allow QuorumRule.MAY_BE_LOST if that is acceptable.");
+                    "Start every controller and let it catch up. With fewer than"
+                            + " three, allow QuorumRule.MAY_BE_LOST if that is acceptable.");
         }
     }
 

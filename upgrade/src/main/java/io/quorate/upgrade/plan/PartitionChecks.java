@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.plan;
 
-import io.quorate.internal.Text;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Partition;
 import io.quorate.cluster.Topic;
 import io.quorate.cluster.TopicVisibility;
+import io.quorate.internal.Text;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -46,13 +46,15 @@ final class PartitionChecks {
         findings.failedIfAny(
                 PreflightCheck.REDUNDANCY,
                 tight,
-                "Increase the replication factor, or list the topics in" + " RestartPolicy.interruptibleTopics if an outage is acceptable.");
+                "Increase the replication factor, or list the topics in"
+                        + " RestartPolicy.interruptibleTopics if an outage is acceptable.");
         findings.failedIfAny(
                 PreflightCheck.REPLICATION, underReplicated, "Wait until every replica has joined the ISR.");
         findings.warningIfAny(
                 PreflightCheck.UNCLEAN_ELECTION,
                 unclean,
-                "Acknowledged records can be lost if the last in-sync" + " replica fails. Disable it during the upgrade.");
+                "Acknowledged records can be lost if the last in-sync"
+                        + " replica fails. Disable it during the upgrade.");
         reassignments(findings);
     }
 
@@ -89,11 +91,12 @@ final class PartitionChecks {
             if (topic.leader(index) == Partition.NO_LEADER) {
                 unavailable.add(topic.topicPartition(index) + " has no leader");
             } else if (minIsr.isPresent() && inSync < Math.min(minIsr.getAsInt(), replicas)) {
-                unavailable.add(topic.topicPartition(index) + " has " + Text.count(inSync, "in-sync replica") + " and min.insync.replicas=" + minIsr.getAsInt());
+                unavailable.add(topic.topicPartition(index) + " has " + Text.count(inSync, "in-sync replica")
+                        + " and min.insync.replicas=" + minIsr.getAsInt());
             }
             if (inSync < replicas) {
-                underReplicated.add(
-                        topic.topicPartition(index) + " has " + inSync + " of " + Text.count(replicas, "replica") + " in sync");
+                underReplicated.add(topic.topicPartition(index) + " has " + inSync + " of "
+                        + Text.count(replicas, "replica") + " in sync");
             }
             tightest = Math.min(tightest, replicas);
         }
@@ -129,7 +132,8 @@ final class PartitionChecks {
                 .orElse(List.of())
                 .forEach(ongoing -> saw.add(ongoing.partition() + " is being reassigned to " + ongoing.target()));
         if (saw.isEmpty()) {
-            findings.warningIfAny(PreflightCheck.REASSIGNMENTS, unseen, "Make sure that no reassignment is in progress.");
+            findings.warningIfAny(
+                    PreflightCheck.REASSIGNMENTS, unseen, "Make sure that no reassignment is in progress.");
         } else {
             findings.failed(PreflightCheck.REASSIGNMENTS, saw, "Wait for the reassignment to finish, or cancel it.");
         }

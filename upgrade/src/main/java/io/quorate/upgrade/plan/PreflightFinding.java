@@ -2,11 +2,10 @@
 package io.quorate.upgrade.plan;
 
 import io.quorate.internal.Text;
-import java.util.Locale;
 import io.quorate.result.Finding;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
-import java.util.stream.Collectors;
 
 /**
  * What one preflight check found.
@@ -18,7 +17,8 @@ import java.util.stream.Collectors;
  * @param override why the caller continues all the same, if it was overridden; recorded with the run
  */
 public record PreflightFinding(
-        PreflightCheck check, Severity severity, List<String> saw, String remedy, Optional<String> override) implements Finding {
+        PreflightCheck check, Severity severity, List<String> saw, String remedy, Optional<String> override)
+        implements Finding {
     /** How bad it is. */
     public enum Severity {
         /** Nothing is wrong. */
@@ -71,10 +71,14 @@ public record PreflightFinding(
                 + (remedy.isEmpty() ? "" : (found.isEmpty() || found.endsWith(".") ? " " : ". ") + remedy);
     }
 
-/** {@return {@code ERROR} if it blocks the plan, {@code INFO} if the check passed, otherwise {@code WARNING}} */
-@Override
-public Level level() { return blocks() ? Level.ERROR : severity == Severity.PASSED ? Level.INFO : Level.WARNING; }
+    /** {@return {@code ERROR} if it blocks the plan, {@code INFO} if the check passed, otherwise {@code WARNING}} */
+    @Override
+    public Level level() {
+        return blocks() ? Level.ERROR : severity == Severity.PASSED ? Level.INFO : Level.WARNING;
+    }
 
-@Override
-public String message() { return check.id() + ": " + (saw.isEmpty() ? severity.name().toLowerCase(Locale.ROOT) : String.join("; ", saw)); }
+    @Override
+    public String message() {
+        return check.id() + ": " + (saw.isEmpty() ? severity.name().toLowerCase(Locale.ROOT) : String.join("; ", saw));
+    }
 }

@@ -49,7 +49,8 @@ final class RollOrder {
                 combined.size() + found.count().lowerBound(),
                 combined.isEmpty()
                         ? found.count().bound()
-                        : "combined nodes restart one at a time; " + found.count().bound());
+                        : "combined nodes restart one at a time; "
+                                + found.count().bound());
         return new Ordered(
                 waves, brokers.isEmpty() && combined.isEmpty() ? new RoundCount(0, 0, "no brokers") : rounds);
     }
@@ -91,7 +92,8 @@ final class RollOrder {
     private NodeStep step(int id, NodeRole role) {
         Optional<String> rack = survey.state().broker(id).map(Broker::rack);
         DetectedVersion from = survey.versions().get(id);
-        return new NodeStep(id, role, rack, from == null ? DetectedVersion.unknown(id, "the node was not queried") : from);
+        return new NodeStep(
+                id, role, rack, from == null ? DetectedVersion.unknown(id, "the node was not queried") : from);
     }
 
     private int active() {

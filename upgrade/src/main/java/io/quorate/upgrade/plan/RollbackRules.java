@@ -68,8 +68,8 @@ final class RollbackRules {
                 return;
             }
             if (feature.equals(ReleaseTable.KRAFT_VERSION)) {
-                reasons.add("kraft.version " + level + " cannot be lowered, and " + old.line() + " supports up to " + max
-                        + ".");
+                reasons.add("kraft.version " + level + " cannot be lowered, and " + old.line() + " supports up to "
+                        + max + ".");
             } else {
                 steps.add(new RollbackStep.LowerFeature(feature, level, max));
             }
@@ -78,7 +78,9 @@ final class RollbackRules {
             if (table.canLowerMetadataVersion(metadataVersion, known)) {
                 steps.add(new RollbackStep.LowerFeature(ReleaseTable.METADATA_VERSION, metadataVersion, known));
             } else {
-                reasons.add("metadata.version " + metadataVersion + " uses a metadata format that " + old.line() + " cannot read (it supports up to " + known + "), and the controllers refuse to lower it that far.");
+                reasons.add("metadata.version " + metadataVersion + " uses a metadata format that " + old.line()
+                        + " cannot read (it supports up to " + known
+                        + "), and the controllers refuse to lower it that far.");
             }
         }
         return steps;
@@ -92,11 +94,14 @@ final class RollbackRules {
     }
 
     static Rollback unpinned() {
-        return new Rollback.Refused(
-                List.of("Once a broker has started without" + " inter.broker.protocol.version, it uses the new protocol. Brokers on the" + " previous release do not support it: they start but never join an ISR."));
+        return new Rollback.Refused(List.of("Once a broker has started without"
+                + " inter.broker.protocol.version, it uses the new protocol. Brokers on the"
+                + " previous release do not support it: they start but never join an ISR."));
     }
 
     private static Rollback noVersion() {
-        return new Rollback.Refused(List.of("The exact release that the nodes ran is unknown, so it cannot be reinstalled. Set" + " it with UpgradeRequest.Builder.source, or have the lifecycle report it."));
+        return new Rollback.Refused(
+                List.of("The exact release that the nodes ran is unknown, so it cannot be reinstalled. Set"
+                        + " it with UpgradeRequest.Builder.source, or have the lifecycle report it."));
     }
 }

@@ -2,6 +2,7 @@
 package io.quorate.upgrade.plan;
 
 import io.quorate.internal.Text;
+
 /**
  * How many rounds a roll over the brokers takes.
  *

@@ -135,7 +135,8 @@ final class SettingChecks {
                     add(
                             Kind.BREAKS,
                             " has the dynamic value " + key + "=" + now.value()
-                                    + ", which overrides the static value that this plan" + " changes. Change or delete it with quorate.configs()",
+                                    + ", which overrides the static value that this plan"
+                                    + " changes. Change or delete it with quorate.configs()",
                             id);
                 }
             } else if (now.source() != ConfigValue.Source.DEFAULT && !unset) {

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.plan;
 
-import io.quorate.internal.Text;
 import io.quorate.cluster.LogDir;
 import io.quorate.cluster.Observed;
+import io.quorate.internal.Text;
 import io.quorate.upgrade.version.DetectedVersion;
 import io.quorate.upgrade.version.Era;
 import io.quorate.upgrade.version.KafkaVersion;
@@ -75,11 +75,15 @@ final class SurroundingsChecks {
                 dir.problem().ifPresent(problem -> broken.add("broker " + node + ", " + dir.path() + ": " + problem));
                 dir.space()
                         .filter(space -> space.usableBytes() < space.totalBytes() * FULL)
-                        .ifPresent(space -> full.add("broker " + node + ", " + dir.path() + ": " + Text.bytes(space.usableBytes()) + " of " + Text.bytes(space.totalBytes()) + " free"));
+                        .ifPresent(space -> full.add("broker " + node + ", " + dir.path() + ": "
+                                + Text.bytes(space.usableBytes()) + " of " + Text.bytes(space.totalBytes()) + " free"));
             }
         });
         if (broken.isEmpty()) {
-            findings.warningIfAny(PreflightCheck.DISK, full, "A broker shuts down if its disk fills up while it catches up. Free up space first.");
+            findings.warningIfAny(
+                    PreflightCheck.DISK,
+                    full,
+                    "A broker shuts down if its disk fills up while it catches up. Free up space first.");
         } else {
             findings.failed(
                     PreflightCheck.DISK, broken, "A restart does not repair a failed log directory. Replace the disk.");
@@ -93,12 +97,14 @@ final class SurroundingsChecks {
         if (saw.isEmpty()) {
             findings.passed(
                     PreflightCheck.GROUPS,
-                    Text.count(survey.groups().orElse(java.util.Set.of()).size(), "consumer group") + ", no hanging transactions");
+                    Text.count(survey.groups().orElse(java.util.Set.of()).size(), "consumer group")
+                            + ", no hanging transactions");
         } else {
             findings.warning(
                     PreflightCheck.GROUPS,
                     saw,
-                    "Offsets of groups that cannot be read are not verified. Abort" + " hanging transactions with Quorate.transactionChanges().");
+                    "Offsets of groups that cannot be read are not verified. Abort"
+                            + " hanging transactions with Quorate.transactionChanges().");
         }
     }
 
@@ -124,11 +130,15 @@ final class SurroundingsChecks {
             } else if (requests.isEmpty()) {
                 unseen.add("node " + node + " does not report whether it has clients older than 2.1");
             } else if (requests.get() > 0) {
-                old.add("node " + node + " received " + Text.count(requests.get().longValue(), "deprecated request") + " since it started");
+                old.add("node " + node + " received "
+                        + Text.count(requests.get().longValue(), "deprecated request") + " since it started");
             }
         }
-        String remedy =
-                "Kafka 4.0 does not support clients older than 2.1 (KIP-896): upgrade them" + " first. To find their addresses, set the brokers' logger" + " kafka.request.logger to INFO: since 3.9.1 it logs only requests from such" + " clients. Older brokers need DEBUG, which logs every request. The metric" + " kafka.network:type=RequestMetrics,name=DeprecatedRequestsPerSec,* counts them.";
+        String remedy = "Kafka 4.0 does not support clients older than 2.1 (KIP-896): upgrade them"
+                + " first. To find their addresses, set the brokers' logger"
+                + " kafka.request.logger to INFO: since 3.9.1 it logs only requests from such"
+                + " clients. Older brokers need DEBUG, which logs every request. The metric"
+                + " kafka.network:type=RequestMetrics,name=DeprecatedRequestsPerSec,* counts them.";
         if (old.isEmpty()) {
             findings.warningIfAny(PreflightCheck.CLIENTS, unseen, remedy);
         } else {
@@ -161,17 +171,19 @@ final class SurroundingsChecks {
 
     private void assumptions(Findings findings) {
         List<String> saw = new ArrayList<>();
-        saw.add(
-                "producers with acks=1 or acks=0 may lose records whenever" + " a leader stops, and Quorate cannot detect them");
+        saw.add("producers with acks=1 or acks=0 may lose records whenever"
+                + " a leader stops, and Quorate cannot detect them");
         saw.add("clients list more than one broker in bootstrap.servers");
         if (survey.era() == Era.ZOOKEEPER
                 && target.map(to -> to.line().isAtLeast(NEWER_ZOOKEEPER)).orElse(false)) {
             saw.add("the ZooKeeper servers are 3.5 or newer, which Kafka 3.6 and newer need (KIP-902)");
         }
         if (target.isPresent() && target.get().line().isAtLeast(FOUR) && isAnyOlderThanFour()) {
-            saw.add(
-                    "you do not rely on a custom log4j.properties (see" + " KAFKA_LOG4J_OPTS): 4.0 and newer use Log4j 2, which supports such" + " files only partly. Convert it, or use config/log4j2.yaml");
+            saw.add("you do not rely on a custom log4j.properties (see"
+                    + " KAFKA_LOG4J_OPTS): 4.0 and newer use Log4j 2, which supports such"
+                    + " files only partly. Convert it, or use config/log4j2.yaml");
         }
-        findings.warning(PreflightCheck.ASSUMPTIONS, saw, "Only records acknowledged with acks=all are guaranteed to survive.");
+        findings.warning(
+                PreflightCheck.ASSUMPTIONS, saw, "Only records acknowledged with acks=all are guaranteed to survive.");
     }
 }

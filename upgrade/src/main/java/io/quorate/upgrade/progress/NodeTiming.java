@@ -17,8 +17,8 @@ import java.time.Instant;
 public record NodeTiming(int nodeId, String roll, Instant began, Duration stop, Duration rejoin, Duration settle) {
     /** {@return the times in words for people} */
     public String describe() {
-        return "node " + nodeId + " (" + roll + "): stopped in " + seconds(stop) + ", in sync "
-                + seconds(rejoin) + " later, settled " + seconds(settle) + " after that";
+        return "node " + nodeId + " (" + roll + "): stopped in " + seconds(stop) + ", in sync " + seconds(rejoin)
+                + " later, settled " + seconds(settle) + " after that";
     }
 
     private static String seconds(Duration duration) {

@@ -1,36 +1,27 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.report;
 
-import io.quorate.internal.Text;
 import static j2html.TagCreator.b;
-import static j2html.TagCreator.body;
 import static j2html.TagCreator.div;
-import static j2html.TagCreator.document;
 import static j2html.TagCreator.each;
 import static j2html.TagCreator.footer;
 import static j2html.TagCreator.h1;
 import static j2html.TagCreator.h2;
-import static j2html.TagCreator.head;
 import static j2html.TagCreator.header;
-import static j2html.TagCreator.html;
 import static j2html.TagCreator.li;
-import static j2html.TagCreator.main;
-import static j2html.TagCreator.meta;
 import static j2html.TagCreator.p;
 import static j2html.TagCreator.pre;
-import static j2html.TagCreator.rawHtml;
 import static j2html.TagCreator.section;
 import static j2html.TagCreator.span;
-import static j2html.TagCreator.style;
 import static j2html.TagCreator.table;
 import static j2html.TagCreator.tbody;
 import static j2html.TagCreator.td;
 import static j2html.TagCreator.th;
 import static j2html.TagCreator.thead;
-import static j2html.TagCreator.title;
 import static j2html.TagCreator.tr;
 import static j2html.TagCreator.ul;
 
+import io.quorate.internal.Text;
 import io.quorate.upgrade.plan.FinalizationStep;
 import io.quorate.upgrade.plan.FinalizationStep.Reversibility;
 import io.quorate.upgrade.plan.PointOfNoReturn.Where;
@@ -71,8 +62,6 @@ final class PlanPage {
         return Style.page(plan, parts);
     }
 
-    
-
     private DomContent top() {
         boolean good = plan.isExecutable();
         int blocking = plan.preflight().blocking().size();
@@ -89,7 +78,9 @@ final class PlanPage {
                 plan.rolls().stream().mapToLong(roll -> roll.waves().size()).sum();
         return div(
                         tile(String.valueOf(plan.nodeIds().size()), "nodes"),
-                        tile(String.valueOf(plan.rolls().size()), Text.plural(plan.rolls().size(), "roll", "rolls")),
+                        tile(
+                                String.valueOf(plan.rolls().size()),
+                                Text.plural(plan.rolls().size(), "roll", "rolls")),
                         tile(String.valueOf(waves), "waves in total"),
                         tile(
                                 String.valueOf(plan.rounds().predicted()),

@@ -1,18 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.report;
 
-import static j2html.TagCreator.main;
 import static j2html.TagCreator.body;
+import static j2html.TagCreator.document;
+import static j2html.TagCreator.head;
+import static j2html.TagCreator.html;
+import static j2html.TagCreator.main;
+import static j2html.TagCreator.meta;
 import static j2html.TagCreator.rawHtml;
 import static j2html.TagCreator.style;
 import static j2html.TagCreator.title;
-import static j2html.TagCreator.meta;
-import static j2html.TagCreator.head;
-import static j2html.TagCreator.html;
-import static j2html.TagCreator.document;
+
+import io.quorate.upgrade.plan.UpgradePlan;
 import j2html.tags.DomContent;
 import java.util.List;
-import io.quorate.upgrade.plan.UpgradePlan;
+
 /** How pages look, on a light screen and on a dark one, and on paper. */
 final class Style {
     static final String SHEET = """
@@ -51,12 +53,19 @@ final class Style {
 
     private Style() {}
 
-static String heading(UpgradePlan plan) {
-return plan.request().target().map(to -> "Upgrade to " + to).orElse("Rolling restart");
-}
+    static String heading(UpgradePlan plan) {
+        return plan.request().target().map(to -> "Upgrade to " + to).orElse("Rolling restart");
+    }
 
-/** A self-contained HTML document. */
-static String page(UpgradePlan plan, List<DomContent> parts) {
-return document(html(head(meta().withCharset("utf-8"), meta().withName("viewport").withContent("width=device-width,initial-scale=1"), title(heading(plan)), style(rawHtml(SHEET))), body(main(parts.toArray(DomContent[]::new)))).attr("lang", "en"));
-}
+    /** A self-contained HTML document. */
+    static String page(UpgradePlan plan, List<DomContent> parts) {
+        return document(html(
+                        head(
+                                meta().withCharset("utf-8"),
+                                meta().withName("viewport").withContent("width=device-width,initial-scale=1"),
+                                title(heading(plan)),
+                                style(rawHtml(SHEET))),
+                        body(main(parts.toArray(DomContent[]::new))))
+                .attr("lang", "en"));
+    }
 }

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.testcluster;
 
-import io.quorate.internal.Text;
 import io.quorate.cluster.Endpoint;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
+import io.quorate.internal.Text;
 import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.testkit.cluster.TestNode;
 import io.quorate.testkit.distribution.DistributionException;
@@ -108,7 +108,9 @@ public final class TestClusterLifecycle implements BrokerLifecycle {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new LifecycleException(
-                    nodeId, "Interrupted while waiting for process " + process.pid() + " of node " + nodeId + " to stop.", e);
+                    nodeId,
+                    "Interrupted while waiting for process " + process.pid() + " of node " + nodeId + " to stop.",
+                    e);
         }
     }
 
@@ -216,7 +218,8 @@ public final class TestClusterLifecycle implements BrokerLifecycle {
         OptionalDouble told = cluster.node(nodeId).metric(objectName, attribute);
         return told.isPresent()
                 ? Observed.present(told.getAsDouble())
-                : Observed.unavailable(new Gap(objectName + " of node " + nodeId, Gap.Kind.FAILED, "the node does not report it"));
+                : Observed.unavailable(
+                        new Gap(objectName + " of node " + nodeId, Gap.Kind.FAILED, "the node does not report it"));
     }
 
     @Override
@@ -248,8 +251,8 @@ public final class TestClusterLifecycle implements BrokerLifecycle {
         return cluster.node(nodeId)
                 .controllerEndpoint()
                 .map(found -> Observed.present(new Endpoint(found.host(), found.port())))
-                .orElseGet(() -> Observed.unavailable(
-                        new Gap("controller endpoint of node " + nodeId, Gap.Kind.FAILED, "the node is not a controller")));
+                .orElseGet(() -> Observed.unavailable(new Gap(
+                        "controller endpoint of node " + nodeId, Gap.Kind.FAILED, "the node is not a controller")));
     }
 
     @Override

@@ -24,7 +24,8 @@ public record DetectedVersion(int nodeId, Optional<ReleaseLine> line, Optional<K
      */
     public DetectedVersion {
         if (exact.isPresent() && !exact.map(KafkaVersion::line).equals(line)) {
-            throw new IllegalArgumentException("Node " + nodeId + " has release line " + line + ", which does not match version " + exact.get());
+            throw new IllegalArgumentException(
+                    "Node " + nodeId + " has release line " + line + ", which does not match version " + exact.get());
         }
     }
 

@@ -32,8 +32,8 @@ public record KafkaVersion(int major, int minor, int patch) implements Comparabl
      */
     public KafkaVersion {
         if (major < 1 || minor < 0 || patch < 0) {
-            throw new IllegalArgumentException(
-                    "Invalid Kafka version: " + major + "." + minor + "." + patch + ". Expected major.minor.patch, such as 4.3.1.");
+            throw new IllegalArgumentException("Invalid Kafka version: " + major + "." + minor + "." + patch
+                    + ". Expected major.minor.patch, such as 4.3.1.");
         }
     }
 

@@ -25,7 +25,8 @@ public record KnownIssue(
         String id,
         KafkaVersion instead,
         String what,
-        Optional<KafkaVersion> upgradeFromBefore) implements Finding {
+        Optional<KafkaVersion> upgradeFromBefore)
+        implements Finding {
     /**
      * Something that is wrong wherever a cluster comes from.
      *
@@ -89,13 +90,19 @@ public record KnownIssue(
         return what + " (" + id + "); use " + instead + " or newer.";
     }
 
-/** {@return {@code ERROR} for {@link Severity#BAD}, otherwise {@code WARNING}} */
-@Override
-public Level level() { return severity == Severity.BAD ? Level.ERROR : Level.WARNING; }
+    /** {@return {@code ERROR} for {@link Severity#BAD}, otherwise {@code WARNING}} */
+    @Override
+    public Level level() {
+        return severity == Severity.BAD ? Level.ERROR : Level.WARNING;
+    }
 
-@Override
-public String message() { return what + " (" + id + ")"; }
+    @Override
+    public String message() {
+        return what + " (" + id + ")";
+    }
 
-@Override
-public String remedy() { return "Use " + instead + " or newer."; }
+    @Override
+    public String remedy() {
+        return "Use " + instead + " or newer.";
+    }
 }

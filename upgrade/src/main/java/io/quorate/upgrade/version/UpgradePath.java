@@ -73,7 +73,8 @@ public sealed interface UpgradePath {
 
         @Override
         public String describe() {
-            return from + " -> " + to + " needs an intermediate step: " + reason + " Steps: " + String.join("; then ", steps) + ".";
+            return from + " -> " + to + " needs an intermediate step: " + reason + " Steps: "
+                    + String.join("; then ", steps) + ".";
         }
     }
 

@@ -58,7 +58,8 @@ public final class UpgradePaths {
         ReleaseLine oldest = Collections.min(lines);
         ReleaseLine newest = Collections.max(lines);
         if (!oldest.isAtLeast(OLDEST)) {
-            return new Forbidden(oldest + " is older than " + OLDEST + ", the oldest release that current clients support.");
+            return new Forbidden(
+                    oldest + " is older than " + OLDEST + ", the oldest release that current clients support.");
         }
         return from.era() == Era.ZOOKEEPER
                 ? zookeeper(from, oldest, newest, to)
@@ -95,7 +96,8 @@ public final class UpgradePaths {
             }
         });
         return tooNew.isEmpty()
-                ? new Direct(oldest, to, List.of("This is a downgrade; the inter-broker protocol has not been raised yet."))
+                ? new Direct(
+                        oldest, to, List.of("This is a downgrade; the inter-broker protocol has not been raised yet."))
                 : new Forbidden("inter.broker.protocol.version must be at most " + to.line()
                         + " on every broker before a downgrade to " + to + " (" + String.join(", ", tooNew)
                         + "). Once a broker has used the newer protocol, it cannot be downgraded.");
@@ -104,7 +106,8 @@ public final class UpgradePaths {
     private UpgradePath kraft(
             PathQuery from, ReleaseLine oldest, ReleaseLine newest, KafkaVersion to, ReleaseFacts target) {
         if (target.maxMetadataVersion().isEmpty() || target.minMetadataVersion().isEmpty()) {
-            return new Forbidden(to + " does not support KRaft in production; " + KRAFT_READY + " is the first release that does.");
+            return new Forbidden(
+                    to + " does not support KRaft in production; " + KRAFT_READY + " is the first release that does.");
         }
         if (from.finalized().isEmpty()) {
             return new Forbidden("the finalized feature levels could not be read, so it is unknown whether " + to
@@ -113,7 +116,8 @@ public final class UpgradePaths {
         Map<String, Integer> finalized = from.finalized().get();
         Integer metadataVersion = finalized.get(ReleaseTable.METADATA_VERSION);
         if (metadataVersion == null || metadataVersion < 1) {
-            return new Forbidden("no finalized metadata.version was reported. Brokers report" + " none without a quorum: restore the quorum first.");
+            return new Forbidden("no finalized metadata.version was reported. Brokers report"
+                    + " none without a quorum: restore the quorum first.");
         }
         int lowest = target.minMetadataVersion().getAsInt();
         if (metadataVersion < lowest) {
@@ -131,7 +135,8 @@ public final class UpgradePaths {
         List<String> tooHigh = tooHigh(finalized, target);
         if (!tooHigh.isEmpty()) {
             return new Forbidden(to + " cannot start with " + String.join(" and ", tooHigh)
-                    + ". Downgrade these features if possible, wait for a" + " metadata snapshot on every node, then plan again.");
+                    + ". Downgrade these features if possible, wait for a"
+                    + " metadata snapshot on every node, then plan again.");
         }
         if (!to.line().isAtLeast(newest)) {
             return backInKraft(from, oldest, newest, to);
@@ -151,7 +156,8 @@ public final class UpgradePaths {
         return new Direct(
                 oldest,
                 to,
-                List.of("This is a downgrade: if a feature level was lowered, every" + " node needs a metadata snapshot taken after that."));
+                List.of("This is a downgrade: if a feature level was lowered, every"
+                        + " node needs a metadata snapshot taken after that."));
     }
 
     private static List<String> tooHigh(Map<String, Integer> finalized, ReleaseFacts target) {

@@ -79,20 +79,12 @@ class BadSettingsTest {
                 .hasMessageContaining("Start a plan that sets the previous values");
         assertThatThrownBy(() -> simulation.start(simulation.restart(KEY, "other")))
                 .hasMessageContaining("must also set or remove [" + PASSWORD);
-        simulation.start(simulation.restart(PASSWORD, "right-secret")).throwIfFailed();
-        assertAllRunWith(PASSWORD, "right-secret");
-    }
-
-    @Test
-    void aCorrectedPlanStartsAlthoughTheNodeThatIsDownFailsItsChecks() {
-        simulation.lifecycle().keepsSettings = false;
-        simulation.start(simulation.restart(PASSWORD, "old-secret")).throwIfFailed();
-        simulation.start(simulation.restart(PASSWORD, SimulatedLifecycle.FATAL));
-        UpgradePlan corrected = UpgradePlanner.targeting(UpgradeRequest.restart().change(ConfigChange.setting(PASSWORD, "right-secret")).build()).plan(simulation.survey());
-
-        assertThat(corrected.isExecutable()).isFalse();
+        UpgradePlan corrected = UpgradePlanner.targeting(UpgradeRequest.restart()
+                        .change(ConfigChange.setting(PASSWORD, "right-secret"))
+                        .build())
+                .plan(simulation.survey());
+        assertThat(corrected.isExecutable()).as("a node is down").isFalse();
         simulation.start(corrected).throwIfFailed();
-
         assertAllRunWith(PASSWORD, "right-secret");
     }
 

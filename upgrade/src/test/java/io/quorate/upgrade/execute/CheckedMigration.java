@@ -51,7 +51,8 @@ final class CheckedMigration {
         migration.simulation.lifecycle().storageOf = Optional.of(SimulatedCluster.ID);
         operator.access = migration.accessWithDetails();
         operator.settings = builder -> (needsApproval ? builder.awaitApproval() : builder).listener(event -> {
-            if (event instanceof UpgradeEvent.Holding holding && holding.why().matches("approval of the (copy|first) .*")) {
+            if (event instanceof UpgradeEvent.Holding holding
+                    && holding.why().matches("approval of the (copy|first) .*")) {
                 isCopyApproved |= holding.why().startsWith("approval of the copy");
                 operator.execution.join().approve();
             }

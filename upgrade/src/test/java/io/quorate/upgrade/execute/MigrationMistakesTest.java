@@ -175,7 +175,8 @@ class MigrationMistakesTest {
     void theCopyIsApprovedEvenIfTheLastBrokerOfThePlanHasAlreadyRestarted() {
         cluster.node(3).loaded.put(MigrationSettings.FLAG, "true");
         UpgradeListener abortsAtTheCopy = event -> {
-            if (event instanceof UpgradeEvent.Holding holding && holding.why().matches("approval of the (copy|first) .*")) {
+            if (event instanceof UpgradeEvent.Holding holding
+                    && holding.why().matches("approval of the (copy|first) .*")) {
                 if (event.describe().contains("the copy")) {
                     operator.execution.join().abort();
                 } else {

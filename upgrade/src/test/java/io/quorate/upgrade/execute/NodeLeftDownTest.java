@@ -112,7 +112,8 @@ class NodeLeftDownTest {
         simulation.lifecycle().brokerState = node -> Optional.of(1.0);
         simulation.lifecycle().log = node -> loaded(7);
 
-        assertThat(simulation.start(plan).describe()).contains("BLOCKED", "to rejoin the cluster: no progress for 10 min");
+        assertThat(simulation.start(plan).describe())
+                .contains("BLOCKED", "to rejoin the cluster: no progress for 10 min");
     }
 
     @Test
@@ -120,7 +121,8 @@ class NodeLeftDownTest {
         bootsFor(Duration.ofMinutes(40));
         simulation.lifecycle().log = node -> loaded(cluster.node(node).starts++);
 
-        assertThat(simulation.start(plan).describe()).contains("BLOCKED", "to rejoin the cluster: no progress for 10 min");
+        assertThat(simulation.start(plan).describe())
+                .contains("BLOCKED", "to rejoin the cluster: no progress for 10 min");
     }
 
     private void bootsFor(Duration duration) {
@@ -137,6 +139,7 @@ class NodeLeftDownTest {
                 node -> cluster.partitions.get(0).lagging.put(node, Long.MAX_VALUE);
         cluster.bytesBehind = () -> cluster.logEnd % 7;
 
-        assertThat(simulation.start(plan).describe()).contains("BLOCKED", "to rejoin the cluster: no progress for 10 min");
+        assertThat(simulation.start(plan).describe())
+                .contains("BLOCKED", "to rejoin the cluster: no progress for 10 min");
     }
 }

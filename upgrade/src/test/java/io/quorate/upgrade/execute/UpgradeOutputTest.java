@@ -4,11 +4,11 @@ package io.quorate.upgrade.execute;
 import static io.quorate.architecture.Golden.assertGolden;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.plan.PlanSamples;
 import io.quorate.upgrade.plan.UpgradePlan;
 import io.quorate.upgrade.plan.UpgradePlanner;
 import io.quorate.upgrade.plan.UpgradeRequest;
-import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.progress.UpgradeResult;
 import org.junit.jupiter.api.Test;
 
@@ -25,7 +25,10 @@ class UpgradeOutputTest {
 
     @Test
     void refusalOfABlockedPlan() {
-        UpgradePlan plan = UpgradePlanner.targeting(UpgradeRequest.restart().change(ConfigChange.setting("num.io.thread", "16")).build()).plan(simulation.survey());
+        UpgradePlan plan = UpgradePlanner.targeting(UpgradeRequest.restart()
+                        .change(ConfigChange.setting("num.io.thread", "16"))
+                        .build())
+                .plan(simulation.survey());
 
         assertGolden("restart-refused", refusal(() -> simulation.start(plan)));
     }
@@ -43,18 +46,30 @@ class UpgradeOutputTest {
     @Test
     void restartWithASettingThatCannotBeReverted() {
         simulation.lifecycle().keepsSettings = false;
-        simulation.start(simulation.restart("ssl.keystore.password", "old-secret")).throwIfFailed();        UpgradePlan bad = simulation.restart("ssl.keystore.password", SimulatedLifecycle.FATAL);
+        simulation
+                .start(simulation.restart("ssl.keystore.password", "old-secret"))
+                .throwIfFailed();
+        UpgradePlan bad = simulation.restart("ssl.keystore.password", SimulatedLifecycle.FATAL);
         UpgradeResult result = simulation.start(bad);
 
-        assertRun("restart-node-left-down", result, refusal(() -> simulation.rollBack(bad)) + "\n\n" + refusal(() -> simulation.start(simulation.restart(KEY, "other"))));
+        assertRun(
+                "restart-node-left-down",
+                result,
+                refusal(() -> simulation.rollBack(bad)) + "\n\n"
+                        + refusal(() -> simulation.start(simulation.restart(KEY, "other"))));
     }
 
     private static String refusal(Runnable call) {
-        return String.valueOf(catchThrowableOfType(UpgradeRefusedException.class, call::run).getMessage());
+        return String.valueOf(
+                catchThrowableOfType(UpgradeRefusedException.class, call::run).getMessage());
     }
 
     private void assertRun(String name, UpgradeResult result, String refusals) {
         String status = simulation.coordinator().build().status().orElseThrow().describe();
-        assertGolden(name, String.join("\n\n", result.describe(), status, refusals).replace(result.runId(), "RUN_ID").replaceFirst("after \\d+ s", "after N s"));
+        assertGolden(
+                name,
+                String.join("\n\n", result.describe(), status, refusals)
+                        .replace(result.runId(), "RUN_ID")
+                        .replaceFirst("after \\d+ s", "after N s"));
     }
 }

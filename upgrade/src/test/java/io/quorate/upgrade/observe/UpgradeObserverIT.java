@@ -135,8 +135,8 @@ class UpgradeObserverIT {
             assertThat(survey.oldClients())
                     .containsEntry(
                             1,
-                            Observed.present(List.of(
-                                    "an unidentified client sent ListOffsets requests of version 0 (1)")))
+                            Observed.present(
+                                    List.of("an unidentified client sent ListOffsets requests of version 0 (1)")))
                     .containsEntry(2, Observed.present(List.of()));
             assertThat(survey.versions().get(1))
                     .extracting(DetectedVersion::describe)

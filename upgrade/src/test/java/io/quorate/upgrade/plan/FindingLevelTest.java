@@ -19,9 +19,21 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class FindingLevelTest {
     @ParameterizedTest
-    @CsvSource({"PASSED, false, INFO", "WARNING, false, WARNING", "FAILED, false, ERROR", "FAILED, true, WARNING", "IMPOSSIBLE, false, ERROR", "IMPOSSIBLE, true, ERROR"})
+    @CsvSource({
+        "PASSED, false, INFO",
+        "WARNING, false, WARNING",
+        "FAILED, false, ERROR",
+        "FAILED, true, WARNING",
+        "IMPOSSIBLE, false, ERROR",
+        "IMPOSSIBLE, true, ERROR"
+    })
     void aPreflightFindingIsAnErrorExactlyIfItFailsTheReport(Severity severity, boolean overridden, Level level) {
-        PreflightFinding finding = new PreflightFinding(PreflightCheck.DISK, severity, List.of("a", "b"), "Fix it.", overridden ? Optional.of("why") : Optional.empty());
+        PreflightFinding finding = new PreflightFinding(
+                PreflightCheck.DISK,
+                severity,
+                List.of("a", "b"),
+                "Fix it.",
+                overridden ? Optional.of("why") : Optional.empty());
 
         assertThat(finding.level()).isEqualTo(level);
         assertThat(new PreflightReport(List.of(finding)).isPassed()).isEqualTo(level != Level.ERROR);
@@ -32,13 +44,21 @@ class FindingLevelTest {
     @ValueSource(strings = {"4.2.0", "4.3.0"})
     void aKnownIssueIsAnErrorExactlyIfItBlocksThePlan(String release) {
         KafkaVersion target = KafkaVersion.of(release);
-        UpgradeSurvey survey = RestartWavesTest.rackAware(3, 3).level("metadata.version", 27).survey(Era.KRAFT, "4.1.2").build();
+        UpgradeSurvey survey = RestartWavesTest.rackAware(3, 3)
+                .level("metadata.version", 27)
+                .survey(Era.KRAFT, "4.1.2")
+                .build();
         List<KnownIssue> issues = ReleaseTable.builtIn().issues(survey.oldestRelease(), target, Era.KRAFT);
 
-        UpgradePlan plan = UpgradePlanner.targeting(UpgradeRequest.to(target).build()).plan(survey);
+        UpgradePlan plan =
+                UpgradePlanner.targeting(UpgradeRequest.to(target).build()).plan(survey);
 
-        assertThat(issues).isNotEmpty().allMatch(issue -> issue.message().contains(issue.id()) && issue.remedy().contains(issue.instead().toString()));
-        assertThat(plan.preflight().blocking().stream().anyMatch(finding -> finding.check() == PreflightCheck.KNOWN_ISSUES))
+        assertThat(issues)
+                .isNotEmpty()
+                .allMatch(issue -> issue.message().contains(issue.id())
+                        && issue.remedy().contains(issue.instead().toString()));
+        assertThat(plan.preflight().blocking().stream()
+                        .anyMatch(finding -> finding.check() == PreflightCheck.KNOWN_ISSUES))
                 .isEqualTo(issues.stream().anyMatch(issue -> issue.level() == Level.ERROR));
     }
 

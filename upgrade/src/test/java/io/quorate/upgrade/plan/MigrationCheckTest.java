@@ -25,7 +25,9 @@ class MigrationCheckTest {
         assertThat(plan.path().describe()).contains("from ZooKeeper to KRaft is in progress");
         assertThat(finding(plan).severity()).isEqualTo(Severity.IMPOSSIBLE);
         assertThat(finding(plan).describe())
-                .contains("controllers [11, 12, 13] run with " + FLAG + "=true", "Finalize the migration or roll it back first");
+                .contains(
+                        "controllers [11, 12, 13] run with " + FLAG + "=true",
+                        "Finalize the migration or roll it back first");
     }
 
     @Test

@@ -268,7 +268,8 @@ class PreflightTest {
         assertThat(finding(healthy().leader(-1), PreflightCheck.QUORUM).describe())
                 .contains("has no leader");
         Sketch one = Sketch.ofBrokers(3).voters(1).level("metadata.version", 21);
-        assertThat(finding(one, PreflightCheck.QUORUM).describe()).contains("a quorum of 1 voter cannot tolerate a failure");
+        assertThat(finding(one, PreflightCheck.QUORUM).describe())
+                .contains("a quorum of 1 voter cannot tolerate a failure");
         UpgradeRequest.Builder accepted = UpgradeRequest.to(TARGET)
                 .policy(new RestartPolicy(
                         SafetyLevel.ALL_PARTITIONS_STAY_HEALTHY, 0, QuorumRule.MAY_BE_LOST, Set.of()));

@@ -252,7 +252,8 @@ class UpgradePlannerTest {
                         UpgradeRequest.to(V43).source(KafkaVersion.of("3.9.1")).build())
                 .plan(survey);
 
-        assertThat(blind.rollbackBeforeFinalization().describe()).contains("The exact release that the nodes ran is unknown");
+        assertThat(blind.rollbackBeforeFinalization().describe())
+                .contains("The exact release that the nodes ran is unknown");
         assertThat(named.rollbackBeforeFinalization().describe()).contains("roll back (3.9.1)");
     }
 

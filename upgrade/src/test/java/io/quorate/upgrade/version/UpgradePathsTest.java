@@ -101,9 +101,7 @@ class UpgradePathsTest {
         UpgradePath path = kraft("3.9.2", 4, "4.3.1");
 
         assertThat(path).isInstanceOf(Bridge.class);
-        assertThat(path.describe())
-                .contains("metadata.version 4 is finalized")
-                .contains("snapshot taken after that");
+        assertThat(path.describe()).contains("metadata.version 4 is finalized").contains("snapshot taken after that");
     }
 
     @Test

@@ -77,16 +77,13 @@ final class Controllers {
                     .formatStorage(context.journal().fence(), node, scope.plan().clusterId());
         }
         down.forEach(this::launch);
-        context.await(
-                "every controller to join the quorum",
-                context.settings().nodeTimeout(),
-                () -> {
-                    List<String> missing = notFollowing();
-                    if (!missing.isEmpty()) {
-                        stopped().forEach(this::refuseExited);
-                    }
-                    return missing;
-                });
+        context.await("every controller to join the quorum", context.settings().nodeTimeout(), () -> {
+            List<String> missing = notFollowing();
+            if (!missing.isEmpty()) {
+                stopped().forEach(this::refuseExited);
+            }
+            return missing;
+        });
     }
 
     /** Also removes what an earlier call has set and the request no longer has, which may be why the controller did not start. */
@@ -176,7 +173,9 @@ final class Controllers {
         if (unknown.size() > ids().size() / 2) {
             throw new RunStoppedException(
                     Outcome.BLOCKED,
-                    "The state of controllers " + unknown + " is unknown, and they could form a quorum. Make the lifecycle report their" + " state, then repeat the call. If their hosts are permanently lost, see " + LOST + ".");
+                    "The state of controllers " + unknown
+                            + " is unknown, and they could form a quorum. Make the lifecycle report their"
+                            + " state, then repeat the call. If their hosts are permanently lost, see " + LOST + ".");
         }
         for (int node : ids()) {
             NodeStatus status = context.lifecycle().status(node);

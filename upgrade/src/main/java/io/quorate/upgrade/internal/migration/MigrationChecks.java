@@ -79,7 +79,9 @@ final class MigrationChecks {
             return;
         }
         if (!steps.failback().isQuorumInCharge()) {
-            refuse(List.of("/migration in ZooKeeper shows that an earlier attempt copied the" + " metadata, so a new quorum would overwrite or delete the topics in" + " ZooKeeper. Call rollBack to remove that attempt, then start again"));
+            refuse(List.of("/migration in ZooKeeper shows that an earlier attempt copied the"
+                    + " metadata, so a new quorum would overwrite or delete the topics in"
+                    + " ZooKeeper. Call rollBack to remove that attempt, then start again"));
         }
         List<Integer> stopped = steps.controllers().stopped();
         if (!stopped.isEmpty()) {
@@ -91,8 +93,8 @@ final class MigrationChecks {
     /** Controllers that kept the storage of an earlier attempt know the topics too, but copy nothing and never claim ZooKeeper. */
     void requireCurrentCopy(MigrationSteps steps) {
         if (!steps.failback().isQuorumInCharge()) {
-            refuse(List.of(
-                    "the controllers have metadata from an earlier attempt: /controller in ZooKeeper" + " does not name any of them. Call rollBack to wipe them, then start again"));
+            refuse(List.of("the controllers have metadata from an earlier attempt: /controller in ZooKeeper"
+                    + " does not name any of them. Call rollBack to wipe them, then start again"));
         }
     }
 

@@ -98,7 +98,8 @@ final class MigrationRollback {
         }
         if (journal.interruptedStep().equals(Optional.of(MigrationStep.FINALIZE))
                 && !steps().controllers().stopped().isEmpty()) {
-            MigrationChecks.refuse(List.of("a controller was stopped for the finalization, and starting it" + " could finalize the migration. Call finalizeMigration"));
+            MigrationChecks.refuse(List.of("a controller was stopped for the finalization, and starting it"
+                    + " could finalize the migration. Call finalizeMigration"));
         }
         boolean isQuorumInCharge = steps().failback().isQuorumInCharge();
         if (isQuorumInCharge && !steps().controllers().hasRunningMajority()) {
@@ -158,8 +159,9 @@ final class MigrationRollback {
         boolean hasQuorum = restoreQuorum(signs);
         if (!kraft.isEmpty()) {
             if (!hasQuorum) {
-                MigrationChecks.refuse(List.of("the phase is unknown, because a majority of the" + " controllers is not running and cannot be started. Brokers " + kraft + " are in KRaft mode and cannot be restarted safely"
-                        + " without a controller. " + REPAIR));
+                MigrationChecks.refuse(List.of("the phase is unknown, because a majority of the"
+                        + " controllers is not running and cannot be started. Brokers " + kraft
+                        + " are in KRaft mode and cannot be restarted safely" + " without a controller. " + REPAIR));
             }
             scope = checks.withZooKeeperConnect(scope);
             checks.requireReversibleBrokers(scope, signs);
@@ -176,11 +178,10 @@ final class MigrationRollback {
     /** {@code /controller} is missing during an election. */
     private boolean isBrokerInCharge() {
         AtomicInteger active = new AtomicInteger();
-        context.await(
-                "a controller to be elected", context.settings().nodeTimeout(), () -> {
-                    active.set(steps().failback().activeController().orElse(-1));
-                    return active.get() < 0 ? List.of("ZooKeeper has no /controller") : List.of();
-                });
+        context.await("a controller to be elected", context.settings().nodeTimeout(), () -> {
+            active.set(steps().failback().activeController().orElse(-1));
+            return active.get() < 0 ? List.of("ZooKeeper has no /controller") : List.of();
+        });
         return !scope.controllers().contains(active.get());
     }
 

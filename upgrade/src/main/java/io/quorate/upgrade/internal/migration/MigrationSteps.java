@@ -6,7 +6,6 @@ import io.quorate.upgrade.internal.roll.Verifier;
 import io.quorate.upgrade.internal.run.ClusterGateway;
 import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.internal.run.RunJournal.Action;
-import io.quorate.upgrade.internal.run.RunSettings;
 import io.quorate.upgrade.lifecycle.NodeStatus;
 import io.quorate.upgrade.lifecycle.ZooKeeperNodes;
 import io.quorate.upgrade.lifecycle.ZooKeeperNodes.Place;
@@ -52,8 +51,7 @@ final class MigrationSteps {
         context.signals().safePoint(context.tracker());
         begin(step);
         // Recorded, so that a coordinator that resumes the run asks for the approval however it was built.
-        if (context.settings().needsApproval()
-                && !context.journal().isIntended(Action.MIGRATION, COPY)) {
+        if (context.settings().needsApproval() && !context.journal().isIntended(Action.MIGRATION, COPY)) {
             context.journal().intend(Action.MIGRATION, COPY, Map.of("approval", "needed"));
         }
         switch (step) {
@@ -240,19 +238,16 @@ final class MigrationSteps {
             }
             startControllers();
         }
-        context.await(
-                "the controllers to copy the metadata",
-                context.settings().gateTimeout(),
-                () -> {
-                    boolean isCopied = access.pollSigns(scope)
-                            .phase()
-                            .filter(phase -> phase.compareTo(MigrationPhase.COPIED) >= 0)
-                            .isPresent();
-                    return isCopied
-                            ? List.of()
-                            : List.of(
-                                    "they do not have the topics yet; they wait for every" + " broker that ZooKeeper lists, and log the missing ones");
-                });
+        context.await("the controllers to copy the metadata", context.settings().gateTimeout(), () -> {
+            boolean isCopied = access.pollSigns(scope)
+                    .phase()
+                    .filter(phase -> phase.compareTo(MigrationPhase.COPIED) >= 0)
+                    .isPresent();
+            return isCopied
+                    ? List.of()
+                    : List.of("they do not have the topics yet; they wait for every"
+                            + " broker that ZooKeeper lists, and log the missing ones");
+        });
     }
 
     private void backToZooKeeper() {

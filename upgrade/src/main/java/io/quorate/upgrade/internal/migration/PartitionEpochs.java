@@ -202,6 +202,8 @@ final class PartitionEpochs {
     }
 
     private static String describe(Set<TopicPartition> partitions) {
-        return Text.named("partition", partitions.stream().map(TopicPartition::toString).sorted().toList());
+        return Text.named(
+                "partition",
+                partitions.stream().map(TopicPartition::toString).sorted().toList());
     }
 }

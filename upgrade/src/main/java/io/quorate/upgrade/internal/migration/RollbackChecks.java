@@ -16,7 +16,9 @@ import java.util.OptionalInt;
 
 /** Everything that a rollback needs later is checked before it stops the first node. */
 final class RollbackChecks {
-    static final String NO_CONNECT = "its previous settings were not saved, and zookeeper.connect is neither in" + " the plan nor readable from a controller. Add it to the request with" + " controllerSetting, plan again and call rollBack with the new plan.";
+    static final String NO_CONNECT = "its previous settings were not saved, and zookeeper.connect is neither in"
+            + " the plan nor readable from a controller. Add it to the request with"
+            + " controllerSetting, plan again and call rollBack with the new plan.";
 
     private static final int FINALIZED = 3;
 

@@ -18,7 +18,8 @@ final class StepHistory {
             throw new RunStoppedException(
                     Outcome.BLOCKED,
                     List.of(
-                            "This step completed, but the cluster's state does not reflect that: " + step.describe() + ".",
+                            "This step completed, but the cluster's state does not reflect that: " + step.describe()
+                                    + ".",
                             "The nodes report: " + signs.describe() + ".",
                             "Check that they read the config files that the lifecycle writes."));
         }

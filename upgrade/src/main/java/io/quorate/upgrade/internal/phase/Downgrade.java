@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.internal.phase;
 
-import io.quorate.internal.Text;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Observed;
+import io.quorate.internal.Text;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.Recheck;
 import io.quorate.upgrade.internal.roll.NodeRoller;
@@ -195,7 +195,10 @@ public final class Downgrade {
         if (wait.isZero()) {
             throw new RunStoppedException(
                     Outcome.BLOCKED,
-                    "The lifecycle does not report the metadata snapshots of " + Text.named("node", blind) + ", and the previous release does not start without a new snapshot. Set" + " fixedSnapshotWait on the coordinator's builder to more than" + " metadata.log.max.snapshot.interval.ms (1 h by default), then repeat the call.");
+                    "The lifecycle does not report the metadata snapshots of " + Text.named("node", blind)
+                            + ", and the previous release does not start without a new snapshot. Set"
+                            + " fixedSnapshotWait on the coordinator's builder to more than"
+                            + " metadata.log.max.snapshot.interval.ms (1 h by default), then repeat the call.");
         }
         context.tracker().note("Waiting " + Text.duration(wait) + " for the metadata snapshots of nodes " + blind);
         context.signals().waitFor(wait);

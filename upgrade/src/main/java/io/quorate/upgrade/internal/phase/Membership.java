@@ -133,7 +133,8 @@ record Membership(RunContext context) {
         if (!status.isRunning() && !context.journal().interrupted().contains(nodeId)) {
             throw new RunStoppedException(
                     Outcome.BLOCKED,
-                    "Broker " + nodeId + " joined after the plan was made, and the lifecycle does not report it as running ("
+                    "Broker " + nodeId
+                            + " joined after the plan was made, and the lifecycle does not report it as running ("
                             + status.describe() + "). Add it to the lifecycle, then repeat the call.");
         }
         return new NodeStep(

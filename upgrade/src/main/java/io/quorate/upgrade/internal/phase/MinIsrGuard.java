@@ -35,14 +35,16 @@ final class MinIsrGuard {
         if (values.isEmpty()) {
             throw new RunStoppedException(
                     Outcome.BLOCKED,
-                    "The brokers do not report min.insync.replicas, so ELR was not enabled. Set it" + " cluster-wide with quorate.configs() and Configs.cluster(), then finalize again.");
+                    "The brokers do not report min.insync.replicas, so ELR was not enabled. Set it"
+                            + " cluster-wide with quorate.configs() and Configs.cluster(), then finalize again.");
         }
         Set<Integer> different = new TreeSet<>(values.values());
         if (different.size() != 1) {
             throw new RunStoppedException(
                     Outcome.BLOCKED,
                     "Brokers have different static values of min.insync.replicas, " + values
-                            + ", but ELR uses one value for all of them. Set it cluster-wide with" + " quorate.configs() and Configs.cluster(), then finalize again.");
+                            + ", but ELR uses one value for all of them. Set it cluster-wide with"
+                            + " quorate.configs() and Configs.cluster(), then finalize again.");
         }
         int value = different.iterator().next();
         context.journal().intend(Action.MIN_ISR, "", Map.of("value", String.valueOf(value)));

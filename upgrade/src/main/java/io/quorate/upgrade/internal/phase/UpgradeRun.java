@@ -27,8 +27,9 @@ import org.apache.kafka.common.KafkaException;
 
 /** One call of a run (start, finalize or roll back): the baseline, the work, the verification and the result. */
 public final class UpgradeRun {
-    private static final String LOST_TOKEN =
-            "If no other coordinator is running, the nodes hold a higher fencing" + " token than this journal. Use the journal of the earlier runs, or" + " write the higher number into the file 'token' of this journal.";
+    private static final String LOST_TOKEN = "If no other coordinator is running, the nodes hold a higher fencing"
+            + " token than this journal. Use the journal of the earlier runs, or"
+            + " write the higher number into the file 'token' of this journal.";
 
     private final RunContext context;
     private final Canary canary;

@@ -31,8 +31,7 @@ final class VersionCheck {
             List<String> reasons = new ArrayList<>();
             reasons.add("Could not confirm that every node runs the target release, so the finalization was stopped.");
             reasons.addAll(against);
-            reasons.add(
-                    "Start a plan for the target release to upgrade these nodes, then finalize again.");
+            reasons.add("Start a plan for the target release to upgrade these nodes, then finalize again.");
             throw new RunStoppedException(Outcome.BLOCKED, reasons);
         }
     }
@@ -46,7 +45,10 @@ final class VersionCheck {
         Map<Integer, DetectedVersion> seen =
                 context.gateway().versions(context.plan().nodeIds());
         for (int node : context.plan().nodeIds()) {
-            doubt(node, target.get(), seen.getOrDefault(node, DetectedVersion.unknown(node, "the node was not queried")))
+            doubt(
+                            node,
+                            target.get(),
+                            seen.getOrDefault(node, DetectedVersion.unknown(node, "the node was not queried")))
                     .ifPresent(doubts::add);
         }
         return doubts;

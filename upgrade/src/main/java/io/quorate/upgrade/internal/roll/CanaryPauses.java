@@ -1,19 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.internal.roll;
 
-import io.quorate.internal.Text;
-import java.util.Locale;
 import io.quorate.cluster.ClusterState;
+import io.quorate.internal.Text;
 import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.internal.run.RunJournal;
 import io.quorate.upgrade.internal.run.RunJournal.Action;
-import io.quorate.upgrade.internal.run.RunSettings;
 import io.quorate.upgrade.plan.NodeRole;
 import io.quorate.upgrade.plan.NodeStep;
 import io.quorate.upgrade.plan.Roll;
 import io.quorate.upgrade.plan.Wave;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -57,7 +56,11 @@ record CanaryPauses(RunContext context, Roll roll) {
             if (hasCanary(role)
                     && !restarted(role).isEmpty()
                     && !context.journal().isApproved(of)) {
-                context.signals().awaitApproval(context.tracker(), "the first " + role.name().toLowerCase(Locale.ROOT) + " restart (" + Text.named("node", restarted(role)) + ")");
+                context.signals()
+                        .awaitApproval(
+                                context.tracker(),
+                                "the first " + role.name().toLowerCase(Locale.ROOT) + " restart ("
+                                        + Text.named("node", restarted(role)) + ")");
                 context.journal().approved(of);
             }
         }
@@ -83,8 +86,7 @@ record CanaryPauses(RunContext context, Roll roll) {
     }
 
     private boolean needsApproval() {
-        return context.settings().needsApproval()
-                || recorded().containsKey(APPROVAL);
+        return context.settings().needsApproval() || recorded().containsKey(APPROVAL);
     }
 
     private Optional<Duration> fixedSoak() {

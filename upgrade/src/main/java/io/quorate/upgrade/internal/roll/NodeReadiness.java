@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.internal.roll;
 
-import io.quorate.internal.Text;
 import io.quorate.cluster.ClusterState;
+import io.quorate.internal.Text;
 import io.quorate.observe.ClusterObservationException;
 import io.quorate.upgrade.internal.run.PollSettings;
 import io.quorate.upgrade.internal.run.RunContext;
@@ -142,7 +142,8 @@ final class NodeReadiness {
         String why = ServerLog.explain(context.lifecycle(), step.nodeId());
         if (times == 1) {
             context.tracker()
-                    .warn("Node " + step.nodeId() + " exited unexpectedly; starting it once more. Status of " + how + ". " + why);
+                    .warn("Node " + step.nodeId() + " exited unexpectedly; starting it once more. Status of " + how
+                            + ". " + why);
             try {
                 new NodeRestart(context, roll, step.nodeId()).start();
             } catch (FencedException e) {
@@ -155,8 +156,8 @@ final class NodeReadiness {
         }
         throw new NodeFailedException(
                 List.of(step),
-                List.of("Node " + step.nodeId() + " exited " + times + " times after it was started. Status of " + how + ". "
-                        + why));
+                List.of("Node " + step.nodeId() + " exited " + times + " times after it was started. Status of " + how
+                        + ". " + why));
     }
 
     /** A node that runs but does not join is reverted only if the roll changed its settings, and if it can be stopped safely. */
@@ -164,7 +165,8 @@ final class NodeReadiness {
         List<String> missing = poll.missing();
         Set<Integer> ids = NodeRoller.ids(steps);
         List<String> reasons = new ArrayList<>();
-        reasons.add("Timed out waiting for " + Text.named("node", ids) + " to rejoin the cluster: no progress for " + Text.duration(context.settings().nodeTimeout()) + ".");
+        reasons.add("Timed out waiting for " + Text.named("node", ids) + " to rejoin the cluster: no progress for "
+                + Text.duration(context.settings().nodeTimeout()) + ".");
         missing.stream().limit(10).forEach(what -> reasons.add(what + "."));
         ids.forEach(node -> reasons.add("Status of "
                 + context.lifecycle().status(node).describe() + ". " + ServerLog.explain(context.lifecycle(), node)));

@@ -152,7 +152,8 @@ final class NodeRestart {
                 List.of(
                         "Node " + nodeId + " was started again unchanged, right after its stop, because "
                                 + lost.get().cause() + ".",
-                        "Its release and settings are the same as before. " + lost.get().remedy()));
+                        "Its release and settings are the same as before. "
+                                + lost.get().remedy()));
     }
 
     /** A process that a supervisor has started meanwhile would not read the update, and would still count as restarted. */

@@ -18,8 +18,8 @@ import java.util.TreeSet;
 
 /** Restores the previous release and settings of nodes that cannot work with the new ones, so that the run ends with every node up. */
 record NodeRevert(RunContext context, Set<String> outOfSyncBefore) {
-    private static final String REMEDY =
-            "If a setting is wrong, call start with a new plan that corrects it. For any other" + " cause, fix it and repeat the call. To undo the whole run, call rollBack(plan).";
+    private static final String REMEDY = "If a setting is wrong, call start with a new plan that corrects it."
+            + " For any other cause, fix it and repeat the call.";
 
     /** Returns why the run ends. Other nodes of the wave that have exited meanwhile are restored too. */
     RunStoppedException of(Roll roll, List<NodeStep> wave, NodeFailedException failure) {
@@ -38,7 +38,10 @@ record NodeRevert(RunContext context, Set<String> outOfSyncBefore) {
             reasons.addAll(stopped.reasons());
             return new RunStoppedException(stopped.outcome(), reasons);
         }
-        reasons.add("No further nodes were restarted; any that this run restarted earlier keep the change. " + REMEDY);
+        boolean canRollBack = handled.stream()
+                .allMatch(node -> context.update().revertObstacle(context, node).isEmpty());
+        reasons.add("No further nodes were restarted; any that this run restarted earlier keep the change. " + REMEDY
+                + (canRollBack ? " To undo the whole run, call rollBack(plan)." : ""));
         return new RunStoppedException(Outcome.BLOCKED, reasons);
     }
 

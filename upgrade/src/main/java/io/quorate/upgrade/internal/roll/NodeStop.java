@@ -30,10 +30,7 @@ public final class NodeStop {
         } catch (LifecycleException e) {
             context.tracker().warn("The stop of node " + nodeId + " was not confirmed in time: " + e.getMessage());
             boolean exited = context.poller()
-                    .timeout(
-                            waited.hasLasted(timeout)
-                                    ? context.settings().nodeTimeout()
-                                    : AFTER_FAILED_STOP)
+                    .timeout(waited.hasLasted(timeout) ? context.settings().nodeTimeout() : AFTER_FAILED_STOP)
                     .until(
                             "the exit of a node",
                             () -> context.lifecycle().status(nodeId),

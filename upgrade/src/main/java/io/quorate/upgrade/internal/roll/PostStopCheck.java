@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.internal.roll;
 
-import io.quorate.internal.Text;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.MetadataQuorum;
 import io.quorate.cluster.Topic;
+import io.quorate.internal.Text;
 import io.quorate.observe.ClusterObservationException;
 import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.internal.run.RunStoppedException;
@@ -34,7 +34,6 @@ final class PostStopCheck {
 
     /** Every second between polls is one more without the node. */
     private static final Duration POLL = Duration.ofMillis(500);
-
 
     private final RunContext context;
     private final Optional<ClusterState> before;
@@ -66,10 +65,10 @@ final class PostStopCheck {
         }
         StopProof proof = new StopProof(context, before.get(), wave);
         if (proof.stillRuns(nodeId)) {
-            return Optional.of(
-                    new Loss(
-                            "node " + nodeId + " of cluster " + before.get().clusterId() + " still responds",
-                            "The lifecycle stopped a different process: check that" + " its hosts and node ids belong to this cluster."));
+            return Optional.of(new Loss(
+                    "node " + nodeId + " of cluster " + before.get().clusterId() + " still responds",
+                    "The lifecycle stopped a different process: check that"
+                            + " its hosts and node ids belong to this cluster."));
         }
         if (!isAskable()) {
             return Optional.empty();
@@ -126,11 +125,12 @@ final class PostStopCheck {
                     ? quorum.or(() -> gaps.stream()
                             .findFirst()
                             .map(gap -> "the cluster can no longer be read: " + gap.describe()))
-                    : Optional.of(Text.count(offline.size(), "partition has", "partitions have") + " no leader: " + Text.list(offline));
-            return cause.map(
-                    text -> new Loss(
-                            text,
-                            "Find out which other node failed at the same time. When every node" + " is back in sync, start the same plan again or roll back."));
+                    : Optional.of(Text.count(offline.size(), "partition has", "partitions have") + " no leader: "
+                            + Text.list(offline));
+            return cause.map(text -> new Loss(
+                    text,
+                    "Find out which other node failed at the same time. When every node"
+                            + " is back in sync, start the same plan again or roll back."));
         }
 
         private void count(Set<String> seen) {

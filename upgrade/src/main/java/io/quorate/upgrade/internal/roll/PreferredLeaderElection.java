@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.internal.roll;
 
-import io.quorate.internal.Text;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Topic;
+import io.quorate.internal.Text;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.observe.ClusterObservationException;
 import io.quorate.upgrade.internal.run.RunContext;
@@ -38,11 +38,17 @@ final class PreferredLeaderElection {
                 .until("preferred leaders", election::poll, over -> over)
                 .isMet()) {
             context.tracker()
-                    .warn("Preferred leadership was not restored on " + Text.named("node", nodes) + " for " + election.preferred.away().size() + " of " + Text.count(election.preferred.count(), "partition") + "."
+                    .warn("Preferred leadership was not restored on " + Text.named("node", nodes) + " for "
+                            + election.preferred.away().size() + " of "
+                            + Text.count(election.preferred.count(), "partition") + "."
                             + (election.problems.isEmpty()
                                     ? ""
                                     : " Errors: "
-                                            + Text.clauses(election.problems.stream().map(Gap::describe).toList(), SHOWN)));
+                                            + Text.clauses(
+                                                    election.problems.stream()
+                                                            .map(Gap::describe)
+                                                            .toList(),
+                                                    SHOWN)));
         }
         return election.preferred.led();
     }
@@ -74,8 +80,8 @@ final class PreferredLeaderElection {
             RunStoppedException.ifDenied(problems);
             if (problems.stream().anyMatch(gap -> gap.kind() == Gap.Kind.UNSUPPORTED)) {
                 context.tracker()
-                        .warn(
-                                "The cluster does not support ElectLeaders (Kafka before 2.4). With" + " auto.leader.rebalance.enable, the preferred leaders are restored within minutes.");
+                        .warn("The cluster does not support ElectLeaders (Kafka before 2.4). With"
+                                + " auto.leader.rebalance.enable, the preferred leaders are restored within minutes.");
                 return true;
             }
             return false;

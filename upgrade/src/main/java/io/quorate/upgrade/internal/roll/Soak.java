@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.internal.roll;
 
-import io.quorate.internal.Text;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Partition;
 import io.quorate.cluster.Topic;
+import io.quorate.internal.Text;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.internal.run.RunStoppedException;
@@ -114,7 +114,9 @@ public final class Soak {
                 .isPresent())) {
             context.tracker()
                     .warn(
-                            "No records were written through " + Text.named("node", nodes) + " within " + Text.duration(fixed) + " after the restart, although the same partitions were written to during it. Check the producers.");
+                            "No records were written through " + Text.named("node", nodes) + " within "
+                                    + Text.duration(fixed)
+                                    + " after the restart, although the same partitions were written to during it. Check the producers.");
         }
     }
 
@@ -134,7 +136,8 @@ public final class Soak {
         context.signals().safePoint(context.tracker());
         context.tracker()
                 .control(
-                        RunControl.RUNNING, "the soak of " + Text.named("node", nodes) + ", at most " + Text.duration(fixed));
+                        RunControl.RUNNING,
+                        "the soak of " + Text.named("node", nodes) + ", at most " + Text.duration(fixed));
         return isProven.getAsBoolean();
     }
 

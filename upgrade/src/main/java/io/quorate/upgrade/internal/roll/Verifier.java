@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.internal.roll;
 
-import io.quorate.internal.Text;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.Gap;
@@ -9,6 +8,7 @@ import io.quorate.cluster.Observed;
 import io.quorate.cluster.Topic;
 import io.quorate.group.ConsumerGroup;
 import io.quorate.group.GroupPartition;
+import io.quorate.internal.Text;
 import io.quorate.upgrade.internal.run.Canary;
 import io.quorate.upgrade.internal.run.RequiredReads;
 import io.quorate.upgrade.internal.run.RunContext;
@@ -81,8 +81,7 @@ public final class Verifier {
 
     private List<String> checkCanary() {
         if (!isCanaryReady) {
-            context.await(
-                    "the canary topic", context.settings().gateTimeout(), canary::createTopic);
+            context.await("the canary topic", context.settings().gateTimeout(), canary::createTopic);
             canary.prepare();
             isCanaryReady = true;
         }
@@ -175,7 +174,11 @@ public final class Verifier {
                 .toList();
         if (!missing.isEmpty() && committed.gaps().isEmpty()) {
             context.tracker()
-                    .warn(Text.count(missing.size(), "committed offset no longer exists", "committed offsets no longer exist") + " (expired, or the group was deleted): " + Text.list(missing));
+                    .warn(Text.count(
+                                    missing.size(),
+                                    "committed offset no longer exists",
+                                    "committed offsets no longer exist")
+                            + " (expired, or the group was deleted): " + Text.list(missing));
         }
     }
 
@@ -247,8 +250,8 @@ public final class Verifier {
                     .warn("Topic " + topic + " was recreated (id " + before + ", now " + now
                             + "), so its offsets and min.insync.replicas were not compared.");
         } else if (!now.equals(before) && !before.equals(Uuid.ZERO_UUID.toString())) {
-            problems.add(new Difference(
-                    TOPIC + topic, now, "Topic " + topic + " had id " + before + " and now has none."));
+            problems.add(
+                    new Difference(TOPIC + topic, now, "Topic " + topic + " had id " + before + " and now has none."));
         }
     }
 

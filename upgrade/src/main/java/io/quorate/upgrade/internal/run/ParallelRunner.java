@@ -49,7 +49,8 @@ public final class ParallelRunner implements RunSettings.TaskRunner {
                 Thread.currentThread().interrupt();
                 throw new RunStoppedException(
                         Outcome.DETACHED,
-                        "This process detached from the run. Nodes may be down:" + " start the same plan again as soon as possible.");
+                        "This process detached from the run. Nodes may be down:"
+                                + " start the same plan again as soon as possible.");
             }
         }
         if (first != null) {

@@ -11,12 +11,20 @@ import java.util.Optional;
  * a rollback is blocked if the lifecycle does not report metadata snapshots.
  */
 public record RunSettings(
-        Duration stopTimeout, Duration nodeTimeout, Duration gateTimeout, Duration leadersTimeout, PollSettings polling, Duration coolDown, Optional<Duration> canarySoak, boolean needsApproval, Duration snapshotWait, Duration fixedSnapshotWait, TaskRunner runner) {
+        Duration stopTimeout,
+        Duration nodeTimeout,
+        Duration gateTimeout,
+        Duration leadersTimeout,
+        PollSettings polling,
+        Duration coolDown,
+        Optional<Duration> canarySoak,
+        boolean needsApproval,
+        Duration snapshotWait,
+        Duration fixedSnapshotWait,
+        TaskRunner runner) {
     /** Runs a task for each node of a wave. */
     public interface TaskRunner {
         /** Runs all to their end, in parallel or not, and throws what the first one threw. */
         void all(List<Runnable> tasks);
     }
-
-    
 }

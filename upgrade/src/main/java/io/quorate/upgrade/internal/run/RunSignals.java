@@ -84,7 +84,8 @@ public final class RunSignals {
         tracker.control(RunControl.AWAITING_APPROVAL, "approval of " + of);
         awaitSignal(() -> approved || aborted);
         if (!approved) {
-            throw new RunStoppedException(Outcome.ABORTED, "The run was aborted while waiting for approval of " + of + ".");
+            throw new RunStoppedException(
+                    Outcome.ABORTED, "The run was aborted while waiting for approval of " + of + ".");
         }
         approved = false;
         tracker.control(RunControl.RUNNING, "");
@@ -95,7 +96,8 @@ public final class RunSignals {
         if (detached) {
             throw new RunStoppedException(
                     Outcome.DETACHED,
-                    "This process detached from the run. Nodes may be down:" + " start the same plan again as soon as possible.");
+                    "This process detached from the run. Nodes may be down:"
+                            + " start the same plan again as soon as possible.");
         }
     }
 

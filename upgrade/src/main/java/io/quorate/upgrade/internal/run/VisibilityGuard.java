@@ -26,8 +26,7 @@ public final class VisibilityGuard {
     }
 
     public void require() {
-        context.await(
-                "confirmation that no topic is hidden", context.settings().gateTimeout(), this::poll);
+        context.await("confirmation that no topic is hidden", context.settings().gateTimeout(), this::poll);
     }
 
     /** Nodes that are down already are only started, which is never refused. */

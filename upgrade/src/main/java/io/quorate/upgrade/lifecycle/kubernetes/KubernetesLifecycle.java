@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.lifecycle.kubernetes;
 
-import io.quorate.internal.Text;
 import io.fabric8.kubernetes.api.model.DeleteOptionsBuilder;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -9,6 +8,7 @@ import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.error.OperationInterruptedException;
+import io.quorate.internal.Text;
 import io.quorate.internal.poll.Poller;
 import io.quorate.time.Time;
 import io.quorate.upgrade.lifecycle.BrokerLifecycle;
@@ -89,8 +89,10 @@ public final class KubernetesLifecycle implements BrokerLifecycle {
 
     @Override
     public Optional<String> migrationObstacle() {
-        return Optional.of(
-                "Migration is not supported on Kubernetes: all pods of a StatefulSet share" + " one template, so brokers cannot be reconfigured one at a time, and" + " Quorate cannot format new controllers. If Strimzi manages the cluster," + " Strimzi 0.45 migrates it with the annotation strimzi.io/kraft.");
+        return Optional.of("Migration is not supported on Kubernetes: all pods of a StatefulSet share"
+                + " one template, so brokers cannot be reconfigured one at a time, and"
+                + " Quorate cannot format new controllers. If Strimzi manages the cluster,"
+                + " Strimzi 0.45 migrates it with the annotation strimzi.io/kraft.");
     }
 
     @Override
@@ -145,7 +147,10 @@ public final class KubernetesLifecycle implements BrokerLifecycle {
             if (!await(nodeId, atMost, () -> isGone(set, nodeId, request.startId()))) {
                 throw new LifecycleException(
                         nodeId,
-                        "Could not stop node " + nodeId + ": pod " + set.pod(nodeId) + " still exists " + Text.duration(atMost) + " after it was deleted. Its machine may be unreachable: make sure" + " that the process has exited before you force-delete the pod.",
+                        "Could not stop node " + nodeId + ": pod " + set.pod(nodeId) + " still exists "
+                                + Text.duration(atMost)
+                                + " after it was deleted. Its machine may be unreachable: make sure"
+                                + " that the process has exited before you force-delete the pod.",
                         null);
             }
         });
@@ -157,7 +162,9 @@ public final class KubernetesLifecycle implements BrokerLifecycle {
         if (!await(nodeId, settings.startTimeout, () -> sets.isObserved(set, nodeId))) {
             throw StatefulSets.refusal(
                     nodeId,
-                    "Kubernetes did not observe the change to " + set.describe() + " within " + Text.duration(settings.startTimeout) + ", so the pod would be recreated without it. Check the kube-controller-manager.");
+                    "Kubernetes did not observe the change to " + set.describe() + " within "
+                            + Text.duration(settings.startTimeout)
+                            + ", so the pod would be recreated without it. Check the kube-controller-manager.");
         }
         try {
             client.raw(
@@ -197,7 +204,9 @@ public final class KubernetesLifecycle implements BrokerLifecycle {
         if (now.isBitnami()) {
             throw StatefulSets.refusal(
                     nodeId,
-                    now.image() + " is a Bitnami image, which has its own tags and does not read" + " KAFKA_* variables. Upgrade with its Helm chart, or set the" + " image with KubernetesLifecycleBuilder.image(...).");
+                    now.image() + " is a Bitnami image, which has its own tags and does not read"
+                            + " KAFKA_* variables. Upgrade with its Helm chart, or set the"
+                            + " image with KubernetesLifecycleBuilder.image(...).");
         }
         return new KafkaImage(now.image())
                 .of(version)
@@ -328,7 +337,8 @@ public final class KubernetesLifecycle implements BrokerLifecycle {
         @Nullable StatefulSet declared = sets.find(set);
         int replicas = declared == null ? Integer.MAX_VALUE : declared.getSpec().getReplicas();
         if (set.ordinal(nodeId) >= replicas) {
-            throw new IllegalArgumentException("Unknown node " + nodeId + ": " + set.describe() + " has " + Text.count(replicas, "pod") + ", starting at node " + set.firstNodeId() + ".");
+            throw new IllegalArgumentException("Unknown node " + nodeId + ": " + set.describe() + " has "
+                    + Text.count(replicas, "pod") + ", starting at node " + set.firstNodeId() + ".");
         }
         return set;
     }

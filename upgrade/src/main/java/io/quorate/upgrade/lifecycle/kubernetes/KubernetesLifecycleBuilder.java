@@ -46,8 +46,8 @@ public final class KubernetesLifecycleBuilder {
     public KubernetesLifecycleBuilder statefulSet(String name, int firstNodeId) {
         @Nullable NodeSet before = sets.putIfAbsent(firstNodeId, new NodeSet(namespace, name, firstNodeId, List.of()));
         if (before != null && !before.name().equals(name)) {
-            throw new IllegalArgumentException(
-                    "StatefulSet " + name + " cannot start at node " + firstNodeId + ": " + before.name() + " already does.");
+            throw new IllegalArgumentException("StatefulSet " + name + " cannot start at node " + firstNodeId + ": "
+                    + before.name() + " already does.");
         }
         return this;
     }

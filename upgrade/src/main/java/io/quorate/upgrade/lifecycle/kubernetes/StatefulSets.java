@@ -52,7 +52,8 @@ final class StatefulSets {
             pod(set, nodeId).ifPresent(pod -> requireNoOwner(pod, "pod " + set.pod(nodeId), nodeId));
             throw refusal(
                     nodeId,
-                    set.describe() + " does not exist. Check its name. If an operator such as" + " Strimzi manages the pods, upgrade through its resource.");
+                    set.describe() + " does not exist. Check its name. If an operator such as"
+                            + " Strimzi manages the pods, upgrade through its resource.");
         }
         return found;
     }
@@ -82,7 +83,8 @@ final class StatefulSets {
         return Template.of(found.getSpec().getTemplate().getSpec(), container)
                 .orElseThrow(() -> new LifecycleException(
                         nodeId,
-                        set.describe() + " has no container " + container + ". Set the Kafka container with KubernetesLifecycleBuilder.container(name).",
+                        set.describe() + " has no container " + container
+                                + ". Set the Kafka container with KubernetesLifecycleBuilder.container(name).",
                         null));
     }
 

@@ -141,9 +141,9 @@ public final class MigrationObserver {
             return Optional.of("no lifecycle is configured, so nodes cannot be restarted");
         }
         if (settings.request.protocol().endsWith("SSL") && settings.sockets.equals(SocketFactory.getDefault())) {
-            return Optional.of(
-                    "controllers will listen with " + settings.request.protocol()
-                            + ", but no TLS socket factory is configured: call" + " sockets(ClientSockets.of(clientConfig)) on Upgrades or on MigrationObserver.Builder");
+            return Optional.of("controllers will listen with " + settings.request.protocol()
+                    + ", but no TLS socket factory is configured: call"
+                    + " sockets(ClientSockets.of(clientConfig)) on Upgrades or on MigrationObserver.Builder");
         }
         return settings.lifecycle.flatMap(BrokerLifecycle::migrationObstacle);
     }

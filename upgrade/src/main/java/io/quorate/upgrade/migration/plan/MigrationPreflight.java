@@ -90,10 +90,14 @@ final class MigrationPreflight {
                     PreflightCheck.VERSIONS,
                     Severity.IMPOSSIBLE,
                     other,
-                    "Upgrade every node to " + BEST
-                            + " first: 3.9 is the last release that supports both ZooKeeper and" + " KRaft, and this patch has the fewest known migration bugs.");
+                    "Upgrade every node to " + BEST + " first: 3.9 is the last release that supports both ZooKeeper and"
+                            + " KRaft, and this patch has the fewest known migration bugs.");
         } else if (!older.isEmpty()) {
-            add(PreflightCheck.VERSIONS, Severity.WARNING, older, BEST + " is recommended: it copies the metadata even if /migration is empty.");
+            add(
+                    PreflightCheck.VERSIONS,
+                    Severity.WARNING,
+                    older,
+                    BEST + " is recommended: it copies the metadata even if /migration is empty.");
         } else {
             add(PreflightCheck.VERSIONS, Severity.PASSED, List.of("every node runs " + BRIDGE), "");
         }
@@ -113,11 +117,11 @@ final class MigrationPreflight {
             OptionalLong copied = ZooKeeperTexts.copiedUpTo(
                     survey.note().orElse(Optional.empty()).orElse(""));
             if (copied.isPresent()) {
-                impossible.add(
-                        "/migration in ZooKeeper shows that an earlier attempt copied the metadata up to offset "
-                                + copied.getAsLong());
-                remedy =
-                        "A new quorum would skip the copy and delete every topic from" + " ZooKeeper. Call rollBack to remove that attempt. If it used other" + " controllers, stop them and wipe their storage, then delete /migration.";
+                impossible.add("/migration in ZooKeeper shows that an earlier attempt copied the metadata up to offset "
+                        + copied.getAsLong());
+                remedy = "A new quorum would skip the copy and delete every topic from"
+                        + " ZooKeeper. Call rollBack to remove that attempt. If it used other"
+                        + " controllers, stop them and wipe their storage, then delete /migration.";
             }
         }
         if (impossible.isEmpty()) {
@@ -156,7 +160,10 @@ final class MigrationPreflight {
                 .ifPresent(protocol -> bad.add("broker " + node + " uses inter.broker.protocol.version=" + protocol
                         + ", but the controllers need " + BRIDGE + ": finalize the upgrade first"));
         if (!bad.isEmpty()) {
-            failed(PreflightCheck.CONFIGS, bad, "Otherwise the broker fails to start or to register after its restart.");
+            failed(
+                    PreflightCheck.CONFIGS,
+                    bad,
+                    "Otherwise the broker fails to start or to register after its restart.");
         }
     }
 

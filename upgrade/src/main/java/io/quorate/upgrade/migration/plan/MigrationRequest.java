@@ -133,7 +133,8 @@ public final class MigrationRequest {
         private Builder(Map<Integer, Endpoint> controllers) {
             this.controllers = new TreeMap<>(controllers);
             if (controllers.isEmpty()) {
-                throw new IllegalArgumentException("At least one controller with its endpoint is required; three are recommended.");
+                throw new IllegalArgumentException(
+                        "At least one controller with its endpoint is required; three are recommended.");
             }
         }
 

@@ -33,8 +33,8 @@ final class MigrationText {
                 lines.add("      rollback: " + phase.rollback());
             }
         }
-        lines.add(
-                "Point of no return: when a controller that was restarted without ZooKeeper" + " becomes the active controller. Only finalizeMigration does that.");
+        lines.add("Point of no return: when a controller that was restarted without ZooKeeper"
+                + " becomes the active controller. Only finalizeMigration does that.");
         return String.join("\n", lines);
     }
 

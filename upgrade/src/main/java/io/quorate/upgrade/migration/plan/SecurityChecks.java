@@ -29,10 +29,12 @@ final class SecurityChecks {
     void check(Report report) {
         List<String> missing = new ArrayList<>();
         if (isInFiles(ENCODER) && !given(ENCODER)) {
-            missing.add(ENCODER + ": set on the brokers; without it, controllers treat encoded passwords as plain text");
+            missing.add(
+                    ENCODER + ": set on the brokers; without it, controllers treat encoded passwords as plain text");
         }
         if (brokers.values().stream().anyMatch(one -> one.value(AUTHORIZER).isPresent()) && !given(AUTHORIZER)) {
-            missing.add(AUTHORIZER + " and super.users: the brokers enforce ACLs, so the controllers need an authorizer such as "
+            missing.add(AUTHORIZER
+                    + " and super.users: the brokers enforce ACLs, so the controllers need an authorizer such as "
                     + MigrationSettings.NEW_AUTHORIZER);
         }
         Set<String> zookeeper = new TreeSet<>();

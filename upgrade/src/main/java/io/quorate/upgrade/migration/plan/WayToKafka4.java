@@ -118,8 +118,7 @@ public record WayToKafka4(KafkaVersion target, Part part, Optional<UpgradePlan> 
         List<String> lines = new ArrayList<>();
         lines.add("From ZooKeeper to " + target + ", in three parts; you can stop after each:");
         lines.add(line(Part.BRIDGE, "1. upgrade to " + MigrationPreflight.BEST + " and finalize"));
-        lines.add(
-                line(Part.MIGRATION, "2. migrate from ZooKeeper to KRaft and finalize, which 4.x requires"));
+        lines.add(line(Part.MIGRATION, "2. migrate from ZooKeeper to KRaft and finalize, which 4.x requires"));
         lines.add(line(Part.UPGRADE, "3. upgrade to " + target));
         switch (part) {
             case BRIDGE -> {

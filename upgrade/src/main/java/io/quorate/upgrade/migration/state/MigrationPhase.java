@@ -19,17 +19,20 @@ public enum MigrationPhase {
     COPIED(
             3,
             "the metadata is copied; the KRaft controller is active and also writes to ZooKeeper",
-            "The controllers stop, a broker becomes the ZooKeeper controller," + " then each broker restarts with its original settings."),
+            "The controllers stop, a broker becomes the ZooKeeper controller,"
+                    + " then each broker restarts with its original settings."),
     /** Some brokers do not use ZooKeeper any more. */
     HYBRID(
             4,
             "some brokers run in KRaft mode",
-            "KRaft brokers restart in migration mode, then the rollback" + " continues as in phase 3: up to two restarts per broker."),
+            "KRaft brokers restart in migration mode, then the rollback"
+                    + " continues as in phase 3: up to two restarts per broker."),
     /** No broker uses ZooKeeper, and the controllers still write to it: the last phase that can be rolled back. */
     DUAL_WRITE(
             5,
             "every broker runs in KRaft mode, and metadata is still written to ZooKeeper",
-            "Every broker restarts in migration mode, then the rollback" + " continues as in phase 3: two restarts per broker."),
+            "Every broker restarts in migration mode, then the rollback"
+                    + " continues as in phase 3: two restarts per broker."),
     /** ZooKeeper is not written to any more. */
     FINALIZED(6, "ZooKeeper is no longer used", "Not possible. Later metadata changes are not in ZooKeeper.");
 
@@ -70,21 +73,25 @@ public enum MigrationPhase {
         return "phase " + number + ": " + description;
     }
 
-/**
- * The former name of {@link #rollback}.
- *
- * @return the same value
- * @deprecated use {@link #rollback}
- */
-@Deprecated
-public String wayBack() { return rollback(); }
+    /**
+     * The former name of {@link #rollback}.
+     *
+     * @return the same value
+     * @deprecated use {@link #rollback}
+     */
+    @Deprecated
+    public String wayBack() {
+        return rollback();
+    }
 
-/**
- * The former name of {@link #canRollBack}.
- *
- * @return the same value
- * @deprecated use {@link #canRollBack}
- */
-@Deprecated
-public boolean leadsBack() { return canRollBack(); }
+    /**
+     * The former name of {@link #canRollBack}.
+     *
+     * @return the same value
+     * @deprecated use {@link #canRollBack}
+     */
+    @Deprecated
+    public boolean leadsBack() {
+        return canRollBack();
+    }
 }
