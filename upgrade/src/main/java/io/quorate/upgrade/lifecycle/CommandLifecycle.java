@@ -184,7 +184,7 @@ public final class CommandLifecycle implements BrokerLifecycle {
         if (!before.isStopped()) {
             throw new LifecycleException(
                     nodeId,
-                    "Refused to start node " + nodeId + "because it may already be running: " + before.describe()
+                    "Refused to start node " + nodeId + " because it may already be running: " + before.describe()
                             + ". A second process would corrupt its log directories. Fix the status command first.",
                     null);
         }

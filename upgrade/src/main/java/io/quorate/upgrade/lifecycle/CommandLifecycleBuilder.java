@@ -221,7 +221,7 @@ public final class CommandLifecycleBuilder {
         CommandTemplate before = commands.putIfAbsent(step, command);
         if (before != null && !before.equals(command)) {
             throw new IllegalStateException("The command for " + step.describe() + " is already set to "
-                    + before.arguments() + "and cannot be changed to " + command.arguments() + ".");
+                    + before.arguments() + " and cannot be changed to " + command.arguments() + ".");
         }
         return this;
     }

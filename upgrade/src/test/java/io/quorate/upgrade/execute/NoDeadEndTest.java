@@ -116,7 +116,7 @@ class NoDeadEndTest {
         simulation.lifecycle().misfortune = node -> cluster.minIsr = 1;
 
         assertThat(simulation.start(plan).throwIfFailed().warnings())
-                .anyMatch(warning -> warning.contains("was 2 and is 1"));
+                .anyMatch(warning -> warning.contains("changed from 2 to 1"));
     }
 
     @Test
@@ -124,9 +124,9 @@ class NoDeadEndTest {
         cluster.minIsrSource = ConfigValue.Source.STATIC_BROKER;
         simulation.lifecycle().misfortune = node -> cluster.minIsr = 1;
 
-        assertThat(simulation.start(plan).describe()).contains("BLOCKED", "was 2 and is 1", "repeat the call");
+        assertThat(simulation.start(plan).describe()).contains("BLOCKED", "changed from 2 to 1", "repeat the call");
         assertThat(simulation.start(plan).throwIfFailed().warnings())
-                .anyMatch(warning -> warning.contains("was 2 and is 1"));
+                .anyMatch(warning -> warning.contains("changed from 2 to 1"));
     }
 
     @Test

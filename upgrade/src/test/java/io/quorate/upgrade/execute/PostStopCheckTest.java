@@ -33,7 +33,7 @@ class PostStopCheckTest {
         UpgradeResult blocked = simulation.run(coordinator -> coordinator.start(plan));
 
         assertThat(blocked.outcome()).as(blocked.describe()).isEqualTo(Outcome.BLOCKED);
-        assertThat(blocked.describe()).contains("started again unchanged").contains("have no leader: ");
+        assertThat(blocked.describe()).contains("started again unchanged").contains("1 partition has no leader: t0-0");
         assertThat(downTime()).isLessThanOrEqualTo(Duration.ofSeconds(2));
         assertThat(stopped().runs).isEqualTo(Simulation.OLD);
         assertThat(stopped().installed).isEqualTo(Simulation.OLD);
@@ -89,7 +89,7 @@ class PostStopCheckTest {
                 .start(simulation.plan())
                 .await(Duration.ofMinutes(1));
 
-        assertThat(blocked.describe()).contains("started again unchanged", "have no leader: ");
+        assertThat(blocked.describe()).contains("started again unchanged", "1 partition has no leader: t0-0");
         assertThat(simulation.cluster().violations).isEmpty();
     }
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.execute;
 
-import static io.quorate.architecture.Golden.assertGolden;
+import static io.quorate.upgrade.plan.PlanSamples.assertOutput;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.quorate.upgrade.lifecycle.ConfigChange;
@@ -20,7 +20,7 @@ class UpgradeOutputTest {
 
     @Test
     void plan() {
-        assertGolden("upgrade-plan", PlanSamples.racked().describe());
+        assertOutput("upgrade-plan", PlanSamples.racked().describe());
     }
 
     @Test
@@ -30,7 +30,7 @@ class UpgradeOutputTest {
                         .build())
                 .plan(simulation.survey());
 
-        assertGolden("restart-refused", refusal(() -> simulation.start(plan)));
+        assertOutput("restart-refused", refusal(() -> simulation.start(plan)));
     }
 
     @Test
@@ -66,7 +66,7 @@ class UpgradeOutputTest {
 
     private void assertRun(String name, UpgradeResult result, String refusals) {
         String status = simulation.coordinator().build().status().orElseThrow().describe();
-        assertGolden(
+        assertOutput(
                 name,
                 String.join("\n\n", result.describe(), status, refusals)
                         .replace(result.runId(), "RUN_ID")

@@ -62,8 +62,8 @@ class UpgradePlanJsonTest {
             "era" : "KRAFT"          | "era" : "PAPER"              | era is not one of [ZOOKEEPER, KRAFT]
             "predicted" :            | "expected" :                 | rounds.predicted is not a whole number
             "line" : "4.2"           | "line" : "four"              | versions.[0].line is not a minor release
-            "maxNodes" : 20          | "maxNodes" : 0               | request.parallelism is not a cap
-            "format" : 1             | "format" : 3                 | its format is 3 and this release reads 1 and 2
+            "maxNodes" : 20          | "maxNodes" : 0               | request.parallelism is not a parallelism limit
+            "format" : 1             | "format" : 3                 | unsupported format 3
             "type" : "direct"        | "type" : "detour"            | path.type is not direct, bridge, forbidden or unchanged
             "clusterId" :            | "format" :                   | the field format is there twice
             """)

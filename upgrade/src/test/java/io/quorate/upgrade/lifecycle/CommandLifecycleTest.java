@@ -34,7 +34,7 @@ class CommandLifecycleTest {
         assertThat(status.version()).contains(VERSION);
         assertThat(status.exitCode()).hasValue(1);
         assertThat(status.lastError()).contains("a=b");
-        assertThat(status.describe()).isEqualTo("node 1: RUNNING 4.3.1 as 12@34, last exit code 1, last error: a=b");
+        assertThat(status.describe()).isEqualTo("node 1: RUNNING 4.3.1, start id 12@34, last exit code 1, last error: a=b");
     }
 
     @Test
@@ -51,8 +51,8 @@ class CommandLifecycleTest {
     void startsNothingBesideAProcessThatMayBeThere() {
         assertThatExceptionOfType(LifecycleException.class)
                 .isThrownBy(() -> with("false").start(FENCE, 1))
-                .withMessageContaining("Refused to start node 1")
-                .withMessageContaining("log dirs");
+                .withMessageContaining("Refused to start node 1 because")
+                .withMessageContaining("log directories");
     }
 
     @Test
@@ -79,7 +79,7 @@ class CommandLifecycleTest {
 
         assertThatExceptionOfType(LifecycleException.class)
                 .isThrownBy(() -> lifecycle.stop(FENCE, 1, STOP))
-                .withMessageContaining("RUNNING as 12@34");
+                .withMessageContaining("RUNNING, start id 12@34");
     }
 
     @Test
@@ -156,7 +156,7 @@ class CommandLifecycleTest {
         assertThatExceptionOfType(LifecycleException.class)
                 .isThrownBy(() -> lifecycle.install(FENCE, 1, VERSION))
                 .withMessageContaining("50 ms")
-                .withMessageContaining("not known");
+                .withMessageContaining("its effect is unknown");
     }
 
     @Test
@@ -195,7 +195,7 @@ class CommandLifecycleTest {
     void doesNotKnowNodesThatItWasNotTold() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> with("true").status(9))
-                .withMessageContaining("no node 9");
+                .withMessageContaining("Unknown node 9");
     }
 
     private CommandLifecycle printing(String text) throws IOException {

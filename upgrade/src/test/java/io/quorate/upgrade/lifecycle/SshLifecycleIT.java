@@ -85,7 +85,7 @@ class SshLifecycleIT {
     private void assertUnreadableHostsBlock(Admin admin, LoopbackSshd sshd) {
         Map<String, BrokerLifecycle> wrong = Map.of(
                 "exit code 127", sshd.client().script(root + "/missing").build(),
-                "no node 1", CommandLifecycle.overSsh(Map.of()));
+                "Unknown node 1", CommandLifecycle.overSsh(Map.of()));
         wrong.forEach((why, nodes) -> assertThat(Upgrades.of(Quorate.using(admin), nodes, new MemoryUpgradeJournal())
                         .plan(REQUEST)
                         .preflight()

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.plan;
 
+import io.quorate.architecture.Golden;
 import io.quorate.upgrade.version.Era;
 import io.quorate.upgrade.version.KafkaVersion;
 
@@ -14,6 +15,11 @@ public final class PlanSamples {
                 .build();
         return UpgradePlanner.targeting(request)
                 .plan(sketch.survey(Era.KRAFT, "4.2.2").build());
+    }
+
+    /** Compares a text with its golden file, apart from the description of gaps, which belongs to core. */
+    public static void assertOutput(String name, String text) {
+        Golden.assertGolden(name, text.replaceAll("(could not read (?:it: )?)[^.;\\n]*", "$1GAP"));
     }
 
     /** Nine brokers in three racks and three controllers, all well. */

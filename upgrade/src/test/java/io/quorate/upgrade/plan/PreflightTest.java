@@ -286,7 +286,7 @@ class PreflightTest {
         Sketch sketch =
                 healthy().brokerConfig(1, "log.segment.bytes", "524288").brokerConfig(2, "num.replica.fetchers", "0");
         assertThat(finding(sketch, PreflightCheck.CONFIGS).saw())
-                .filteredOn(found -> found.contains("starts with"))
+                .filteredOn(found -> found.contains(" requires "))
                 .hasSize(2);
         UpgradeRequest.Builder repaired = UpgradeRequest.to(TARGET)
                 .change(ConfigChange.of(

@@ -77,7 +77,7 @@ class SettingChecksTest {
         "segment.bytes, 1048575, FAILED, Set it to 1048576 or more",
         "segment.bytes, 1048576, PASSED, new defaults",
         "message.format.version, 2.8, WARNING, 'topic t has message.format.version, which 4.4 ignores'",
-        "message.timestamp.difference.max.ms, 5, WARNING, take its place"
+        "message.timestamp.difference.max.ms, 5, WARNING, replace it"
     })
     void namesTopicSettings(String key, String value, String severity, String text) {
         assertThat(check(prepared().topicConfig("t", key, value), to("4.4.0")).describe())

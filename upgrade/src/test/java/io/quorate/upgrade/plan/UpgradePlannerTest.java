@@ -193,7 +193,7 @@ class UpgradePlannerTest {
                         - lower share.version 1 -> 0 (safe downgrade)
                         - lower streams.version 1 -> 0 (safe downgrade)
                         - lower metadata.version 29 -> 25 (safe downgrade)
-                        - wait until every node has a metadata snapshot that ends after the last lowered level
+                        - wait until every node has a metadata snapshot taken after the last feature downgrade
                         - roll back (4.0.2): 5 nodes in 5 waves, restores any changed settings""");
     }
 

@@ -106,7 +106,7 @@ class ReleaseTableTest {
         assertThat(TABLE.issues(KafkaVersion.of("3.7.0"), Era.ZOOKEEPER)).isEmpty();
         assertThat(TABLE.issues(KafkaVersion.of("3.7.0"), Era.KRAFT))
                 .hasSizeGreaterThan(1)
-                .allSatisfy(issue -> assertThat(issue.describe()).contains("take 3.7.1 or newer"));
+                .allSatisfy(issue -> assertThat(issue.describe()).contains("use 3.7.1 or newer"));
         assertThat(TABLE.issues(KafkaVersion.of("4.3.1"), Era.KRAFT)).isEmpty();
     }
 

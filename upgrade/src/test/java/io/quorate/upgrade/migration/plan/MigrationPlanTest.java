@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.migration.plan;
 
-import static io.quorate.architecture.Golden.assertGolden;
+import static io.quorate.upgrade.plan.PlanSamples.assertOutput;
 import static io.quorate.upgrade.migration.state.BrokerMode.KRAFT;
 import static io.quorate.upgrade.migration.state.BrokerMode.MIGRATION;
 import static io.quorate.upgrade.migration.state.BrokerMode.ZOOKEEPER;
@@ -64,7 +64,7 @@ class MigrationPlanTest {
 
     @Test
     void describesThePlan() {
-        assertGolden("migration-plan", plan().describe());
+        assertOutput("migration-plan", plan().describe());
     }
 
     @Test
