@@ -39,7 +39,7 @@ class PartitionEpochsTest {
         UpgradeResult blocked = run(Mode.ROLL_BACK, migration);
 
         assertThat(blocked.outcome()).isEqualTo(Outcome.BLOCKED);
-        assertThat(blocked.describe()).contains("No broker was restarted", "[t0-0]");
+        assertThat(blocked.describe()).contains("No broker was restarted", "the leaders of partition t0-0 ");
         assertThat(run(Mode.ROLL_BACK, migration).outcome()).isEqualTo(Outcome.ROLLED_BACK);
         assertThat(misaligned()).isEmpty();
     }
