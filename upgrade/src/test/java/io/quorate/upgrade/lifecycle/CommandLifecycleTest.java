@@ -34,7 +34,8 @@ class CommandLifecycleTest {
         assertThat(status.version()).contains(VERSION);
         assertThat(status.exitCode()).hasValue(1);
         assertThat(status.lastError()).contains("a=b");
-        assertThat(status.describe()).isEqualTo("node 1: RUNNING 4.3.1, start id 12@34, last exit code 1, last error: a=b");
+        assertThat(status.describe())
+                .isEqualTo("node 1: RUNNING 4.3.1, start id 12@34, last exit code 1, last error: a=b");
     }
 
     @Test

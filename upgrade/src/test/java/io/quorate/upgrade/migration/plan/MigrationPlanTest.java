@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.migration.plan;
 
-import static io.quorate.upgrade.plan.PlanSamples.assertOutput;
 import static io.quorate.upgrade.migration.state.BrokerMode.KRAFT;
 import static io.quorate.upgrade.migration.state.BrokerMode.MIGRATION;
 import static io.quorate.upgrade.migration.state.BrokerMode.ZOOKEEPER;
+import static io.quorate.upgrade.plan.PlanSamples.assertOutput;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
