@@ -2,6 +2,7 @@
 package io.quorate.upgrade.execute;
 
 import io.quorate.error.KafkaOperationException;
+import io.quorate.internal.Text;
 import java.time.Duration;
 
 /** An upgrade did not finish in the time that the caller wanted to wait. It continues. */
@@ -10,8 +11,8 @@ public final class StillRunningException extends KafkaOperationException {
 
     StillRunningException(Duration timeout, String progress) {
         super(
-                "The upgrade has not ended within " + timeout
-                        + "; it continues. Wait again, pause it, or close it. Now: " + progress,
+                "The run did not finish within " + Text.duration(timeout)
+                        + " and is still in progress. Call await again, or pause or abort it. Progress: " + progress,
                 null);
     }
 }

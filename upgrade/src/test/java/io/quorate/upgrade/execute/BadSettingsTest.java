@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.plan.UpgradePlan;
+import io.quorate.upgrade.plan.UpgradePlanner;
+import io.quorate.upgrade.plan.UpgradeRequest;
 import io.quorate.upgrade.progress.UpgradeResult;
 import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import java.time.Duration;
@@ -77,7 +79,12 @@ class BadSettingsTest {
                 .hasMessageContaining("Start a plan that sets the previous values");
         assertThatThrownBy(() -> simulation.start(simulation.restart(KEY, "other")))
                 .hasMessageContaining("must also set or remove [" + PASSWORD);
-        simulation.start(simulation.restart(PASSWORD, "right-secret")).throwIfFailed();
+        UpgradePlan corrected = UpgradePlanner.targeting(UpgradeRequest.restart()
+                        .change(ConfigChange.setting(PASSWORD, "right-secret"))
+                        .build())
+                .plan(simulation.survey());
+        assertThat(corrected.isExecutable()).as("a node is down").isFalse();
+        simulation.start(corrected).throwIfFailed();
         assertAllRunWith(PASSWORD, "right-secret");
     }
 
@@ -107,7 +114,7 @@ class BadSettingsTest {
                 .start(first);
 
         assertThatThrownBy(() -> simulation.start(simulation.restart(PASSWORD, "second-secret")))
-                .hasMessageContaining("with other secret values")
+                .hasMessageContaining("with different secret values")
                 .hasMessageNotContaining("-secret");
         simulation.start(first).throwIfFailed();
         assertAllRunWith(PASSWORD, "first-secret");

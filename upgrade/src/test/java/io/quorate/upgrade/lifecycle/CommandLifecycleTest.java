@@ -34,7 +34,8 @@ class CommandLifecycleTest {
         assertThat(status.version()).contains(VERSION);
         assertThat(status.exitCode()).hasValue(1);
         assertThat(status.lastError()).contains("a=b");
-        assertThat(status.describe()).isEqualTo("node 1: RUNNING 4.3.1 as 12@34, last exit code 1, last error: a=b");
+        assertThat(status.describe())
+                .isEqualTo("node 1: RUNNING 4.3.1, start id 12@34, last exit code 1, last error: a=b");
     }
 
     @Test
@@ -51,15 +52,15 @@ class CommandLifecycleTest {
     void startsNothingBesideAProcessThatMayBeThere() {
         assertThatExceptionOfType(LifecycleException.class)
                 .isThrownBy(() -> with("false").start(FENCE, 1))
-                .withMessageContaining("Did not start node 1")
-                .withMessageContaining("log dirs");
+                .withMessageContaining("Refused to start node 1 because")
+                .withMessageContaining("log directories");
     }
 
     @Test
     void doesNotTakeAnUnknownStateForTheEndOfAProcess() {
         assertThatExceptionOfType(LifecycleException.class)
                 .isThrownBy(() -> with("false").stop(FENCE, 1, STOP))
-                .withMessageContaining("Did not stop node 1")
+                .withMessageContaining("Node 1 did not stop")
                 .withMessageContaining("UNKNOWN");
     }
 
@@ -79,7 +80,7 @@ class CommandLifecycleTest {
 
         assertThatExceptionOfType(LifecycleException.class)
                 .isThrownBy(() -> lifecycle.stop(FENCE, 1, STOP))
-                .withMessageContaining("RUNNING as 12@34");
+                .withMessageContaining("RUNNING, start id 12@34");
     }
 
     @Test
@@ -112,7 +113,7 @@ class CommandLifecycleTest {
         assertThat(told).hasContent("set a=1 $(x)\nunset b");
         assertThatExceptionOfType(LifecycleException.class)
                 .isThrownBy(() -> lifecycle.applyConfig(FENCE, 1, ConfigChange.setting("a", "1\nset c=2")))
-                .withMessageContaining("more than one line");
+                .withMessageContaining("line breaks are not allowed");
     }
 
     @Test
@@ -155,8 +156,8 @@ class CommandLifecycleTest {
 
         assertThatExceptionOfType(LifecycleException.class)
                 .isThrownBy(() -> lifecycle.install(FENCE, 1, VERSION))
-                .withMessageContaining("PT0.05S")
-                .withMessageContaining("not known");
+                .withMessageContaining("50 ms")
+                .withMessageContaining("its effect is unknown");
     }
 
     @Test
@@ -195,7 +196,7 @@ class CommandLifecycleTest {
     void doesNotKnowNodesThatItWasNotTold() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> with("true").status(9))
-                .withMessageContaining("no node 9");
+                .withMessageContaining("Unknown node 9");
     }
 
     private CommandLifecycle printing(String text) throws IOException {

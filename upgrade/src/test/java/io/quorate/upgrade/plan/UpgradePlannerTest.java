@@ -178,7 +178,7 @@ class UpgradePlannerTest {
                                 step -> assertThat(step.roll().version()).contains(KafkaVersion.of("3.9.2"))));
         assertThat(plan.rollbackAfterFinalization())
                 .isInstanceOfSatisfying(Rollback.Refused.class, refused -> assertThat(refused.describe())
-                        .contains("metadata.version 30 wrote what 3.9 cannot read"));
+                        .contains("metadata.version 30 uses a metadata format that 3.9 cannot read"));
     }
 
     @Test
@@ -193,7 +193,7 @@ class UpgradePlannerTest {
                         - lower share.version 1 -> 0 (safe downgrade)
                         - lower streams.version 1 -> 0 (safe downgrade)
                         - lower metadata.version 29 -> 25 (safe downgrade)
-                        - wait until every node has a metadata snapshot that ends after the last lowered level
+                        - wait until every node has a metadata snapshot taken after the last feature downgrade
                         - roll back (4.0.2): 5 nodes in 5 waves, restores any changed settings""");
     }
 
@@ -252,7 +252,8 @@ class UpgradePlannerTest {
                         UpgradeRequest.to(V43).source(KafkaVersion.of("3.9.1")).build())
                 .plan(survey);
 
-        assertThat(blind.rollbackBeforeFinalization().describe()).contains("Which patch release");
+        assertThat(blind.rollbackBeforeFinalization().describe())
+                .contains("The exact release that the nodes ran is unknown");
         assertThat(named.rollbackBeforeFinalization().describe()).contains("roll back (3.9.1)");
     }
 
@@ -341,7 +342,7 @@ class UpgradePlannerTest {
 
         assertThat(plan.isExecutable()).isTrue();
         assertThat(plan.finalization()).isEmpty();
-        assertThat(plan.path().describe()).contains("step back");
+        assertThat(plan.path().describe()).contains("This is a downgrade");
     }
 
     @ParameterizedTest

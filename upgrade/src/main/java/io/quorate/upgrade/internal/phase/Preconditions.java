@@ -2,6 +2,7 @@
 package io.quorate.upgrade.internal.phase;
 
 import io.quorate.cluster.Observed;
+import io.quorate.internal.Text;
 import io.quorate.upgrade.internal.run.ClusterIdCheck;
 import io.quorate.upgrade.internal.run.RequiredReads;
 import io.quorate.upgrade.internal.run.RunContext;
@@ -67,7 +68,7 @@ record Preconditions(RunContext context) {
                 .forEach(voter -> added.add(voter.nodeId())));
         added.removeAll(plan.nodeIds());
         if (!added.isEmpty()) {
-            violations.add("Nodes " + added + " are not in the plan.");
+            violations.add("The plan does not include " + Text.named("node", added) + ".");
         }
         for (int node : plan.nodeIds()) {
             otherRelease(plan.versions().get(node), survey.versions().get(node)).ifPresent(violations::add);

@@ -19,7 +19,7 @@ public final class NodeStop {
 
     /** Returns the lifecycle's error if the process has still not ended. */
     public static Optional<LifecycleException> perform(RunContext context, int nodeId, String startId) {
-        Duration timeout = context.settings().timeouts().stop();
+        Duration timeout = context.settings().stopTimeout();
         Stopwatch waited = new Stopwatch(context.time());
         try {
             context.lifecycle()
@@ -30,10 +30,7 @@ public final class NodeStop {
         } catch (LifecycleException e) {
             context.tracker().warn("The stop of node " + nodeId + " was not confirmed in time: " + e.getMessage());
             boolean exited = context.poller()
-                    .timeout(
-                            waited.hasLasted(timeout)
-                                    ? context.settings().timeouts().node()
-                                    : AFTER_FAILED_STOP)
+                    .timeout(waited.hasLasted(timeout) ? context.settings().nodeTimeout() : AFTER_FAILED_STOP)
                     .until(
                             "the exit of a node",
                             () -> context.lifecycle().status(nodeId),
