@@ -17,6 +17,17 @@
     <quorate.it.order>alphabetical</quorate.it.order>
   </properties>
 
+  <dependencyManagement>
+    <dependencies>
+      <!-- docker-java would choose a version that is too old for the jackson-databind of the tests. -->
+      <dependency>
+        <groupId>com.fasterxml.jackson.core</groupId>
+        <artifactId>jackson-annotations</artifactId>
+        <version>2.21</version>
+      </dependency>
+    </dependencies>
+  </dependencyManagement>
+
   <dependencies>
     <dependency>
       <groupId>org.apache.kafka</groupId>

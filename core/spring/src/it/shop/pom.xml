@@ -73,9 +73,6 @@
         <configuration>
           <!-- The tests are too short for the optimizing compiler to pay off. -->
           <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>
-          <!-- StartUpTest comes first, and takes longer than all the other classes, which run beside it. -->
-          <forkCount>2</forkCount>
-          <runOrder>reversealphabetical</runOrder>
         </configuration>
       </plugin>
     </plugins>
@@ -99,6 +96,8 @@
       <id>spring-boot-3</id>
       <properties>
         <spring-boot.version>3.5.16</spring-boot.version>
+        <!-- It takes over a minute, and the check itself uses nothing of Spring. -->
+        <surefire.excludes>**/DeliveryTest.java</surefire.excludes>
       </properties>
       <dependencies>
         <dependency>

@@ -246,7 +246,9 @@ public final class HealthPolicy {
          *
          * @param sections the sections to ignore
          * @return this builder
+         * @deprecated use {@link #ignoring}
          */
+        @Deprecated
         public Builder notToBeSeen(HealthSection... sections) {
             return ignoring(sections);
         }

@@ -78,7 +78,9 @@ public final class TopicPolicies {
      *
      * @param declarations the declarations
      * @return the merged policies
+     * @deprecated use {@link #merge}
      */
+    @Deprecated
     public static TopicPolicies together(List<TopicPolicies> declarations) {
         return merge(declarations);
     }

@@ -294,7 +294,7 @@ class ConfigsAndAccessIT {
                         .toList());
 
         assertThat(access.apply(access.planRemove(of("User:script"))).describe())
-                .contains("no consent to UNKNOWN_OWNER");
+                .contains("consent to UNKNOWN_OWNER is required");
         assertThat(access.apply(access.planRemove(of("User:scirpt"))).isSuccess())
                 .isFalse();
         assertThat(access.apply(access.planRemove(AccessRole.READ_TOPICS.acls("User:jaav", "*", "shop.orders")))
@@ -331,7 +331,7 @@ class ConfigsAndAccessIT {
             AccessOperations access = ops.access().as(Caller.of("User:ops"));
             OperationResult result =
                     access.apply(access.planRemove(of("User:ops"), new AccessConsent("User:ops", Risk.UNKNOWN_OWNER)));
-            assertThat(result.describe()).contains("would take the control of the cluster");
+            assertThat(result.describe()).contains("would lock the caller");
             assertThat(access.listAcls(of("User:ops"))).hasSize(3);
         }
     }

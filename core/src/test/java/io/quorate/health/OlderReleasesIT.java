@@ -79,7 +79,7 @@ class OlderReleasesIT {
             assertThat(plan.steps(RestoreStep.Outcome.REFUSED))
                     .as(plan.describe())
                     .hasSize(commits ? 0 : 1)
-                    .allSatisfy(step -> assertThat(step.describe()).contains("its brokers give topics no ids"));
+                    .allSatisfy(step -> assertThat(step.describe()).contains("the cluster reports no topic ids"));
             restore.apply(plan).throwIfIncomplete();
 
             ClusterBackup after = exported(live, backup -> isThere(backup, "wiped"));

@@ -114,7 +114,7 @@ final class ServiceColumns {
                                     && !cell.operation().id.equals("observe")) {
                                 cell.remedy(() -> {
                                     user.acknowledgesVisibility = true;
-                                    user.health.notToBeSeen(HealthSection.LOG_DIRS);
+                                    user.health.ignoring(HealthSection.LOG_DIRS);
                                     return user;
                                 });
                             }
@@ -143,7 +143,7 @@ final class ServiceColumns {
                     cell.run(user);
                     if (cell.operation().id.equals("health")) {
                         cell.remedy(() -> {
-                            user.health.notToBeSeen(missing);
+                            user.health.ignoring(missing);
                             return user;
                         });
                     }

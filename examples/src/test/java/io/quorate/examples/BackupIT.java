@@ -46,7 +46,7 @@ class BackupIT {
     void badArgumentsEndWithTwo(@TempDir Path directory) throws Exception {
         Path broken = Files.writeString(directory.resolve("broken.json"), "{");
 
-        assertBad("Did not read the backup", "restore", broken.toString(), "--bootstrap-servers", "127.0.0.1:1");
+        assertBad("Cannot read the backup", "restore", broken.toString(), "--bootstrap-servers", "127.0.0.1:1");
         assertBad("--out", "backup", "--bootstrap-servers", "127.0.0.1:1");
         assertBad("--bootstrap-servers", "backup", "--out", "b.json");
         assertBad("--sections", "restore", "b.json", "--sections", "records", "--bootstrap-servers", "127.0.0.1:1");

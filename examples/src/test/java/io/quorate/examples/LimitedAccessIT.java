@@ -274,7 +274,7 @@ class LimitedAccessIT {
                         withLess(method.invoke(KAFKA.cluster().admin(), arguments))));
         assertThat(quorate.health().describe()).startsWith("DEGRADED");
         assertThat(quorate.health(HealthPolicy.builder()
-                                .notToBeSeen(HealthSection.TOPIC_CONFIGS)
+                                .ignoring(HealthSection.TOPIC_CONFIGS)
                                 .usable(0, 0)
                                 .build())
                         .describe())

@@ -41,7 +41,7 @@ class UpgradePlanIT {
 
             assertThat(blocked.exitCode()).as(blocked.out()).isEqualTo(1);
             assertThat(blocked.out())
-                    .contains("quorum FAILED: 1 voters cannot lose one")
+                    .contains("quorum FAILED: a quorum of 1 voter cannot tolerate a failure")
                     .contains("The upgrade may not start: [quorum]");
             assertThat(accepted.exitCode()).as(accepted.out()).isZero();
             assertThat(accepted.out())

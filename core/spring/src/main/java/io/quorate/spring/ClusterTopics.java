@@ -46,7 +46,7 @@ final class ClusterTopics {
             merged.values().stream()
                     .filter(policy -> !propertyTopics.contains(policy.subject()))
                     .forEach(others::topic);
-            this.policies = TopicPolicies.together(List.of(
+            this.policies = TopicPolicies.merge(List.of(
                     fromProperties.with(policy -> merged.getOrDefault(policy.subject(), policy)), others.build()));
         } catch (IllegalArgumentException e) {
             throw Refusals.newTopics(String.valueOf(e.getMessage()));

@@ -90,7 +90,7 @@ final class DeclaredTopics {
                                     .orElse("") + ".",
                     "Set it to the id of the cluster, or remove it.");
         }
-        return TopicPolicies.together(
+        return TopicPolicies.merge(
                 List.of(policies, TopicPolicies.builder().clusterId(id).build()));
     }
 

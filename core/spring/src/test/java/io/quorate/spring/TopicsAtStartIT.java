@@ -82,8 +82,8 @@ class TopicsAtStartIT {
                 .isInstanceOf(StartRefusedException.class)
                 .hasMessageContainingAll(
                         "payments",
-                        "it has 6 partitions, declared are 12",
-                        "create a new topic",
+                        "expected 12 partitions, found 6",
+                        "copy the data to a new topic",
                         "quorate.startup.enabled=false"));
         drifted.withPropertyValues("quorate.startup.on-drift=warn")
                 .run(context -> assertThat(context).hasNotFailed());
@@ -104,7 +104,7 @@ class TopicsAtStartIT {
                         context -> assertThat(context.getStartupFailure())
                                 .rootCause()
                                 .hasMessageContaining(
-                                        "5 replicas need 5 brokers, and 3 are online: start more, or declare replication factor 3"));
+                                        "replication factor 5 requires 5 brokers, found 3 online; start more brokers, or declare replication factor 3"));
     }
 
     /** As many applications are: beans and fields of Kafka's in one class. */
@@ -143,7 +143,7 @@ class TopicsAtStartIT {
                 .withPropertyValues("quorate.topics.one.partitions=3")
                 .run(context -> assertThat(context.getStartupFailure())
                         .rootCause()
-                        .hasMessageContaining("it has 2 partitions, declared are 3"));
+                        .hasMessageContaining("expected 3 partitions, found 2"));
     }
 
     @Test

@@ -83,7 +83,7 @@ class KafkaTrapsIT {
 
             assertThat(topics.check(topics.observe(declared("frugal", 20, 3)), Mode.CREATE_MISSING)
                             .describe())
-                    .contains("20 to change", "to spare a possible mutation quota");
+                    .contains("20 to change", "to avoid using up a possible mutation quota");
 
             assertThat(requests(cluster, "CreateTopics") - before).isLessThanOrEqualTo(2);
             CreateTopicsOptions once =

@@ -62,7 +62,7 @@ class EligibleLeadersIT {
                     .extracting(TopicDrift::risk)
                     .as(result.describe())
                     .containsExactly(Risk.IMPOSSIBLE);
-            assertThat(result.describe()).contains("forget eligible leader replicas", "wait until every ISR is full");
+            assertThat(result.describe()).contains("clear eligible leader replicas", "wait until every ISR is full");
             assertThat(result.results()).isEmpty();
             assertThatExceptionOfType(TopicOperationException.class)
                     .isThrownBy(() -> operations.setConfigs("pinned", MIN_ISR))
@@ -72,7 +72,7 @@ class EligibleLeadersIT {
                     .build();
             assertThat(ClusterRestore.using(live.admin()).plan(backup, configs).steps(RestoreStep.Outcome.REFUSED))
                     .as("the restore")
-                    .anyMatch(step -> step.describe().contains("forget eligible leader replicas"));
+                    .anyMatch(step -> step.describe().contains("clear eligible leader replicas"));
 
             cluster.start(2, 3);
             live.awaitEverywhere(ClusterConditions.everyIsrFull(name -> true));

@@ -164,7 +164,7 @@ public final class Health implements Callable<Integer> {
 
     private HealthPolicy.Builder policy() {
         try {
-            HealthPolicy.Builder policy = HealthPolicy.builder().notToBeSeen(ignored.toArray(HealthSection[]::new));
+            HealthPolicy.Builder policy = HealthPolicy.builder().ignoring(ignored.toArray(HealthSection[]::new));
             return visibleTopicsOnly ? policy.visibleTopicsOnly() : policy;
         } catch (IllegalArgumentException e) {
             throw bad("--ignore: " + e.getMessage());

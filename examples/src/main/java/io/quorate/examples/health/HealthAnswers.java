@@ -76,8 +76,8 @@ final class HealthAnswers {
                 .put("id", finding.id())
                 .put("severity", finding.severity())
                 .put("what", finding.what())
-                .put("writers", finding.writers())
-                .put("readers", finding.readers())
+                .put("writers", finding.producerImpact())
+                .put("readers", finding.consumerImpact())
                 .put("remedy", finding.remedy());
     }
 

@@ -94,7 +94,7 @@ final class UpgradeUnderLoad {
         List<UpgradePlan> upgrades = new ArrayList<>();
         ZooKeeperMigration migration =
                 new TestClusterMigration(cluster, lifecycle, 3).using(coordinator(cluster, load, lifecycle));
-        results.addAll(migration.upgradeForGood(
+        results.addAll(migration.upgradeAndFinalize(
                 target,
                 way -> {
                     say("Dry run");

@@ -122,7 +122,9 @@ public final class WorkloadReportAssert extends AbstractAssert<WorkloadReportAss
      * Does the same as {@link #hasLostRecords}.
      *
      * @return this
+     * @deprecated use {@link #hasLostRecords}
      */
+    @Deprecated
     public WorkloadReportAssert lostSomething() {
         return hasLostRecords();
     }

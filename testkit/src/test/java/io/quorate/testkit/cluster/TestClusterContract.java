@@ -148,7 +148,7 @@ abstract class TestClusterContract {
             assertThat(victim.state()).isEqualTo(NodeState.STOPPED);
             assertThat(cluster()).hasBrokersOffline(kill.nodeId());
             assertThat(logged(CONTROLLED)).as("controlled shutdowns").isEqualTo(stops);
-            assertThatThrownBy(() -> faults.kill(Target.node(kill.nodeId()))).hasMessageContaining("does not run");
+            assertThatThrownBy(() -> faults.kill(Target.node(kill.nodeId()))).hasMessageContaining("is not running");
 
             kill.undo();
             kill.undo();
@@ -217,10 +217,10 @@ abstract class TestClusterContract {
             }
         }
         try (Faults faults = Faults.on(cluster())) {
-            assertThatThrownBy(() -> faults.killRack("nowhere")).hasMessageContaining("of rack nowhere no node runs");
+            assertThatThrownBy(() -> faults.killRack("nowhere")).hasMessageContaining("rack nowhere: no node is running");
             faults.killAll();
             assertThat(cluster().nodes()).allMatch(node -> node.state() == NodeState.STOPPED);
-            assertThatThrownBy(() -> faults.killAll()).hasMessageContaining("no node runs");
+            assertThatThrownBy(() -> faults.killAll()).hasMessageContaining("no node is running");
         }
         Recovery.of(cluster()).await(WHOLE);
         TopicPartition partition = new TopicPartition("kept", 0);

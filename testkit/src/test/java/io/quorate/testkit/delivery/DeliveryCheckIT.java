@@ -151,7 +151,6 @@ class DeliveryCheckIT {
                         .outputTopic("dying", record -> alive.get() ? record.value() : null)
                         .faults()
                         .fault("poison", faults -> alive.set(false))
-                        .faultDuration(Duration.ofMillis(1))
                         .timeout(Duration.ofSeconds(10))::run)
                 .isInstanceOf(AssertionError.class)
                 .hasMessageContainingAll("did not recover after poison", "not delivered");

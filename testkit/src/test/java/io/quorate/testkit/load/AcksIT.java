@@ -64,7 +64,7 @@ class AcksIT {
                         .acknowledgedAtLeast(1_000);
             }
             if (one.lost() > 0) {
-                assertThat(one).lostSomething();
+                assertThat(one).hasLostRecords();
                 return;
             }
             clean.add(one.describe());

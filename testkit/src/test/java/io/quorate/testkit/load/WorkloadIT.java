@@ -274,7 +274,7 @@ class WorkloadIT {
             assertThat(report.isComplete()).as(report.describe()).isTrue();
             assertThat(report.faults()).isEqualTo(new RecordFaults(0, 0, 0, 0, 0, 0, 1));
             assertThat(report.describe())
-                    .contains("commit regressed: the group's committed offset of reset-0 was seen back at 3");
+                    .contains("commit regressed: the group's committed offset of reset-0 went back to 3");
             assertThat(report.longestTimeWithoutDelivery()).isGreaterThan(Duration.ofSeconds(2));
             PhaseReport setBack = report.phase("set back");
             assertThat(setBack.longestTimeWithoutDelivery()).isGreaterThan(setBack.longestTimeWithoutAck());

@@ -274,7 +274,9 @@ public final class RollingUpgradeCoordinator {
          * @param interval the time between polls; positive
          * @param agreeing the number of consecutive polls that must agree; at least 1
          * @return this builder
+         * @deprecated use {@link #polling}
          */
+        @Deprecated
         public Builder looks(Duration interval, int agreeing) {
             return polling(interval, agreeing);
         }

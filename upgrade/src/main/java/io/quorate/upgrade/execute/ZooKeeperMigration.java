@@ -166,7 +166,9 @@ public final class ZooKeeperMigration {
      * @param goOn called before each part, with its plan
      * @param atMost how long a run may take
      * @return how each run ended, in order
+     * @deprecated use {@link #upgradeAndFinalize}
      */
+    @Deprecated
     public List<UpgradeResult> upgradeForGood(KafkaVersion target, Predicate<WayToKafka4> goOn, Duration atMost) {
         return upgradeAndFinalize(target, goOn, atMost);
     }

@@ -186,7 +186,7 @@ class FailedCallTest {
             RollingUpgradeCoordinator.Builder builder = RollingUpgradeCoordinator.builder(
                             faults.gateway(), simulation.lifecycle(), simulation.journal())
                     .time(cluster)
-                    .looks(Duration.ofSeconds(4), 2);
+                    .polling(Duration.ofSeconds(4), 2);
             coordinator = (scenario.isMigration() ? builder.canarySoak(Duration.ZERO) : builder).build();
             if (scenario.mode != Mode.ROLL) {
                 run(Mode.ROLL).throwIfFailed();

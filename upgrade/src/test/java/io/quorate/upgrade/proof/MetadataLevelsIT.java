@@ -75,7 +75,7 @@ class MetadataLevelsIT {
 
             assertThat(hands.plan("3.3.2").path())
                     .isInstanceOfSatisfying(UpgradePath.Forbidden.class, path -> assertThat(path.reason())
-                            .contains("log dirs")
+                            .contains("log directories")
                             .contains("KAFKA-18442"));
 
             UpgradePlan tooEarly = hands.plan("4.3.1");
@@ -123,8 +123,8 @@ class MetadataLevelsIT {
             assertThat(hands.events)
                     .containsSubsequence(
                             "Lowered metadata.version from 29 to 25",
-                            "ROLLING_BACK: wait until every node has a metadata snapshot that ends after the last lowered level",
-                            "ROLLING_BACK: roll back (4.0.1): 1 nodes in 1 waves, restores any changed settings");
+                            "ROLLING_BACK: wait until every node has a metadata snapshot taken after the last feature downgrade",
+                            "ROLLING_BACK: roll back (4.0.1): 1 node in 1 wave, restores any changed settings");
             assertThat(cluster.node(1).release()).hasToString("4.0.1");
             assertThat(Proof.metadataVersion(cluster)).containsExactly((short) 25);
         }

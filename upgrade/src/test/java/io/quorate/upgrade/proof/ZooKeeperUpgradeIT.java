@@ -53,7 +53,7 @@ class ZooKeeperUpgradeIT {
             assertThat(protocol(cluster)).startsWith("3.9");
             assertThatExceptionOfType(UpgradeRefusedException.class)
                     .isThrownBy(() -> coordinator.rollBack(plan))
-                    .withMessageContaining("without the pin");
+                    .withMessageContaining("without inter.broker.protocol.version");
             proof.assertUpgraded("3.9.2");
         }
     }

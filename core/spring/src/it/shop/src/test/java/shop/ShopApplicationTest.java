@@ -65,7 +65,7 @@ class ShopApplicationTest {
 
         assertThat(console)
                 .contains("APPLICATION FAILED TO START")
-                .contains("orders", "it has 12 partitions, declared are 24", "create a new topic")
+                .contains("orders", "expected 24 partitions, found 12", "copy the data to a new topic")
                 .contains("quorate.startup.enabled=false");
     }
 

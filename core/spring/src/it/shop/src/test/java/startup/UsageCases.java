@@ -49,7 +49,7 @@ abstract class UsageCases {
         var source = new YamlPropertySourceLoader().load("pasted", new ByteArrayResource(yaml.getBytes(StandardCharsets.UTF_8))).get(0);
         App pasted = new App(kafka.app("quorate.startup.mode=create-missing", "quorate.startup.on-drift=fail").runner()
                 .withInitializer(context -> context.getEnvironment().getPropertySources().addLast(source)));
-        assertThat(pasted.starts()).contains("are as declared (6)");
+        assertThat(pasted.starts()).contains("are as declared (6 checked)");
     }
 
     @Test

@@ -14,13 +14,17 @@ public final class Await {
 
     /** Returns whether it became true in time. */
     public static boolean until(Time time, Duration atMost, BooleanSupplier condition) {
+        return until(time, atMost, PAUSE, condition);
+    }
+
+    public static boolean until(Time time, Duration atMost, Duration pause, BooleanSupplier condition) {
         long start = time.nanos();
         while (!condition.getAsBoolean()) {
             if (time.nanos() - start > atMost.toNanos()) {
                 return false;
             }
             try {
-                time.sleep(PAUSE);
+                time.sleep(pause);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 throw new TestClusterException("Interrupted while waiting for a test cluster", e);

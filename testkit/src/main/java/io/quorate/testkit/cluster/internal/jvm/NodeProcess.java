@@ -101,7 +101,8 @@ public final class NodeProcess {
                         String.join("\t", pattern, attribute, answer + "\n").getBytes(UTF_8));
                 lifeline.flush();
             }
-            Await.until(Time.system(), ANSWER, () -> Files.exists(answer) || !isAlive());
+            // A node answers within milliseconds, and some tests read thousands of metrics.
+            Await.until(Time.system(), ANSWER, Duration.ofMillis(2), () -> Files.exists(answer) || !isAlive());
             return Files.exists(answer) ? NodeMetric.read(answer) : Collections.emptySortedMap();
         } catch (IOException e) {
             return Collections.emptySortedMap(); // it has ended
