@@ -140,8 +140,8 @@ final class OperationsRun {
         }
         try (Faults faults = Faults.on(cluster)) {
             Target node = Target.node(nodeId);
-            String done = (kind == 0 ? faults.kill(node) : kind == 1 ? faults.stop(node) : faults.pause(node))
-                    .describe();
+            String done =
+                    (kind == 0 ? faults.kill(node) : kind == 1 ? faults.stop(node) : faults.pause(node)).describe();
             faultySince.put(nodeId, System.nanoTime());
             count("fault: " + done.substring(0, done.indexOf(' ')));
             Thread.sleep(1_000 + random.nextInt(9_000));
@@ -152,11 +152,13 @@ final class OperationsRun {
 
     private boolean startUp() {
         for (int partitions : List.of(4, 24)) {
-            TopicPolicies declared = TopicPolicies.builder().topic(TopicPolicy.named(TOPIC)
-                    .partitions(partitions)
-                    .replicationFactor(3)
-                    .minInSyncReplicas(2)
-                    .build()).build();
+            TopicPolicies declared = TopicPolicies.builder()
+                    .topic(TopicPolicy.named(TOPIC)
+                            .partitions(partitions)
+                            .replicationFactor(3)
+                            .minInSyncReplicas(2)
+                            .build())
+                    .build();
             String what = "start-up check of a " + (partitions == 4 ? "right" : "wrong") + " declaration: ";
             try {
                 quorate.topics().require(declared, Duration.ofSeconds(60));
@@ -232,7 +234,8 @@ final class OperationsRun {
             }
         }
         List<ConfigResource> resources = new ArrayList<>(List.of(new ConfigResource(ConfigResource.Type.TOPIC, TOPIC)));
-        cluster.nodes().forEach(node -> resources.add(new ConfigResource(ConfigResource.Type.BROKER, "" + node.nodeId())));
+        cluster.nodes()
+                .forEach(node -> resources.add(new ConfigResource(ConfigResource.Type.BROKER, "" + node.nodeId())));
         return admin.describeConfigs(resources).all().get().values().stream()
                 .flatMap(config -> config.entries().stream())
                 .filter(entry -> entry.name().contains("replication.throttled")

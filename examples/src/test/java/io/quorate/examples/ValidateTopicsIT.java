@@ -33,11 +33,11 @@ class ValidateTopicsIT {
         assertThat(ended.exitCode()).as(ended.out()).isZero();
         assertThat(ended.out())
                 .containsSubsequence(
-                        "will not touch orders: the topic does not exist",
+                        "will not change orders: topic does not exist",
                         "DONE: create topic orders with 6 partitions",
-                        "DONE: topic orders: set segment.ms 60000 -> 3600000",
+                        "DONE: alter topic orders: set segment.ms 60000 -> 3600000",
                         "DATA_LOSS: retention.ms is 99999999999",
-                        "DONE: topic orders: set retention.ms 99999999999 -> 604800000",
+                        "DONE: alter topic orders: set retention.ms 99999999999 -> 604800000",
                         "topics of cluster");
     }
 

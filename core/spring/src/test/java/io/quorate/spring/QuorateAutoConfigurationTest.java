@@ -181,7 +181,7 @@ class QuorateAutoConfigurationTest {
                                 "quorate.topics.orders.partitions",
                                 "partitions must be a number like 12 or a range like 12..24 or 12.., not 'many'",
                                 "quorate.topics.orders.replication-factor",
-                                "replicationFactor must be a whole number, not 'three'",
+                                "replicationFactor must be an integer, not 'three'",
                                 "quorate.topics.orders.configs.segment.ms",
                                 "quorate.rules",
                                 "rules must be a mapping, or highly-available, not 'strict'"));

@@ -62,7 +62,8 @@ final class ApplicationFaults {
     String loseCommits(boolean selected) throws InterruptedException {
         requireHooks();
         if (!selected && !cluster.isOwn()) {
-            throw new NotApplicable("it could rewind the groups of other applications; select it by name if there are none");
+            throw new NotApplicable(
+                    "it could rewind the groups of other applications; select it by name if there are none");
         }
         if (!selected && run.footprint().usesTransactions(run.written())) {
             throw new NotApplicable("transactions are in use; select it by name if they do not commit the offsets");
@@ -85,7 +86,9 @@ final class ApplicationFaults {
         run.awaitOutput();
         whileStopped(restartable, () -> {
             // Groups that keep their members belong to something else.
-            run.await(run.timeout(), () -> !run.footprint().activeGroups().keySet().containsAll(before.keySet()));
+            run.await(
+                    run.timeout(),
+                    () -> !run.footprint().activeGroups().keySet().containsAll(before.keySet()));
             before.keySet().removeAll(run.footprint().activeGroups().keySet());
             for (var group : before.entrySet()) {
                 Footprint.get(admin.alterConsumerGroupOffsets(group.getKey(), group.getValue())
@@ -119,8 +122,8 @@ final class ApplicationFaults {
                 .allMatch(subject -> subject.ledger().count(Outcome.ABORTED) >= 5));
         subjects.forEach(subject -> subject.traffic().stopAborting());
         if (!aborted) {
-            throw new NotApplicable(
-                    "no transaction could be aborted." + subjects.get(0).traffic().diagnosis());
+            throw new NotApplicable("no transaction could be aborted."
+                    + subjects.get(0).traffic().diagnosis());
         }
         return "aborted the transactions of some items";
     }

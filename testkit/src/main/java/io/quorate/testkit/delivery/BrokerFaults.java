@@ -176,9 +176,8 @@ final class BrokerFaults {
     }
 
     private boolean canBeFenced(int nodeId) {
-        List<TestNode> others = cluster.nodes().stream()
-                .filter(node -> node.nodeId() != nodeId)
-                .toList();
+        List<TestNode> others =
+                cluster.nodes().stream().filter(node -> node.nodeId() != nodeId).toList();
         return others.stream().anyMatch(node -> node.roles().contains(Role.BROKER))
                 && (!cluster.node(nodeId).roles().contains(Role.CONTROLLER)
                         || others.stream()
@@ -209,8 +208,7 @@ final class BrokerFaults {
                 .collect(Collectors.toSet())
                 .size());
         return Collections.max(
-                        brokers,
-                        Map.Entry.comparingByValue(byTopics.thenComparingLong(partitions -> partitions.stream()
+                        brokers, Map.Entry.comparingByValue(byTopics.thenComparingLong(partitions -> partitions.stream()
                                 .mapToLong(Partition::offsets)
                                 .sum())))
                 .getKey();

@@ -5,12 +5,15 @@ import io.quorate.testkit.load.Anomaly;
 
 /** The usual causes of each kind of problem, by the fault during which it happened. */
 final class Causes {
-    private static final String WEAK_ACKS = "a producer has acks=1 or acks=0, so the leader acknowledged records that no"
-            + " follower had. Set acks=all, with min.insync.replicas=2";
-    private static final String IGNORED_RESULT = "a send failed, and its result was ignored or the error was only logged."
-            + " Wait for the future that send returns before you confirm the item or commit its offset";
-    private static final String EARLY_COMMIT = "offsets are committed before the records are processed, or accepted items"
-            + " are held only in memory. Commit after processing, also if another thread does it";
+    private static final String WEAK_ACKS =
+            "a producer has acks=1 or acks=0, so the leader acknowledged records that no"
+                    + " follower had. Set acks=all, with min.insync.replicas=2";
+    private static final String IGNORED_RESULT =
+            "a send failed, and its result was ignored or the error was only logged."
+                    + " Wait for the future that send returns before you confirm the item or commit its offset";
+    private static final String EARLY_COMMIT =
+            "offsets are committed before the records are processed, or accepted items"
+                    + " are held only in memory. Commit after processing, also if another thread does it";
 
     private Causes() {}
 
@@ -20,10 +23,10 @@ final class Causes {
             if (fault.equals(Ledger.BEFORE_FAULTS)) {
                 return "the application drops or filters items, or the output does not list all of them";
             }
-            if (is(fault, DeliveryFault.KILL_LEADER)) {
-                return WEAK_ACKS + ". Otherwise, " + IGNORED_RESULT;
+            if (is(fault, DeliveryFault.BELOW_MIN_ISR)) {
+                return IGNORED_RESULT;
             }
-            return byRestart ? EARLY_COMMIT : IGNORED_RESULT;
+            return byRestart ? EARLY_COMMIT : WEAK_ACKS + ". Otherwise, " + IGNORED_RESULT;
         }
         if (kind == Anomaly.Kind.DUPLICATED) {
             return (byRestart

@@ -238,8 +238,8 @@ final class CheckRun {
     /** Only time in which the output could be read counts as quiet. */
     private boolean isSettled(Subject subject, long stopped, Duration latency) {
         long readAt = subject.traffic().lastReadBegan();
-        Duration quiet = Collections.min(
-                List.of(subject.ledger().sinceLastChange(readAt), Duration.ofNanos(readAt - stopped)));
+        Duration quiet =
+                Collections.min(List.of(subject.ledger().sinceLastChange(readAt), Duration.ofNanos(readAt - stopped)));
         if (quiet.compareTo(latency) < 0) {
             return false;
         }
@@ -286,9 +286,11 @@ final class CheckRun {
         awaitOutput();
         List<Partition> written = new ArrayList<>();
         // With acks=1, a record counts for the end offset only when the followers have it too.
-        await(Duration.ofSeconds(5), () -> written.addAll(footprint.writtenSince(before).stream()
-                .filter(partition -> !partition.isInternal())
-                .toList()));
+        await(
+                Duration.ofSeconds(5),
+                () -> written.addAll(footprint.writtenSince(before).stream()
+                        .filter(partition -> !partition.isInternal())
+                        .toList()));
         if (written.isEmpty()) {
             throw new Incomplete("Items reach the output, but no topic of the test cluster is written, so no traffic"
                     + " would cross a fault. Connect the application to " + cluster.bootstrapServers() + ".");

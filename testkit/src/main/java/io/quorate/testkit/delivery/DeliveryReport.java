@@ -182,7 +182,8 @@ public final class DeliveryReport {
     }
 
     private DeliveryReport assertNone(String expected, Anomaly.Kind... kinds) {
-        List<Problem> found = Stream.of(kinds).flatMap(kind -> of(kind).stream()).toList();
+        List<Problem> found =
+                Stream.of(kinds).flatMap(kind -> of(kind).stream()).toList();
         Map<String, List<Problem>> byCause = new LinkedHashMap<>();
         found.forEach(problem -> byCause.computeIfAbsent(
                         Causes.of(problem.kind(), problem.fault()), cause -> new ArrayList<>())

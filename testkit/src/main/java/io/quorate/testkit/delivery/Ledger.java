@@ -250,8 +250,8 @@ final class Ledger {
         for (int key = 0; key < byKey.size(); key++) {
             List<Sent> ofKey = byKey.get(key);
             checker.missing(key)
-                    .forEach(sequence ->
-                            problems.add(problem(Anomaly.Kind.LOST, ofKey.get(sequence), overtakenAt(ofKey, sequence))));
+                    .forEach(sequence -> problems.add(
+                            problem(Anomaly.Kind.LOST, ofKey.get(sequence), overtakenAt(ofKey, sequence))));
         }
         problems.sort(Comparator.comparingInt(problem -> problem.item().id()));
         return problems;

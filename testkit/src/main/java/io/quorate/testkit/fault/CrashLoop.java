@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.testkit.fault;
 
-import io.quorate.testkit.internal.Texts;
 import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.testkit.cluster.TestClusterException;
+import io.quorate.testkit.internal.Texts;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -97,7 +97,8 @@ public final class CrashLoop implements Fault {
         RuntimeException seen = failure;
         if (seen != null) {
             throw new FaultException(
-                    "The crash loop of node " + nodeId + " failed after " + Texts.count(crashes.get(), "kill") + ". The node is running.",
+                    "The crash loop of node " + nodeId + " failed after " + Texts.count(crashes.get(), "kill")
+                            + ". The node is running.",
                     seen);
         }
     }

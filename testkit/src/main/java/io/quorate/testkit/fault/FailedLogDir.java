@@ -29,7 +29,8 @@ final class FailedLogDir {
             Files.createFile(failed.logDir);
             return failed;
         } catch (IOException e) {
-            throw new FaultException("Log dir " + failed.logDir + " of node " + nodeId + " could not be moved aside", e);
+            throw new FaultException(
+                    "Log dir " + failed.logDir + " of node " + nodeId + " could not be moved aside", e);
         }
     }
 
@@ -39,7 +40,8 @@ final class FailedLogDir {
             Files.delete(logDir);
             Files.move(aside, logDir);
         } catch (IOException e) {
-            throw new FaultException("Log dir " + logDir + " of node " + nodeId + " could not be restored from " + aside, e);
+            throw new FaultException(
+                    "Log dir " + logDir + " of node " + nodeId + " could not be restored from " + aside, e);
         }
         cluster.start(nodeId);
     }

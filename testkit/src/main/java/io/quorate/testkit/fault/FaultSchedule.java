@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.testkit.fault;
 
-import io.quorate.testkit.internal.Texts;
 import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.testkit.cluster.TestNode;
+import io.quorate.testkit.internal.Texts;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -145,7 +145,8 @@ public final class FaultSchedule {
 
     /** {@return the seed, the limits and all steps} */
     public String describe() {
-        return "Fault schedule with seed " + seed + ", at most " + Texts.count(disturbedAtMost, "node") + " disturbed at once, "
+        return "Fault schedule with seed " + seed + ", at most " + Texts.count(disturbedAtMost, "node")
+                + " disturbed at once, "
                 + Texts.count(steps.size(), "step") + "\n"
                 + steps.stream().map(step -> "  " + step.describe()).collect(Collectors.joining("\n"));
     }

@@ -18,7 +18,8 @@ final class FullDisk {
     static FullDisk fill(TestCluster cluster, int nodeId) {
         long pid = cluster.node(nodeId)
                 .pid()
-                .orElseThrow(() -> new FaultException("No fault was injected: node " + nodeId + " has just ended", null));
+                .orElseThrow(
+                        () -> new FaultException("No fault was injected: node " + nodeId + " has just ended", null));
         // The soft limit alone. The JVM does not die of SIGXFSZ: its writes fail.
         try {
             Signal.run(List.of("prlimit", "--pid", Long.toString(pid), "--fsize=1:"));

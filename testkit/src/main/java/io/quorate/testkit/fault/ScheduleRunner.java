@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.testkit.fault;
 
-import io.quorate.testkit.internal.Texts;
 import io.quorate.testkit.cluster.TestCluster;
+import io.quorate.testkit.internal.Texts;
 import io.quorate.testkit.time.Time;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -172,7 +172,8 @@ final class ScheduleRunner {
     private FaultException failed(String why, Throwable cause) {
         return new FaultException(
                 "The fault schedule with seed " + schedule.seed() + " failed after " + done.size() + " of "
-                        + schedule.steps().size() + " steps, with " + Texts.count(open.size(), "fault") + " open: " + why
+                        + schedule.steps().size() + " steps, with " + Texts.count(open.size(), "fault") + " open: "
+                        + why
                         + "\nRepeat it with the same limits and FaultSchedule.seeded(" + schedule.seed() + "L).",
                 cause);
     }

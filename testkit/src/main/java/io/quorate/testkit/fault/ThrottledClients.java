@@ -35,8 +35,7 @@ final class ThrottledClients extends AdminFault {
 
     static ThrottledClients to(long bytesPerSecond, Admin admin, Consumer<Fault> whenClosed) {
         if (bytesPerSecond < 1) {
-            throw new IllegalArgumentException(
-                    "The quota must be at least 1 byte per second, found " + bytesPerSecond);
+            throw new IllegalArgumentException("The quota must be at least 1 byte per second, found " + bytesPerSecond);
         }
         ClientQuotaFilter everybody = ClientQuotaFilter.containsOnly(
                 List.of(ClientQuotaFilterComponent.ofDefaultEntity(ClientQuotaEntity.CLIENT_ID)));

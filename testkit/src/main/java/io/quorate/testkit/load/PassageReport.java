@@ -63,8 +63,8 @@ public record PassageReport(
 
     /** {@return the report for people} */
     public String describe() {
-        StringBuilder text = new StringBuilder(
-                "acknowledged / lost / duplicated / reordered in the output = %d / %d / %d / %d\n"
+        StringBuilder text =
+                new StringBuilder("acknowledged / lost / duplicated / reordered in the output = %d / %d / %d / %d\n"
                         .formatted(acknowledged, faults.lost(), faults.duplicated(), faults.reordered()));
         text.append("corrupt %d, aborted but read %d, unverified %d, read %d, foreign %d"
                 .formatted(faults.corrupt(), faults.abortedRead(), unverified, read, foreign));

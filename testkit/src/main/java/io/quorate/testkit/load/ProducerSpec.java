@@ -142,8 +142,7 @@ public final class ProducerSpec {
 
     private void refuse() {
         if (name.isBlank()) {
-            throw new IllegalArgumentException(
-                    "A producer of a workload needs a name, found \"%s\".".formatted(name));
+            throw new IllegalArgumentException("A producer of a workload needs a name, found \"%s\".".formatted(name));
         }
         for (String key : settings.keySet()) {
             if (OURS.contains(key)) {

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.testkit.load;
 
-
 /**
  * The records of a workload, counted by outcome.
  *

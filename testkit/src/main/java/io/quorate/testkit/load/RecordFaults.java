@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.testkit.load;
 
-
 /**
  * Counts of anomalies in records and committed offsets. Each anomaly is counted once.
  *

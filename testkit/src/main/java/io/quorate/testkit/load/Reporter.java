@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.testkit.load;
 
-import io.quorate.testkit.load.internal.history.Service;
-import io.quorate.testkit.load.internal.history.PartitionHistory;
-import io.quorate.testkit.load.internal.history.LoadHistory;
-import io.quorate.testkit.load.internal.judge.Judge;
-import io.quorate.testkit.load.internal.history.Gaps.Phase;
 import io.quorate.testkit.load.WorkloadReport.Timing;
+import io.quorate.testkit.load.internal.history.Gaps.Phase;
+import io.quorate.testkit.load.internal.history.LoadHistory;
+import io.quorate.testkit.load.internal.history.PartitionHistory;
+import io.quorate.testkit.load.internal.history.Service;
+import io.quorate.testkit.load.internal.judge.Judge;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

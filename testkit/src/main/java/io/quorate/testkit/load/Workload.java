@@ -1,21 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.testkit.load;
 
-import io.quorate.testkit.load.internal.history.Service;
-import io.quorate.testkit.load.internal.judge.Judge;
-import io.quorate.testkit.load.internal.history.OutcomeLog;
-import io.quorate.testkit.load.internal.history.PartitionHistory;
-import io.quorate.testkit.load.internal.history.LoadHistory;
-import io.quorate.testkit.load.internal.history.RecordCodec;
 import io.quorate.testkit.load.internal.client.GroupMember;
 import io.quorate.testkit.load.internal.client.LoadContext;
 import io.quorate.testkit.load.internal.client.LoadProducer;
 import io.quorate.testkit.load.internal.client.LoadThreads;
 import io.quorate.testkit.load.internal.client.LogEnds;
 import io.quorate.testkit.load.internal.client.Pace;
+import io.quorate.testkit.load.internal.client.Passage;
 import io.quorate.testkit.load.internal.client.PlainProducer;
 import io.quorate.testkit.load.internal.client.TransactionalProducer;
-import io.quorate.testkit.load.internal.client.Passage;
+import io.quorate.testkit.load.internal.history.LoadHistory;
+import io.quorate.testkit.load.internal.history.OutcomeLog;
+import io.quorate.testkit.load.internal.history.PartitionHistory;
+import io.quorate.testkit.load.internal.history.RecordCodec;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -315,8 +313,8 @@ public final class Workload implements AutoCloseable {
      */
     public synchronized PassageReport judgePassage(String applicationId, String topic, Duration atMost) {
         if (!ended) {
-            throw new IllegalStateException(
-                    "Did not verify the output of " + applicationId + ": the workload is still running. Stop it first.");
+            throw new IllegalStateException("Did not verify the output of " + applicationId
+                    + ": the workload is still running. Stop it first.");
         }
         try {
             return new Passage(context.history(), context.codecs(), spec.time(), atMost)

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.testkit.load;
 
-import io.quorate.testkit.load.internal.history.RecordCodec;
-import io.quorate.testkit.load.internal.judge.Judge;
 import io.quorate.testkit.load.WorkloadSpec.Group;
 import io.quorate.testkit.load.WorkloadSpec.Volume;
+import io.quorate.testkit.load.internal.history.RecordCodec;
+import io.quorate.testkit.load.internal.judge.Judge;
 import io.quorate.testkit.time.Time;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -2,10 +2,10 @@
 package io.quorate.testkit.load;
 
 import io.quorate.testkit.load.internal.client.LoadContext;
-import io.quorate.testkit.load.internal.history.Service;
 import io.quorate.testkit.load.internal.history.Activity;
 import io.quorate.testkit.load.internal.history.Gaps;
 import io.quorate.testkit.load.internal.history.LoadHistory;
+import io.quorate.testkit.load.internal.history.Service;
 import io.quorate.testkit.load.internal.history.Wire;
 import io.quorate.testkit.load.internal.judge.Judge;
 import java.io.BufferedInputStream;

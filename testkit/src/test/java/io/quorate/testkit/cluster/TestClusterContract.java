@@ -217,7 +217,8 @@ abstract class TestClusterContract {
             }
         }
         try (Faults faults = Faults.on(cluster())) {
-            assertThatThrownBy(() -> faults.killRack("nowhere")).hasMessageContaining("rack nowhere: no node is running");
+            assertThatThrownBy(() -> faults.killRack("nowhere"))
+                    .hasMessageContaining("rack nowhere: no node is running");
             faults.killAll();
             assertThat(cluster().nodes()).allMatch(node -> node.state() == NodeState.STOPPED);
             assertThatThrownBy(() -> faults.killAll()).hasMessageContaining("no node is running");

@@ -96,7 +96,7 @@ class DeliveryCheckIT {
         if (Boolean.getBoolean("delivery.print")) {
             reports.forEach((name, report) -> System.out.println(name + ": " + report.describe()));
         }
-        assertFails(reports, "acks-1", "during KILL_LEADER", "acks=1");
+        assertFails(reports, "acks-1", "KILL_LEADER", "acks=1");
         assertFails(reports, "ignored", "BELOW_MIN_ISR", "its result was ignored");
         assertFails(reports, "commit-first", "RESTART_APPLICATION", "committed before the records are processed");
         assertFails(reports, "insert", "LOST_COMMIT", "not idempotent");
@@ -137,7 +137,8 @@ class DeliveryCheckIT {
                         .outputTopic("tpyo", ConsumerRecord::value)::run)
                 .hasMessageContainingAll("Before any fault", "The output topic tpyo does not exist");
         assertThatThrownBy(
-                        quick().inputTopic("typo", item -> "" + item.id()).outputTopic("typo", ConsumerRecord::key)::run)
+                        quick().inputTopic("typo", item -> "" + item.id()).outputTopic("typo", ConsumerRecord::key)
+                                ::run)
                 .hasMessageContaining("expected the id of an item, as a number or its text, found 'key-");
     }
 

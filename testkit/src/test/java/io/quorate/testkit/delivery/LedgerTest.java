@@ -127,7 +127,9 @@ class LedgerTest {
         output.clear();
         deliver(7, 7);
 
-        assertThat(report().problems()).singleElement().isEqualTo(report().lost().get(0));
+        assertThat(report().problems())
+                .singleElement()
+                .isEqualTo(report().lost().get(0));
     }
 
     @Test

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.testkit.load;
 
-import io.quorate.testkit.load.internal.history.Activity;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.testkit.load.internal.history.Activity;
 import io.quorate.testkit.load.internal.history.Activity.Kind;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.testkit.load;
 
-import io.quorate.testkit.load.internal.history.PartitionHistory;
-import io.quorate.testkit.load.internal.judge.Judge;
 import io.quorate.testkit.load.internal.history.OutcomeLog.Outcome;
+import io.quorate.testkit.load.internal.history.PartitionHistory;
 import io.quorate.testkit.load.internal.history.RecordCodec.Decoded;
 import io.quorate.testkit.load.internal.history.RecordCodec.Stamp;
+import io.quorate.testkit.load.internal.judge.Judge;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;

@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.testkit.load;
 
-import io.quorate.testkit.load.internal.history.PartitionHistory;
-import io.quorate.testkit.load.internal.judge.Judge;
 import static io.quorate.testkit.load.internal.history.OutcomeLog.Outcome.ABORTED;
 import static io.quorate.testkit.load.internal.history.OutcomeLog.Outcome.ACKNOWLEDGED;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.testkit.load.internal.history.OutcomeLog.Outcome;
+import io.quorate.testkit.load.internal.history.PartitionHistory;
 import io.quorate.testkit.load.internal.history.RecordCodec.Decoded;
 import io.quorate.testkit.load.internal.history.RecordCodec.Stamp;
+import io.quorate.testkit.load.internal.judge.Judge;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;

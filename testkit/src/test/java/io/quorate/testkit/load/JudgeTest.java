@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.testkit.load;
 
-import io.quorate.testkit.load.internal.history.PartitionHistory;
-import io.quorate.testkit.load.internal.judge.Judge;
 import static io.quorate.testkit.load.HistoryBuilder.NAMES;
 import static io.quorate.testkit.load.HistoryBuilder.PARTITION;
 import static io.quorate.testkit.load.HistoryBuilder.record;
@@ -11,7 +9,9 @@ import static io.quorate.testkit.load.internal.history.OutcomeLog.Outcome.ACKNOW
 import static io.quorate.testkit.load.internal.history.OutcomeLog.Outcome.UNKNOWN;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.testkit.load.internal.history.PartitionHistory;
 import io.quorate.testkit.load.internal.history.RecordCodec.Decoded;
+import io.quorate.testkit.load.internal.judge.Judge;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 

@@ -1,17 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.testkit.load;
 
-import io.quorate.testkit.load.internal.history.PartitionHistory;
-import io.quorate.testkit.load.internal.history.LoadHistory;
-import io.quorate.testkit.load.internal.history.RecordCodec;
-import io.quorate.testkit.load.internal.judge.PassageJudge;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.testkit.load.internal.history.LoadHistory;
 import io.quorate.testkit.load.internal.history.OutcomeLog.Outcome;
+import io.quorate.testkit.load.internal.history.PartitionHistory;
+import io.quorate.testkit.load.internal.history.RecordCodec;
 import io.quorate.testkit.load.internal.history.RecordCodec.Stamp;
-import java.nio.file.Path;
+import io.quorate.testkit.load.internal.judge.PassageJudge;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.TopicPartition;

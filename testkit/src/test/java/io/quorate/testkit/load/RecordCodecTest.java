@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.testkit.load;
 
-import io.quorate.testkit.load.internal.history.RecordCodec;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.testkit.load.internal.history.RecordCodec;
 import io.quorate.testkit.load.internal.history.RecordCodec.Decoded;
 import io.quorate.testkit.load.internal.history.RecordCodec.Stamp;
 import java.util.Arrays;

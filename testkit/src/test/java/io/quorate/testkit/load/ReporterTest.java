@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.testkit.load;
 
-import io.quorate.testkit.load.internal.history.LoadHistory;
-import io.quorate.testkit.load.internal.history.RecordCodec;
-import io.quorate.testkit.load.internal.judge.Judge;
-import io.quorate.testkit.load.internal.client.LoadContext;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.testkit.load.internal.client.LoadContext;
+import io.quorate.testkit.load.internal.history.LoadHistory;
 import io.quorate.testkit.load.internal.history.OutcomeLog.Outcome;
+import io.quorate.testkit.load.internal.history.RecordCodec;
 import io.quorate.testkit.load.internal.history.RecordCodec.Decoded;
 import io.quorate.testkit.load.internal.history.RecordCodec.Stamp;
+import io.quorate.testkit.load.internal.judge.Judge;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

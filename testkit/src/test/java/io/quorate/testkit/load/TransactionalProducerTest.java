@@ -1,18 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.testkit.load;
 
-import io.quorate.testkit.load.internal.history.PartitionHistory;
-import io.quorate.testkit.load.internal.history.LoadHistory;
-import io.quorate.testkit.load.internal.history.RecordCodec;
-import io.quorate.testkit.load.internal.client.LoadContext;
-import io.quorate.testkit.load.internal.client.LoadProducer;
-import io.quorate.testkit.load.internal.client.Pace;
-import io.quorate.testkit.load.internal.client.TransactionalProducer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.testkit.load.internal.history.OutcomeLog.Outcome;
+import io.quorate.testkit.load.internal.client.LoadContext;
+import io.quorate.testkit.load.internal.client.LoadProducer;
+import io.quorate.testkit.load.internal.client.Pace;
 import io.quorate.testkit.load.internal.client.TransactionShape;
+import io.quorate.testkit.load.internal.client.TransactionalProducer;
+import io.quorate.testkit.load.internal.history.LoadHistory;
+import io.quorate.testkit.load.internal.history.OutcomeLog.Outcome;
+import io.quorate.testkit.load.internal.history.PartitionHistory;
+import io.quorate.testkit.load.internal.history.RecordCodec;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.testkit.load;
 
-import io.quorate.testkit.load.internal.history.PartitionHistory;
-import io.quorate.testkit.load.internal.history.LoadHistory;
-import io.quorate.testkit.load.internal.history.Wire;
-import io.quorate.testkit.load.internal.judge.Judge;
-import io.quorate.testkit.load.internal.client.LoadContext;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.quorate.testkit.load.internal.client.LoadContext;
+import io.quorate.testkit.load.internal.history.LoadHistory;
 import io.quorate.testkit.load.internal.history.OutcomeLog.Outcome;
+import io.quorate.testkit.load.internal.history.PartitionHistory;
+import io.quorate.testkit.load.internal.history.Wire;
+import io.quorate.testkit.load.internal.judge.Judge;
 import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -105,8 +105,8 @@ class WorkloadHistoryTest {
         List<String> lines = run().timeline().describe().lines().toList();
         assertThat(lines).contains("A 2.0 s kill <2> & \"more\"");
         assertThat(lines)
-                .anySatisfy(
-                        line -> assertThat(line).startsWith("orders-0   ").contains("·····", "1 lost, commits regressed: 1"));
+                .anySatisfy(line ->
+                        assertThat(line).startsWith("orders-0   ").contains("·····", "1 lost, commits regressed: 1"));
         assertThat(lines)
                 .anySatisfy(line -> assertThat(line).startsWith("payments-0 ").doesNotContain("·····"));
     }
@@ -118,7 +118,11 @@ class WorkloadHistoryTest {
                 .newDocumentBuilder()
                 .parse(new ByteArrayInputStream(svg.getBytes(java.nio.charset.StandardCharsets.UTF_8)));
         assertThat(svg)
-                .contains("2.0 s kill &lt;2&gt; &amp; &quot;more&quot;", "1 lost, commits regressed: 1", "orders-0", "≈ 2.")
+                .contains(
+                        "2.0 s kill &lt;2&gt; &amp; &quot;more&quot;",
+                        "1 lost, commits regressed: 1",
+                        "orders-0",
+                        "≈ 2.")
                 .doesNotContain("href", "url(");
         assertThat(svg.split("class=\"gap\" x", -1)).hasSize(3);
     }
@@ -144,7 +148,8 @@ class WorkloadHistoryTest {
             one.reached(100, OptionalLong.of(0));
             one.endsAt(100);
         }
-        return WorkloadHistory.of(context, Judge.Isolation.READ_COMMITTED, List.of()).judge();
+        return WorkloadHistory.of(context, Judge.Isolation.READ_COMMITTED, List.of())
+                .judge();
     }
 
     private void write(int partition, int offset) {

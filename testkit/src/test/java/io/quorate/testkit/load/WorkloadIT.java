@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.testkit.load;
 
-import io.quorate.testkit.load.internal.judge.Judge;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.quorate.testkit.cluster.TestCluster;
+import io.quorate.testkit.load.internal.judge.Judge;
 import io.quorate.testkit.time.Time;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -320,10 +320,7 @@ class WorkloadIT {
 
             assertThat(report.lost()).isZero();
             assertThat(report.isComplete()).isFalse();
-            assertThat(report.incompleteBecause())
-                    .singleElement()
-                    .asString()
-                    .contains("limit of records");
+            assertThat(report.incompleteBecause()).singleElement().asString().contains("limit of records");
         }
     }
 

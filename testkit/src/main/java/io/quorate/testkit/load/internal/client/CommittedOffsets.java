@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.testkit.load.internal.client;
 
-import io.quorate.testkit.load.internal.history.PartitionHistory;
 import io.quorate.testkit.load.internal.history.LoadHistory;
+import io.quorate.testkit.load.internal.history.PartitionHistory;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.testkit.load.internal.client;
 
-import io.quorate.testkit.load.internal.history.RecordCodec;
 import io.quorate.testkit.internal.Consumers;
+import io.quorate.testkit.load.internal.history.RecordCodec;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;

@@ -2,13 +2,11 @@
 package io.quorate.testkit.load.internal.client;
 
 import io.quorate.testkit.load.internal.history.Activity;
+import io.quorate.testkit.load.internal.history.Failures;
 import io.quorate.testkit.load.internal.history.Gaps;
+import io.quorate.testkit.load.internal.history.Latencies;
 import io.quorate.testkit.load.internal.history.LoadHistory;
 import io.quorate.testkit.load.internal.history.RecordCodec;
-import io.quorate.testkit.load.internal.history.Latencies;
-import io.quorate.testkit.load.internal.history.Failures;
-import io.quorate.testkit.load.internal.judge.Judge;
-import io.quorate.testkit.load.WorkloadHistory;
 import io.quorate.testkit.load.internal.history.Service;
 import io.quorate.testkit.time.Time;
 import java.time.Duration;

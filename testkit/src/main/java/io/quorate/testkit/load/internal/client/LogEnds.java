@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.testkit.load.internal.client;
 
-import io.quorate.testkit.load.internal.history.PartitionHistory;
-import io.quorate.testkit.load.internal.history.LoadHistory;
-import io.quorate.testkit.load.WorkloadException;
 import io.quorate.testkit.internal.Consumers;
+import io.quorate.testkit.load.WorkloadException;
+import io.quorate.testkit.load.internal.history.LoadHistory;
+import io.quorate.testkit.load.internal.history.PartitionHistory;
 import io.quorate.testkit.time.Time;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -41,8 +41,7 @@ public final class Gaps {
 
     public synchronized void mark(String phase, long now) {
         if (!running) {
-            throw new IllegalStateException(
-                    "Did not start phase \"%s\": the workload has stopped.".formatted(phase));
+            throw new IllegalStateException("Did not start phase \"%s\": the workload has stopped.".formatted(phase));
         }
         if (phases.stream().anyMatch(one -> one.name.equals(phase))) {
             throw new IllegalArgumentException(

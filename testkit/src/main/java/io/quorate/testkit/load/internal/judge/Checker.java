@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.testkit.load.internal.judge;
 
-import io.quorate.testkit.load.internal.history.OutcomeLog;
 import io.quorate.testkit.load.Anomaly;
+import io.quorate.testkit.load.internal.history.OutcomeLog;
 import io.quorate.testkit.load.internal.history.OutcomeLog.Outcome;
 import java.util.ArrayList;
 import java.util.BitSet;

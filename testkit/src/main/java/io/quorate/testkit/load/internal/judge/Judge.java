@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.testkit.load.internal.judge;
 
-import io.quorate.testkit.load.internal.history.CommitLog;
-import io.quorate.testkit.load.internal.history.PartitionHistory;
-import io.quorate.testkit.load.internal.history.ReadLog;
 import io.quorate.testkit.load.Anomaly;
 import io.quorate.testkit.load.RecordCounts;
 import io.quorate.testkit.load.RecordFaults;
+import io.quorate.testkit.load.internal.history.CommitLog;
 import io.quorate.testkit.load.internal.history.OutcomeLog.Outcome;
+import io.quorate.testkit.load.internal.history.PartitionHistory;
+import io.quorate.testkit.load.internal.history.ReadLog;
 import io.quorate.testkit.load.internal.history.RecordCodec.Decoded;
 import io.quorate.testkit.load.internal.history.RecordCodec.Stamp;
 import java.util.ArrayList;

@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.testkit.load.internal.judge;
 
-import io.quorate.testkit.load.internal.history.PartitionHistory;
-import io.quorate.testkit.load.internal.history.LoadHistory;
-import io.quorate.testkit.load.internal.history.ReadLog;
-import io.quorate.testkit.load.internal.history.RecordCodec;
 import io.quorate.testkit.load.Anomaly;
 import io.quorate.testkit.load.PassageReport;
 import io.quorate.testkit.load.RecordFaults;
+import io.quorate.testkit.load.internal.history.LoadHistory;
 import io.quorate.testkit.load.internal.history.OutcomeLog.Outcome;
+import io.quorate.testkit.load.internal.history.PartitionHistory;
+import io.quorate.testkit.load.internal.history.ReadLog;
+import io.quorate.testkit.load.internal.history.RecordCodec;
 import io.quorate.testkit.load.internal.history.RecordCodec.Decoded;
 import io.quorate.testkit.load.internal.history.RecordCodec.Stamp;
 import java.util.ArrayList;
@@ -97,8 +97,9 @@ public final class PassageJudge {
     public PassageReport report(List<String> unread) {
         List<String> incomplete = new ArrayList<>(unread);
         if (read > 0 && count(Anomaly.Kind.CORRUPT) == read) {
-            incomplete.add("none of the records in the output has the bytes that the workload sent, so the application"
-                    + " changes them, for example by treating them as strings. Use DeliveryCheck for such an application");
+            incomplete.add(
+                    "none of the records in the output has the bytes that the workload sent, so the application"
+                            + " changes them, for example by treating them as strings. Use DeliveryCheck for such an application");
         }
         if (incomplete.isEmpty()) {
             missing().forEach(this::tell);
