@@ -492,7 +492,8 @@
           <configuration>
             <!-- The jar has a module-info; the sources are on the class path. -->
             <legacyMode>true</legacyMode>
-            <doclint>all</doclint>
+            <!-- Checkstyle finds what is missing: doclint would want the components again on each compact constructor. -->
+            <doclint>all,-missing</doclint>
             <failOnWarnings>true</failOnWarnings>
             <excludePackageNames>*.internal:*.internal.*</excludePackageNames>
             <quiet>true</quiet>

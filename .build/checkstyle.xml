@@ -1,12 +1,16 @@
 <?xml version="1.0"?>
 <!DOCTYPE module PUBLIC "-//Checkstyle//DTD Checkstyle Configuration 1.3//EN"
     "https://checkstyle.org/dtds/configuration_1_3.dtd">
-<!-- Only what no other tool checks: the size of files and of parameter lists (docs/adr/0001). -->
+<!-- Only what no other tool checks: the size of files and of parameter lists, and missing Javadoc (docs/adr/0001). -->
 <module name="Checker">
   <!-- Matches a file with a 401st line of code. Comments, imports and blank lines do not count. -->
   <module name="RegexpMultiline">
     <property name="format" value="\A(?:(?:[ \t]*+(?:(?:/\*|\*|//|import )[^\n]*+)?\r?\n)*+[^\n]*+\n){401}+"/>
     <property name="message" value="The file has more than 400 lines of code. Split it by job."/>
+  </module>
+  <module name="SuppressionSingleFilter">
+    <property name="checks" value="Javadoc"/>
+    <property name="files" value="[\\/](internal|examples)[\\/]"/>
   </module>
   <module name="TreeWalker">
     <module name="ParameterNumber">
@@ -24,8 +28,20 @@
       <property name="checks" value="ParameterNumber"/>
       <property name="query" value="//CTOR_DEF[not(./MODIFIERS/LITERAL_PUBLIC)]/IDENT"/>
     </module>
+    <module name="MissingJavadocType">
+      <property name="scope" value="protected"/>
+    </module>
+    <module name="MissingJavadocMethod">
+      <property name="scope" value="protected"/>
+    </module>
+    <module name="JavadocMethod">
+      <property name="accessModifiers" value="public, protected"/>
+      <property name="tokens" value="METHOD_DEF, CTOR_DEF"/>
+      <property name="allowInlineReturn" value="true"/>
+    </module>
     <module name="RecordComponentNumber">
       <property name="max" value="8"/>
+      <property name="accessModifiers" value="public"/>
     </module>
   </module>
 </module>

@@ -25,13 +25,7 @@ import org.apache.kafka.common.acl.AclBinding;
  * @param leftOut the violations that stay, or some of their steps
  */
 public record AccessChanges(String clusterId, List<AccessStep> steps, List<LeftOut> leftOut) {
-    /**
-     * Copies the lists.
-     *
-     * @param clusterId the cluster that it was planned for
-     * @param steps the changes
-     * @param leftOut the violations that stay
-     */
+    /** Copies the lists. */
     public AccessChanges {
         steps = steps instanceof PlanBasis.Steps ? steps : List.copyOf(steps);
         leftOut = List.copyOf(leftOut);

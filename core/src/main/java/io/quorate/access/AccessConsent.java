@@ -13,8 +13,6 @@ public record AccessConsent(String subject, Risk risk) {
     /**
      * Checks that the risk is one that a change of access can have.
      *
-     * @param subject as it stands in the report
-     * @param risk which risk
      * @throws IllegalArgumentException if no change of access has it, or it needs no consent
      */
     public AccessConsent {

@@ -66,15 +66,7 @@ public record AccessDrift(Kind kind, String subject, String seen, String remedy,
         }
     }
 
-    /**
-     * Copies the steps.
-     *
-     * @param kind what kind of difference
-     * @param subject whose access it is
-     * @param seen what was seen
-     * @param remedy what to do about it
-     * @param steps what would remove it
-     */
+    /** Copies the steps. */
     public AccessDrift {
         steps = List.copyOf(steps);
     }

@@ -17,12 +17,7 @@ import java.util.stream.Collectors;
  * @param drifts every drift and remark
  */
 public record AccessReport(AccessState state, List<AccessDrift> drifts) {
-    /**
-     * Copies the drifts.
-     *
-     * @param state what was seen
-     * @param drifts every drift and remark
-     */
+    /** Copies the drifts. */
     public AccessReport {
         drifts = List.copyOf(drifts);
     }

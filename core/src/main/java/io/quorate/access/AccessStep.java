@@ -44,14 +44,7 @@ public sealed interface AccessStep {
      */
     record ChangeLimit(Map<String, Optional<String>> entity, String key, Optional<Double> from, Optional<Double> to)
             implements AccessStep {
-        /**
-         * Copies the entity.
-         *
-         * @param entity the name by entity type
-         * @param key the limit
-         * @param from what it was when it was planned
-         * @param to what it will be
-         */
+        /** Copies the entity. */
         public ChangeLimit {
             entity = Map.copyOf(entity);
         }

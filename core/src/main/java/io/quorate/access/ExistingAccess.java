@@ -47,12 +47,7 @@ public record ExistingAccess(AccessPolicy policy, List<String> leftOut) {
             "controller_mutation_rate",
             "connection_creation_rate");
 
-    /**
-     * Copies the sentences.
-     *
-     * @param policy what was seen
-     * @param leftOut what cannot be declared
-     */
+    /** Copies the sentences. */
     public ExistingAccess {
         leftOut = List.copyOf(leftOut);
     }

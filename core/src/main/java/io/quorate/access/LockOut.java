@@ -32,12 +32,7 @@ public record LockOut(Set<AccessStep> steps, String reason) {
     private static final String ANY = "*";
     private static final String ANYBODY = "User:*";
 
-    /**
-     * Copies the steps.
-     *
-     * @param steps the steps
-     * @param reason why
-     */
+    /** Copies the steps. */
     public LockOut {
         steps = Set.copyOf(steps);
     }

@@ -43,10 +43,6 @@ public record AvailabilityPolicy(Level level, int isrMargin, QuorumRule quorumRu
     /**
      * Copies the topics and checks the margin.
      *
-     * @param level what must be true of nodes and partitions
-     * @param isrMargin in-sync replicas that must stay beyond min ISR
-     * @param quorumRule what must be true of the controllers
-     * @param interruptibleTopics topics that may be interrupted
      * @throws IllegalArgumentException if the margin is negative
      */
     public AvailabilityPolicy {

@@ -38,12 +38,7 @@ public record ElrImpact(List<TopicPartition> partitions, List<Gap> gaps) {
 
     private static final ElrImpact NONE = new ElrImpact(List.of(), List.of());
 
-    /**
-     * Copies the lists.
-     *
-     * @param partitions those that have no leader, or an ISR that is not full
-     * @param gaps what could not be seen
-     */
+    /** Copies the lists. */
     public ElrImpact {
         partitions = List.copyOf(partitions);
         gaps = List.copyOf(gaps);

@@ -32,15 +32,7 @@ public record FailureImpact(
         QuorumImpact quorum,
         List<Gap> gaps) {
 
-    /**
-     * Copies the collections.
-     *
-     * @param nodes the nodes that go
-     * @param offline the partitions that would have no leader
-     * @param underMinIsr the partitions that would have a leader
-     * @param quorum what happens to the metadata quorum
-     * @param gaps what could not be seen
-     */
+    /** Copies the collections. */
     public FailureImpact {
         nodes = Set.copyOf(nodes);
         offline = List.copyOf(offline);

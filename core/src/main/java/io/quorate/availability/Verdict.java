@@ -51,11 +51,7 @@ public sealed interface Verdict {
      * @param reasons what speaks against it; at least one
      */
     record Unsafe(List<UnsafeReason> reasons) implements Verdict {
-        /**
-         * Copies the reasons.
-         *
-         * @param reasons what speaks against it
-         */
+        /** Copies the reasons. */
         public Unsafe {
             reasons = List.copyOf(reasons);
             if (reasons.isEmpty()) {

@@ -29,13 +29,7 @@ public record AccessBackup(
             .thenComparing(acl -> acl.entry().operation().name())
             .thenComparing(acl -> acl.entry().permissionType().name());
 
-    /**
-     * Copies the sections, sorted.
-     *
-     * @param acls the ACLs
-     * @param quotas the client quotas
-     * @param scramUsers the iterations by mechanism, by user name
-     */
+    /** Copies the sections, sorted. */
     public AccessBackup {
         acls = Sections.map(acls, all -> all.stream().distinct().sorted(ORDER).toList());
         quotas = Sections.map(

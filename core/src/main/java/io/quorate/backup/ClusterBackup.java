@@ -60,18 +60,7 @@ public record ClusterBackup(
             "transactions and ids of producers",
             "share groups, Streams groups and groups of Connect workers");
 
-    /**
-     * Copies the sections, sorted.
-     *
-     * @param clusterId the cluster's id
-     * @param observedAt when it was read
-     * @param features the finalized feature levels
-     * @param racks by node id, the rack
-     * @param topics the topics, without internal topics
-     * @param configs dynamic configs by scope; a missing scope is marked as not requested
-     * @param groups the consumer groups
-     * @param access ACLs, quotas and SCRAM users
-     */
+    /** Copies the sections, sorted. */
     public ClusterBackup {
         racks = Sections.map(racks, Sections::sorted);
         topics = Sections.map(topics, Sections::sorted);

@@ -27,12 +27,7 @@ public record ConfigBackup(Map<String, String> values, Set<String> redacted) {
             "follower.replication.throttled.rate",
             "replica.alter.log.dirs.io.max.bytes.per.second");
 
-    /**
-     * Copies both, sorted, without throttles of reassignments.
-     *
-     * @param values by key
-     * @param redacted the keys of sensitive values that are set
-     */
+    /** Copies both, sorted, without throttles of reassignments. */
     public ConfigBackup {
         values = Collections.unmodifiableMap(values.entrySet().stream()
                 .filter(entry -> !THROTTLES.contains(entry.getKey()))

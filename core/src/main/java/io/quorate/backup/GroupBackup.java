@@ -24,13 +24,7 @@ import org.apache.kafka.common.TopicPartition;
  * @param offsets its commits, by topic and partition
  */
 public record GroupBackup(String typeName, GroupPhase phase, Observed<Map<TopicPartition, OffsetBackup>> offsets) {
-    /**
-     * Copies the offsets, sorted.
-     *
-     * @param typeName its type as Kafka spells it
-     * @param phase whether it was empty or stable when it was read
-     * @param offsets its commits
-     */
+    /** Copies the offsets, sorted. */
     public GroupBackup {
         offsets = Sections.map(offsets, all -> Sections.sorted(all, ByPartition.ORDER));
     }

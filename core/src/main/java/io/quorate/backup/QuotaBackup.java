@@ -19,12 +19,7 @@ public record QuotaBackup(Map<String, Optional<String>> entity, Map<String, Doub
     /** By entity: the order in the document. */
     static final Comparator<QuotaBackup> ORDER = Comparator.comparing(QuotaBackup::subject);
 
-    /**
-     * Copies both, sorted.
-     *
-     * @param entity the name by entity type
-     * @param limits the limit by key
-     */
+    /** Copies both, sorted. */
     public QuotaBackup {
         entity = Collections.unmodifiableMap(new TreeMap<>(entity));
         limits = Collections.unmodifiableMap(new TreeMap<>(limits));

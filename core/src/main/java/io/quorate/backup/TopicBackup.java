@@ -11,12 +11,7 @@ import org.apache.kafka.common.Uuid;
  * @param replicas the replicas of each partition, the preferred leader first
  */
 public record TopicBackup(Uuid id, List<List<Integer>> replicas) {
-    /**
-     * Copies the lists.
-     *
-     * @param id the topic's id
-     * @param replicas the replicas of each partition
-     */
+    /** Copies the lists. */
     public TopicBackup {
         replicas = replicas.stream().<List<Integer>>map(List::copyOf).toList();
     }

@@ -19,14 +19,7 @@ public record AuditReport(ClientRole role, ClientGoal goal, List<AuditFinding> f
     private static final int MOST_KEYS = 5;
     private static final int FIRST_KEYS = 3;
 
-    /**
-     * Copies the findings.
-     *
-     * @param role what the client does
-     * @param goal what it must be good at
-     * @param findings everything at once, the worst first
-     * @param survival what failures it survives
-     */
+    /** Copies the findings. */
     public AuditReport {
         findings = List.copyOf(findings);
     }

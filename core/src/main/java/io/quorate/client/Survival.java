@@ -10,12 +10,7 @@ import java.util.List;
  * @param suffers what it does not survive or what the survival depends on, a sentence each
  */
 public record Survival(List<String> survives, List<String> suffers) {
-    /**
-     * Copies the lists.
-     *
-     * @param survives what it survives
-     * @param suffers what it does not
-     */
+    /** Copies the lists. */
     public Survival {
         survives = List.copyOf(survives);
         suffers = List.copyOf(suffers);

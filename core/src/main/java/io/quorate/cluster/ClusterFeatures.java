@@ -13,12 +13,7 @@ import java.util.OptionalInt;
 public record ClusterFeatures(Map<String, Integer> finalized, Map<String, VersionRange> supported) {
     private static final String KRAFT_VERSION = "kraft.version";
 
-    /**
-     * Copies the levels.
-     *
-     * @param finalized level by feature name
-     * @param supported the levels that the broker which was asked knows
-     */
+    /** Copies the levels. */
     public ClusterFeatures {
         finalized = Map.copyOf(finalized);
         supported = Map.copyOf(supported);

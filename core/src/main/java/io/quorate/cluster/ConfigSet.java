@@ -11,11 +11,7 @@ import java.util.OptionalInt;
  * @param values by key, spelled as Kafka spells it
  */
 public record ConfigSet(Map<String, ConfigValue> values) {
-    /**
-     * Copies the values.
-     *
-     * @param values by key
-     */
+    /** Copies the values. */
     public ConfigSet {
         values = Map.copyOf(values);
     }

@@ -32,15 +32,7 @@ public record LogDir(
      */
     public record Space(long totalBytes, long usableBytes) {}
 
-    /**
-     * Copies the sizes.
-     *
-     * @param path where it is on that broker
-     * @param problem what is wrong with it
-     * @param space how full its volume is
-     * @param cordoned {@code true} if the broker puts no new replica here of its own accord
-     * @param sizes the bytes of each replica in it
-     */
+    /** Copies the sizes. */
     public LogDir {
         sizes = ReplicaSizes.copyOf(sizes);
     }

@@ -36,14 +36,7 @@ public record MetadataQuorum(
      */
     public record Leadership(int leaderId, int epoch, long highWatermark) {}
 
-    /**
-     * Copies the collections.
-     *
-     * @param leadership who leads
-     * @param voters the controllers that vote
-     * @param observers the nodes that only follow
-     * @param endpoints where voters listen
-     */
+    /** Copies the collections. */
     public MetadataQuorum {
         voters = List.copyOf(voters);
         observers = List.copyOf(observers);

@@ -38,12 +38,7 @@ public record StorageFormat(List<String> arguments, Optional<ScramUser> scramUse
         }
     }
 
-    /**
-     * Copies the arguments.
-     *
-     * @param arguments what the tool is told
-     * @param scramUser whose password it must be told
-     */
+    /** Copies the arguments. */
     public StorageFormat {
         arguments = List.copyOf(arguments);
     }

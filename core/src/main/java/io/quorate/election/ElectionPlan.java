@@ -47,14 +47,7 @@ public final class ElectionPlan {
      *     which have every committed record, or else the last known leader, which may have lost what it had not flushed
      */
     public record Choice(TopicPartition partition, int leader, Map<Integer, Long> sizes, List<Integer> startFirst) {
-        /**
-         * Copies the collections.
-         *
-         * @param partition the partition
-         * @param leader the id of the broker
-         * @param sizes the bytes in each log
-         * @param startFirst the brokers to start instead
-         */
+        /** Copies the collections. */
         public Choice {
             sizes = Collections.unmodifiableMap(new TreeMap<>(sizes));
             startFirst = List.copyOf(startFirst);

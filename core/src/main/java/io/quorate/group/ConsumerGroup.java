@@ -34,16 +34,7 @@ public record ConsumerGroup(
         OptionalInt members,
         Observed<Map<TopicPartition, GroupPartition>> partitions,
         Optional<Set<String>> assignedTopics) {
-    /**
-     * Copies the partitions, sorted.
-     *
-     * @param groupId its id
-     * @param type classic or consumer
-     * @param phase whether it is empty
-     * @param members how many members it has
-     * @param partitions the partitions that it has commits for or that are assigned to its members
-     * @param assignedTopics the topics that its members read now
-     */
+    /** Copies the partitions, sorted. */
     public ConsumerGroup {
         partitions = sorted(partitions);
         assignedTopics = assignedTopics.map(Set::copyOf);

@@ -21,15 +21,7 @@ import org.apache.kafka.common.GroupType;
  */
 public record GroupDescription(
         String groupId, GroupType type, GroupPhase phase, int coordinator, List<GroupMember> members) {
-    /**
-     * Copies the members, sorted.
-     *
-     * @param groupId its id
-     * @param type its type
-     * @param phase where it is between being empty and being stable
-     * @param coordinator the node that coordinates it
-     * @param members its members
-     */
+    /** Copies the members, sorted. */
     public GroupDescription {
         members = members.stream()
                 .sorted(Comparator.comparing(GroupMember::memberId))

@@ -23,16 +23,7 @@ public record GroupMember(
         String host,
         Optional<String> rack,
         List<TopicPartition> assignment) {
-    /**
-     * Copies the assignment, sorted.
-     *
-     * @param memberId what the coordinator calls it
-     * @param instanceId its {@code group.instance.id}
-     * @param clientId its {@code client.id}
-     * @param host where it runs
-     * @param rack its rack
-     * @param assignment the partitions that it reads
-     */
+    /** Copies the assignment, sorted. */
     public GroupMember {
         assignment = assignment.stream().sorted(ByPartition.ORDER).toList();
     }

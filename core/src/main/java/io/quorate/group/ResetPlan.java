@@ -13,14 +13,7 @@ import java.util.List;
  */
 public record ResetPlan(
         ResetRequest request, List<OffsetChange> changes, List<ResetProblem> problems, List<String> notes) {
-    /**
-     * Copies the lists.
-     *
-     * @param request what was asked for
-     * @param changes what happens in each partition
-     * @param problems the reasons to refuse it
-     * @param notes human-readable caveats
-     */
+    /** Copies the lists. */
     public ResetPlan {
         changes = List.copyOf(changes);
         problems = List.copyOf(problems);

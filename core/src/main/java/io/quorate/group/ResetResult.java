@@ -15,13 +15,7 @@ import java.util.stream.Collectors;
  */
 public record ResetResult(ResetPlan plan, List<OffsetChange> applied, List<ResetProblem> problems)
         implements OperationResult {
-    /**
-     * Copies the lists.
-     *
-     * @param plan what was planned
-     * @param applied the partitions whose commits were written
-     * @param problems why the others were not
-     */
+    /** Copies the lists. */
     public ResetResult {
         applied = List.copyOf(applied);
         problems = List.copyOf(problems);

@@ -57,11 +57,7 @@ public sealed interface ResetTarget {
      * @param offsets the next offset to read, by partition
      */
     record Offsets(Map<TopicPartition, Long> offsets) implements ResetTarget {
-        /**
-         * Copies the offsets.
-         *
-         * @param offsets the next offset to read, by partition
-         */
+        /** Copies the offsets. */
         public Offsets {
             offsets = Map.copyOf(offsets);
         }

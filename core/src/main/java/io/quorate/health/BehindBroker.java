@@ -60,15 +60,7 @@ public record BehindBroker(int nodeId, int partitions, Duration lasting, long mi
         }
     }
 
-    /**
-     * Copies the causes.
-     *
-     * @param nodeId which
-     * @param partitions how many of its replicas are out of sync
-     * @param lasting for how long
-     * @param missingBytes what its replicas lack
-     * @param causes what explains it
-     */
+    /** Copies the causes. */
     public BehindBroker {
         causes = sorted(causes);
     }

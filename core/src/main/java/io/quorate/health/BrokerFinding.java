@@ -45,12 +45,7 @@ public sealed interface BrokerFinding extends HealthFinding {
      * @param tolerated how many may be gone before it is critical
      */
     record BrokersMissing(List<Missing> brokers, int tolerated) implements BrokerFinding {
-        /**
-         * Copies the brokers.
-         *
-         * @param brokers which, by node id
-         * @param tolerated how many may be gone before it is critical
-         */
+        /** Copies the brokers. */
         public BrokersMissing {
             brokers = List.copyOf(brokers);
         }
@@ -100,12 +95,7 @@ public sealed interface BrokerFinding extends HealthFinding {
      * @param longest how long the worst has been silent
      */
     record BrokersSilent(List<Integer> brokers, Duration longest) implements BrokerFinding {
-        /**
-         * Copies the brokers.
-         *
-         * @param brokers which, by node id
-         * @param longest how long the worst has been silent
-         */
+        /** Copies the brokers. */
         public BrokersSilent {
             brokers = List.copyOf(brokers);
         }
@@ -151,12 +141,7 @@ public sealed interface BrokerFinding extends HealthFinding {
      * @param after how long a broker must be gone to count
      */
     record StaleRegistrations(List<Integer> brokers, Duration after) implements BrokerFinding {
-        /**
-         * Copies the brokers.
-         *
-         * @param brokers which, by node id
-         * @param after how long a broker must be gone to count
-         */
+        /** Copies the brokers. */
         public StaleRegistrations {
             brokers = List.copyOf(brokers);
         }

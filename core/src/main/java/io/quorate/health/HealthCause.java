@@ -23,12 +23,7 @@ public record HealthCause(HealthFinding finding, List<HealthFinding> effects) {
     private static final Comparator<HealthCause> WORST_FIRST =
             Comparator.comparing(HealthCause::status).reversed();
 
-    /**
-     * Copies the effects.
-     *
-     * @param finding what is to be fixed
-     * @param effects what follows from it
-     */
+    /** Copies the effects. */
     public HealthCause {
         effects = List.copyOf(effects);
     }

@@ -26,12 +26,7 @@ public sealed interface LogDirFinding extends HealthFinding {
      * @param problem what the broker says of the first
      */
     record Failed(List<Place> logDirs, String problem) implements LogDirFinding {
-        /**
-         * Copies the log dirs.
-         *
-         * @param logDirs which
-         * @param problem what the broker says of the first
-         */
+        /** Copies the log dirs. */
         public Failed {
             logDirs = List.copyOf(logDirs);
         }
@@ -88,12 +83,7 @@ public sealed interface LogDirFinding extends HealthFinding {
      * @param severity critical if one of them has all but none
      */
     record Filling(List<Fill> logDirs, HealthSeverity severity) implements LogDirFinding {
-        /**
-         * Copies the log dirs.
-         *
-         * @param logDirs which, the fullest first
-         * @param severity critical if one of them has all but none
-         */
+        /** Copies the log dirs. */
         public Filling {
             logDirs = List.copyOf(logDirs);
         }
@@ -131,11 +121,7 @@ public sealed interface LogDirFinding extends HealthFinding {
      * @param logDirs which
      */
     record Cordoned(List<Place> logDirs) implements LogDirFinding {
-        /**
-         * Copies the log dirs.
-         *
-         * @param logDirs which
-         */
+        /** Copies the log dirs. */
         public Cordoned {
             logDirs = List.copyOf(logDirs);
         }

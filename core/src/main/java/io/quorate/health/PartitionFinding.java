@@ -23,12 +23,7 @@ public sealed interface PartitionFinding extends HealthFinding {
      * @param startFirst what brings them back, the broker that brings most of them back first
      */
     record Offline(List<TopicPartition> partitions, List<StartFirst> startFirst) implements PartitionFinding {
-        /**
-         * Copies the lists.
-         *
-         * @param partitions which
-         * @param startFirst what brings them back
-         */
+        /** Copies the lists. */
         public Offline {
             partitions = List.copyOf(partitions);
             startFirst = List.copyOf(startFirst);
@@ -74,11 +69,7 @@ public sealed interface PartitionFinding extends HealthFinding {
      * @param partitions which
      */
     record UnderMinIsr(List<TopicPartition> partitions) implements PartitionFinding {
-        /**
-         * Copies the partitions.
-         *
-         * @param partitions which
-         */
+        /** Copies the partitions. */
         public UnderMinIsr {
             partitions = List.copyOf(partitions);
         }
@@ -123,11 +114,7 @@ public sealed interface PartitionFinding extends HealthFinding {
      * @param partitions which
      */
     record AtMinIsr(List<TopicPartition> partitions) implements PartitionFinding {
-        /**
-         * Copies the partitions.
-         *
-         * @param partitions which
-         */
+        /** Copies the partitions. */
         public AtMinIsr {
             partitions = List.copyOf(partitions);
         }
@@ -171,12 +158,7 @@ public sealed interface PartitionFinding extends HealthFinding {
      * @param behind the brokers whose replicas are out of sync, the one that most of them miss first, with what explains it
      */
     record UnderReplicated(List<TopicPartition> partitions, List<BehindBroker> behind) implements PartitionFinding {
-        /**
-         * Copies the lists.
-         *
-         * @param partitions which
-         * @param behind the brokers whose replicas are out of sync
-         */
+        /** Copies the lists. */
         public UnderReplicated {
             partitions = List.copyOf(partitions);
             behind = List.copyOf(behind);

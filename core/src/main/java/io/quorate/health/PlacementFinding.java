@@ -14,12 +14,7 @@ public sealed interface PlacementFinding extends HealthFinding {
      * @param racks how many racks the brokers are in
      */
     record RackUnsafe(List<TopicPartition> partitions, int racks) implements PlacementFinding {
-        /**
-         * Copies the partitions.
-         *
-         * @param partitions which
-         * @param racks how many racks the brokers are in
-         */
+        /** Copies the partitions. */
         public RackUnsafe {
             partitions = List.copyOf(partitions);
         }
@@ -63,12 +58,7 @@ public sealed interface PlacementFinding extends HealthFinding {
      * @param internal how many of them belong to Kafka's own topics
      */
     record SingleReplica(List<TopicPartition> partitions, int internal) implements PlacementFinding {
-        /**
-         * Copies the partitions.
-         *
-         * @param partitions which
-         * @param internal how many of them belong to Kafka's own topics
-         */
+        /** Copies the partitions. */
         public SingleReplica {
             partitions = List.copyOf(partitions);
         }
@@ -113,11 +103,7 @@ public sealed interface PlacementFinding extends HealthFinding {
      * @param topics which, in alphabetical order
      */
     record MinIsrWithoutSpare(List<TopicSetting> topics) implements PlacementFinding {
-        /**
-         * Copies the topics.
-         *
-         * @param topics which, in alphabetical order
-         */
+        /** Copies the topics. */
         public MinIsrWithoutSpare {
             topics = List.copyOf(topics);
         }

@@ -71,12 +71,7 @@ public sealed interface QuorumFinding extends HealthFinding {
      * @param voters the controllers that vote
      */
     record WithoutLeader(int epoch, List<Integer> voters) implements QuorumFinding {
-        /**
-         * Copies the voters.
-         *
-         * @param epoch the epoch that was seen
-         * @param voters the controllers that vote
-         */
+        /** Copies the voters. */
         public WithoutLeader {
             voters = List.copyOf(voters);
         }
@@ -124,14 +119,7 @@ public sealed interface QuorumFinding extends HealthFinding {
      */
     record Degraded(List<Integer> behind, int voters, int tolerated, List<ReplacedVoter> replaced)
             implements QuorumFinding {
-        /**
-         * Copies the lists.
-         *
-         * @param behind the voters that do not follow
-         * @param voters how many voters there are
-         * @param tolerated how many may be gone before it is critical
-         * @param replaced those of them that run with another disk
-         */
+        /** Copies the lists. */
         public Degraded {
             behind = List.copyOf(behind);
             replaced = List.copyOf(replaced);

@@ -13,12 +13,7 @@ public sealed interface SettingFinding extends HealthFinding {
      * @param topics the topics whose replicas are throttled
      */
     record ThrottlesLeftBehind(List<String> rates, List<String> topics) implements SettingFinding {
-        /**
-         * Copies the lists.
-         *
-         * @param rates where a rate is set
-         * @param topics the topics whose replicas are throttled
-         */
+        /** Copies the lists. */
         public ThrottlesLeftBehind {
             rates = List.copyOf(rates);
             topics = List.copyOf(topics);

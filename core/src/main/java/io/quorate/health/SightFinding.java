@@ -52,12 +52,7 @@ public sealed interface SightFinding extends HealthFinding {
      * @param status how much that hides
      */
     record NotObserved(List<Gap> gaps, HealthStatus status) implements SightFinding {
-        /**
-         * Copies the gaps.
-         *
-         * @param gaps each thing that is missing
-         * @param status how much that hides
-         */
+        /** Copies the gaps. */
         public NotObserved {
             gaps = List.copyOf(gaps);
         }
@@ -107,12 +102,7 @@ public sealed interface SightFinding extends HealthFinding {
      * @param severity a warning if one of them decides about the verdict
      */
     record NotVisible(List<Gap> gaps, HealthSeverity severity) implements SightFinding {
-        /**
-         * Copies the gaps.
-         *
-         * @param gaps each thing that cannot be seen
-         * @param severity a warning if one of them decides about the verdict
-         */
+        /** Copies the gaps. */
         public NotVisible {
             gaps = List.copyOf(gaps);
         }

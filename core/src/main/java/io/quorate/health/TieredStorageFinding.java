@@ -14,11 +14,7 @@ public sealed interface TieredStorageFinding extends HealthFinding {
      * @param partitions the partitions that are behind, the worst first
      */
     record UploadsBehind(List<TieredPartition> partitions) implements TieredStorageFinding {
-        /**
-         * Copies the list, sorted.
-         *
-         * @param partitions the partitions that are behind
-         */
+        /** Copies the list, sorted. */
         public UploadsBehind {
             partitions = partitions.stream()
                     .sorted(Comparator.comparing(TieredPartition::blocksRetention)

@@ -29,12 +29,7 @@ public record TopicReadiness(Status status, String reason) {
         DOWN
     }
 
-    /**
-     * Checks that nothing is null.
-     *
-     * @param status the verdict
-     * @param reason why
-     */
+    /** Checks that nothing is null. */
     public TopicReadiness {
         Objects.requireNonNull(status, "status");
         Objects.requireNonNull(reason, "reason");

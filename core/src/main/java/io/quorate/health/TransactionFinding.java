@@ -19,12 +19,7 @@ public sealed interface TransactionFinding extends HealthFinding {
      * @param observedAt when they were seen
      */
     record Hanging(List<OpenTransaction> transactions, Instant observedAt) implements TransactionFinding {
-        /**
-         * Copies the list.
-         *
-         * @param transactions each of them
-         * @param observedAt when they were seen
-         */
+        /** Copies the list. */
         public Hanging {
             transactions = List.copyOf(transactions);
         }

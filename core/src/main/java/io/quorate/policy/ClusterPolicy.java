@@ -12,12 +12,7 @@ import io.quorate.topic.TopicPolicies;
  * @param access who may do what, and how much of it; names that it owns are owned of topics, too
  */
 public record ClusterPolicy(TopicPolicies topics, AccessPolicy access) {
-    /**
-     * Makes the policies of topics {@linkplain TopicPolicies#exactFor exact} for what is owned.
-     *
-     * @param topics what the topics should be like
-     * @param access who may do what, and how much of it
-     */
+    /** Makes the policies of topics {@linkplain TopicPolicies#exactFor exact} for what is owned. */
     public ClusterPolicy {
         topics = topics.exactFor(access.owned());
     }

@@ -18,12 +18,7 @@ import java.util.Set;
  * @param access for access
  */
 public record PolicyConsents(Set<TopicConsent> topics, Set<AccessConsent> access) {
-    /**
-     * Copies the sets.
-     *
-     * @param topics for topics
-     * @param access for access
-     */
+    /** Copies the sets. */
     public PolicyConsents {
         topics = Set.copyOf(topics);
         access = Set.copyOf(access);

@@ -41,12 +41,7 @@ public record ExistingTopics(TopicPolicies policies, List<String> leftOut) {
 
     private static final String MIN_ISR = "min.insync.replicas";
 
-    /**
-     * Copies the sentences.
-     *
-     * @param policies one for each topic
-     * @param leftOut what no policy can say
-     */
+    /** Copies the sentences. */
     public ExistingTopics {
         leftOut = List.copyOf(leftOut);
     }

@@ -21,7 +21,6 @@ public record Ownership(Set<String> names) {
     /**
      * Copies the names.
      *
-     * @param names what is owned
      * @throws IllegalArgumentException if one is empty
      */
     public Ownership {

@@ -11,8 +11,6 @@ public record PartitionRange(int minimum, int maximum) {
     /**
      * Checks the bounds.
      *
-     * @param minimum the fewest, at least 1
-     * @param maximum the most, at least {@code minimum}
      * @throws IllegalArgumentException if there is no such number
      */
     public PartitionRange {

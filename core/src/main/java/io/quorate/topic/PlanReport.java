@@ -56,12 +56,7 @@ public record PlanReport(String clusterId, Map<String, List<Entry>> sections) {
      */
     public record Decision(Status status, String text) {}
 
-    /**
-     * Copies the sections.
-     *
-     * @param clusterId the cluster
-     * @param sections by what they are about, every difference
-     */
+    /** Copies the sections. */
     public PlanReport {
         Map<String, List<Entry>> copy = new LinkedHashMap<>();
         sections.forEach((name, entries) -> copy.put(name, List.copyOf(entries)));

@@ -17,13 +17,7 @@ import java.util.stream.Collectors;
  * @param leftOut the violations that stay
  */
 public record TopicChanges(String clusterId, List<TopicStep> steps, List<LeftOut> leftOut) {
-    /**
-     * Copies the lists.
-     *
-     * @param clusterId the cluster that it was planned for
-     * @param steps the changes
-     * @param leftOut the violations that stay
-     */
+    /** Copies the lists. */
     public TopicChanges {
         steps = PlannedSteps.of(steps, PlannedSteps.uncompacted(steps));
         leftOut = List.copyOf(leftOut);

@@ -11,8 +11,6 @@ public record TopicConsent(String topic, Risk risk) {
     /**
      * Checks that the risk is one that a change here can have.
      *
-     * @param topic its name
-     * @param risk which risk
      * @throws IllegalArgumentException if it needs no consent, or consent would not help
      */
     public TopicConsent {

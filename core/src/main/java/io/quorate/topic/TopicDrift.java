@@ -247,13 +247,7 @@ public sealed interface TopicDrift extends Finding {
      * @param partitions how many partitions have which replication factor; more than one entry if they differ
      */
     record ReplicationFactor(String topic, int declared, SortedMap<Integer, Integer> partitions) implements TopicDrift {
-        /**
-         * Copies the counts.
-         *
-         * @param topic its name
-         * @param declared the replication factor that is declared
-         * @param partitions how many partitions have which replication factor
-         */
+        /** Copies the counts. */
         public ReplicationFactor {
             partitions = Collections.unmodifiableSortedMap(new TreeMap<>(partitions));
         }

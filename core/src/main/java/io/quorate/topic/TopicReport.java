@@ -25,13 +25,7 @@ import java.util.stream.Collectors;
  * @param comparedTopics the number of topics compared
  */
 public record TopicReport(ClusterState state, List<TopicDrift> drifts, int comparedTopics) {
-    /**
-     * Copies the drifts.
-     *
-     * @param state the observed state
-     * @param drifts every drift and remark
-     * @param comparedTopics the number of topics compared
-     */
+    /** Copies the drifts. */
     public TopicReport {
         drifts = List.copyOf(drifts);
     }

@@ -41,14 +41,7 @@ public sealed interface TopicStep {
         /** The factor is left to the cluster. */
         public static final int CLUSTER_DEFAULT = -1;
 
-        /**
-         * Copies the configs.
-         *
-         * @param topic its name
-         * @param partitions how many partitions
-         * @param replicationFactor how many replicas of each
-         * @param configs what is set on it
-         */
+        /** Copies the configs. */
         public Create {
             configs = Map.copyOf(configs);
         }
@@ -91,14 +84,7 @@ public sealed interface TopicStep {
      */
     record ChangeReplicationFactor(String topic, Uuid id, SortedMap<Integer, Integer> from, int to)
             implements TopicStep {
-        /**
-         * Copies the counts.
-         *
-         * @param topic its name
-         * @param id its id when it was planned
-         * @param from how many partitions had which replication factor then
-         * @param to the replication factor that all will have
-         */
+        /** Copies the counts. */
         public ChangeReplicationFactor {
             from = Collections.unmodifiableSortedMap(new TreeMap<>(from));
         }
@@ -122,15 +108,7 @@ public sealed interface TopicStep {
      */
     record AlterConfigs(String topic, Uuid id, Map<String, String> set, Set<String> removed, Map<String, String> before)
             implements TopicStep {
-        /**
-         * Copies the maps.
-         *
-         * @param topic its name
-         * @param id its id when it was planned
-         * @param set what is set
-         * @param removed which keys go back to the brokers' default
-         * @param before the effective values of these keys when it was planned
-         */
+        /** Copies the maps. */
         public AlterConfigs {
             set = Map.copyOf(set);
             removed = Set.copyOf(removed);

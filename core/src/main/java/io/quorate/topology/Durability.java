@@ -42,17 +42,7 @@ public record Durability(
         AUTOMATIC
     }
 
-    /**
-     * Checks the numbers.
-     *
-     * @param replicationFactor at least 1
-     * @param minInSyncReplicas at least 1
-     * @param internalReplicationFactor at least 1
-     * @param internalMinIsr at least 1
-     * @param uncleanElection whether records may be lost
-     * @param topicCreation who makes topics
-     * @param retention how long records are kept
-     */
+    /** Checks the numbers. */
     public Durability {
         atLeastOne("default.replication.factor", replicationFactor);
         atLeastOne("min.insync.replicas", minInSyncReplicas);

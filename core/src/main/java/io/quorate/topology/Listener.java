@@ -30,15 +30,7 @@ public record Listener(String name, int port, SecurityProtocol protocol, Use use
         CONTROLLER
     }
 
-    /**
-     * Checks the name and the port.
-     *
-     * @param name its name
-     * @param port where it listens
-     * @param protocol how it is secured
-     * @param use who connects to it
-     * @param network the network
-     */
+    /** Checks the name and the port. */
     public Listener {
         if (!NAME.matcher(name).matches()) {
             throw new IllegalArgumentException(

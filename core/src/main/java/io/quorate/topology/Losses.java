@@ -13,13 +13,7 @@ import java.util.List;
  * @param racks whole racks
  */
 public record Losses(int brokers, int controllers, int racks) {
-    /**
-     * Checks the numbers.
-     *
-     * @param brokers 0 or more
-     * @param controllers 0 or more
-     * @param racks 0 or more
-     */
+    /** Checks the numbers. */
     public Losses {
         if (brokers < 0 || controllers < 0 || racks < 0) {
             throw new IllegalArgumentException("Losses must not be negative, found brokers=" + brokers

@@ -12,11 +12,7 @@ public sealed interface NodeFinding extends TopologyFinding {
      * @param nodeIds the brokers without a rack
      */
     record RackMissing(List<Integer> nodeIds) implements NodeFinding {
-        /**
-         * Copies.
-         *
-         * @param nodeIds the brokers without a rack
-         */
+        /** Copies. */
         public RackMissing {
             nodeIds = List.copyOf(nodeIds);
         }
@@ -44,11 +40,7 @@ public sealed interface NodeFinding extends TopologyFinding {
      * @param nodeIds the nodes
      */
     record EphemeralStorage(List<Integer> nodeIds) implements NodeFinding {
-        /**
-         * Copies.
-         *
-         * @param nodeIds the nodes
-         */
+        /** Copies. */
         public EphemeralStorage {
             nodeIds = List.copyOf(nodeIds);
         }
@@ -100,12 +92,7 @@ public sealed interface NodeFinding extends TopologyFinding {
      * @param nodeIds the brokers without a host there
      */
     record UnreachableBrokers(String network, List<Integer> nodeIds) implements NodeFinding {
-        /**
-         * Copies.
-         *
-         * @param network the network
-         * @param nodeIds the brokers without a host there
-         */
+        /** Copies. */
         public UnreachableBrokers {
             nodeIds = List.copyOf(nodeIds);
         }

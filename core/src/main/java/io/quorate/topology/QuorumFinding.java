@@ -59,11 +59,7 @@ public sealed interface QuorumFinding extends TopologyFinding {
      * @param nodeIds the nodes with both roles
      */
     record CombinedNodes(List<Integer> nodeIds) implements QuorumFinding {
-        /**
-         * Copies.
-         *
-         * @param nodeIds the nodes with both roles
-         */
+        /** Copies. */
         public CombinedNodes {
             nodeIds = List.copyOf(nodeIds);
         }
@@ -92,11 +88,7 @@ public sealed interface QuorumFinding extends TopologyFinding {
      * @param racks the racks
      */
     record TwoRacks(List<String> racks) implements QuorumFinding {
-        /**
-         * Copies.
-         *
-         * @param racks the racks
-         */
+        /** Copies. */
         public TwoRacks {
             racks = List.copyOf(racks);
         }

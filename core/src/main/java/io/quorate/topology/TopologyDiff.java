@@ -17,12 +17,7 @@ import java.util.stream.Stream;
  * @param gaps what could not be seen, so that it may differ as well
  */
 public record TopologyDiff(List<Difference> differences, List<Gap> gaps) {
-    /**
-     * Copies the lists.
-     *
-     * @param differences what differs
-     * @param gaps what could not be seen
-     */
+    /** Copies the lists. */
     public TopologyDiff {
         differences = List.copyOf(differences);
         gaps = List.copyOf(gaps);

@@ -77,7 +77,7 @@ class ControllersIT {
         assertThat(quorum(state).isVoter(nodeId)).isFalse();
         assertThat(health.findingIds()).contains("quorum-degraded").doesNotContain("brokers-silent");
         assertThat(health.describe())
-                .contains("controller " + nodeId + " is running but is not a voter")
+                .contains("Controller " + nodeId + " is running but is not a voter")
                 .contains("remove-controller --controller-id " + nodeId + " --controller-directory-id "
                         + replaced.votingDirectoryId());
         assertThat(RestartSafety.check(state, Set.of(leader)).isSafe()).isFalse();

@@ -28,14 +28,7 @@ public record CancellationResult(
         List<Gap> failures,
         ThrottleReport throttles)
         implements OperationResult {
-    /**
-     * Copies the lists.
-     *
-     * @param cancelled the partitions that have their original replicas again
-     * @param notInProgress the partitions that had no reassignment to cancel
-     * @param failures why the others were not cancelled
-     * @param throttles the throttles that are left
-     */
+    /** Copies the lists. */
     public CancellationResult {
         cancelled = List.copyOf(cancelled);
         notInProgress = List.copyOf(notInProgress);

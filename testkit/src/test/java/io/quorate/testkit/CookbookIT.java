@@ -68,7 +68,7 @@ class CookbookIT {
     }
 
     @Test
-    void aSlowFollowerStopsNobody(Faults faults, Workload workload) {
+    void aSlowFollowerStopsNoClient(Faults faults, Workload workload) {
         faults.links(Target.node(3)).with(Peers.BROKERS).slow(Duration.ofMillis(100));
         workload.awaitTraffic(Duration.ofSeconds(60));
 
@@ -146,14 +146,14 @@ class CookbookIT {
                                 "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT"),
                         Set.of())
                 .run();
-        // Brokers ask ZooKeeper no more.
+        // Brokers stop using ZooKeeper.
         RollingRestart.of(cluster)
                 .nodes(1)
                 .configuring(
                         Map.of("process.roles", "broker"),
                         Set.of(flag, "zookeeper.connect", "inter.broker.protocol.version"))
                 .run();
-        // Controllers write to it no more: from here nothing leads back.
+        // Finalize: controllers stop writing to ZooKeeper. This cannot be rolled back.
         RollingRestart.of(cluster)
                 .nodes(101)
                 .configuring(Map.of(), Set.of(flag, "zookeeper.connect", "inter.broker.listener.name"))

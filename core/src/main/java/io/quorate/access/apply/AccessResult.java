@@ -31,14 +31,7 @@ import java.util.stream.Collectors;
 public record AccessResult(
         AccessReport before, AccessChanges changes, List<AccessStepResult> results, AccessReport after)
         implements OperationResult {
-    /**
-     * Copies the results.
-     *
-     * @param before every drift before
-     * @param changes what was planned
-     * @param results what became of each step
-     * @param after every drift that is left
-     */
+    /** Copies the results. */
     public AccessResult {
         results = List.copyOf(results);
     }

@@ -90,12 +90,7 @@ public sealed interface CutoverItem extends Finding {
      * @param findings what is wrong, then what could not be read beside it
      */
     record Failed(CutoverRule rule, List<CutoverFinding> findings) implements CutoverItem {
-        /**
-         * Copies the findings.
-         *
-         * @param rule the rule
-         * @param findings what is wrong
-         */
+        /** Copies the findings. */
         public Failed {
             findings = List.copyOf(findings);
         }
@@ -118,12 +113,7 @@ public sealed interface CutoverItem extends Finding {
      * @param findings what could not be read
      */
     record Unknown(CutoverRule rule, List<CutoverFinding> findings) implements CutoverItem {
-        /**
-         * Copies the findings.
-         *
-         * @param rule the rule
-         * @param findings what could not be read
-         */
+        /** Copies the findings. */
         public Unknown {
             findings = List.copyOf(findings);
         }
@@ -147,13 +137,7 @@ public sealed interface CutoverItem extends Finding {
      * @param findings what could not be read
      */
     record Accepted(CutoverRule rule, String reason, List<CutoverFinding> findings) implements CutoverItem {
-        /**
-         * Copies the findings.
-         *
-         * @param rule the rule
-         * @param reason why it may be so
-         * @param findings what could not be read
-         */
+        /** Copies the findings. */
         public Accepted {
             findings = List.copyOf(findings);
         }

@@ -16,14 +16,7 @@ import java.util.stream.Collectors;
  */
 public record CutoverReport(
         String sourceClusterId, String targetClusterId, Instant observedAt, List<CutoverItem> items) {
-    /**
-     * Copies the items.
-     *
-     * @param sourceClusterId the cluster that is left
-     * @param targetClusterId the cluster that is moved to
-     * @param observedAt when the older of the two was read
-     * @param items what came of each rule
-     */
+    /** Copies the items. */
     public CutoverReport {
         items = List.copyOf(items);
     }

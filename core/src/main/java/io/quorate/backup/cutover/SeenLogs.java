@@ -13,12 +13,7 @@ import org.apache.kafka.common.TopicPartition;
  * @param partitions the logs
  */
 public record SeenLogs(Duration between, Observed<Map<TopicPartition, SeenLog>> partitions) {
-    /**
-     * Copies the logs.
-     *
-     * @param between how much time lay between the two looks
-     * @param partitions the logs
-     */
+    /** Copies the logs. */
     public SeenLogs {
         partitions = partitions.map(Map::copyOf);
     }

@@ -44,11 +44,7 @@ public sealed interface TopicMapping {
      * @param prefix with what separates it, for example {@code source.}
      */
     record Prefixed(String prefix) implements TopicMapping {
-        /**
-         * Checks that there is a prefix.
-         *
-         * @param prefix with what separates it
-         */
+        /** Checks that there is a prefix. */
         public Prefixed {
             if (prefix.isBlank() || prefix.equals(".")) {
                 throw new IllegalArgumentException(

@@ -18,13 +18,7 @@ import java.util.List;
  */
 public record RestoreResult(RestorePlan plan, List<StepResult> steps, List<String> outdated)
         implements OperationResult {
-    /**
-     * Copies the lists.
-     *
-     * @param plan what was planned
-     * @param steps what became of each step that was going to write
-     * @param outdated why the plan does not fit the target any more
-     */
+    /** Copies the lists. */
     public RestoreResult {
         steps = List.copyOf(steps);
         outdated = List.copyOf(outdated);

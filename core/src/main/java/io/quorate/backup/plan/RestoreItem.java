@@ -62,12 +62,7 @@ public sealed interface RestoreItem {
      * @param key a single limit; empty for all of the entity
      */
     record OfQuota(Map<String, Optional<String>> entity, Optional<String> key) implements RestoreItem {
-        /**
-         * Copies the entity.
-         *
-         * @param entity whose they are
-         * @param key a single limit
-         */
+        /** Copies the entity. */
         public OfQuota {
             entity = Map.copyOf(entity);
         }

@@ -25,15 +25,7 @@ import java.util.stream.Collectors;
  */
 public record RestorePlan(
         ClusterBackup backup, String targetId, RestoreOptions options, List<RestoreStep> steps, List<String> kept) {
-    /**
-     * Copies the lists.
-     *
-     * @param backup what is restored
-     * @param targetId the id of the cluster that was looked at
-     * @param options what the restore may do
-     * @param steps one for each thing
-     * @param kept what is on the target and not in the backup
-     */
+    /** Copies the lists. */
     public RestorePlan {
         steps = List.copyOf(steps);
         kept = List.copyOf(kept);

@@ -86,14 +86,7 @@ public sealed interface RestoreStep {
      */
     record CreateTopic(String topic, List<List<Integer>> replicas, Placement placement, Map<String, String> configs)
             implements RestoreStep {
-        /**
-         * Copies lists and configs.
-         *
-         * @param topic its name
-         * @param replicas the replicas of each partition in the backup
-         * @param placement whether the partitions get the same ones
-         * @param configs what is set on it
-         */
+        /** Copies lists and configs. */
         public CreateTopic {
             replicas = replicas.stream().<List<Integer>>map(List::copyOf).toList();
             configs = Collections.unmodifiableMap(new TreeMap<>(configs));
@@ -162,14 +155,7 @@ public sealed interface RestoreStep {
      */
     record SetConfigs(ConfigScope scope, String name, Map<String, String> values, Map<String, String> before)
             implements RestoreStep {
-        /**
-         * Copies both maps, sorted.
-         *
-         * @param scope what kind of thing
-         * @param name which
-         * @param values the values by key
-         * @param before what is set for these keys now
-         */
+        /** Copies both maps, sorted. */
         public SetConfigs {
             values = Collections.unmodifiableMap(new TreeMap<>(values));
             before = Collections.unmodifiableMap(new TreeMap<>(before));
@@ -198,12 +184,7 @@ public sealed interface RestoreStep {
      * @param before what these limits are now; one that is missing is unlimited
      */
     record SetQuota(QuotaBackup quota, Map<String, Double> before) implements RestoreStep {
-        /**
-         * Copies the limits, sorted.
-         *
-         * @param quota the limits that are set
-         * @param before what these limits are now
-         */
+        /** Copies the limits, sorted. */
         public SetQuota {
             before = Collections.unmodifiableMap(new TreeMap<>(before));
         }
@@ -261,14 +242,7 @@ public sealed interface RestoreStep {
             Map<TopicPartition, Long> before,
             String typeName)
             implements RestoreStep {
-        /**
-         * Copies both maps, sorted.
-         *
-         * @param group the group
-         * @param commits the commits by partition
-         * @param before the offsets that it has in these partitions now
-         * @param typeName its type
-         */
+        /** Copies both maps, sorted. */
         public CommitOffsets {
             commits = ByPartition.sorted(commits);
             before = ByPartition.sorted(before);

@@ -21,14 +21,7 @@ public record RestoreTarget(
         ClusterBackup cluster,
         Map<TopicPartition, Observed<LogRange>> logs,
         Map<PartitionTime, Observed<Long>> byTime) {
-    /**
-     * Copies the maps.
-     *
-     * @param state its brokers and topics
-     * @param cluster what a backup of it would have now
-     * @param logs where the logs begin and end
-     * @param byTime the first offset that is not older
-     */
+    /** Copies the maps. */
     public RestoreTarget {
         logs = Map.copyOf(logs);
         byTime = Map.copyOf(byTime);

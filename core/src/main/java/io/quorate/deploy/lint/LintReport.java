@@ -49,14 +49,7 @@ public record LintReport(
         }
     }
 
-    /**
-     * Copies the lists.
-     *
-     * @param findings by file and line
-     * @param unreadable what could not be read
-     * @param nodes the nodes
-     * @param unknown what could not be told
-     */
+    /** Copies the lists. */
     public LintReport {
         findings = List.copyOf(findings);
         unreadable = List.copyOf(unreadable);

@@ -47,16 +47,7 @@ public record OpenTransaction(
         UNKNOWN
     }
 
-    /**
-     * Copies the groups.
-     *
-     * @param partition where it is open
-     * @param writer who began it
-     * @param standing what its coordinator knows of it
-     * @param firstOffset its first record in the partition
-     * @param since when it began, or last wrote there
-     * @param waitingGroups groups that wait for it
-     */
+    /** Copies the groups. */
     public OpenTransaction {
         waitingGroups = Set.copyOf(waitingGroups);
     }

@@ -15,12 +15,7 @@ import java.util.List;
  * @param problems everything that stands against it; empty if it can be applied
  */
 public record TransactionPlan(List<OpenTransaction> ends, List<String> problems) {
-    /**
-     * Copies the lists.
-     *
-     * @param ends the transactions that will be ended
-     * @param problems everything that stands against it
-     */
+    /** Copies the lists. */
     public TransactionPlan {
         ends = List.copyOf(ends);
         problems = List.copyOf(problems);

@@ -15,12 +15,7 @@ import java.util.stream.Collectors;
  * @param left why the others were not; those of a refused plan have no gap each
  */
 public record TransactionResult(List<OpenTransaction> ended, List<Gap> left) implements OperationResult {
-    /**
-     * Copies the lists.
-     *
-     * @param ended the transactions that were ended
-     * @param left why the others were not
-     */
+    /** Copies the lists. */
     public TransactionResult {
         ended = List.copyOf(ended);
         left = List.copyOf(left);

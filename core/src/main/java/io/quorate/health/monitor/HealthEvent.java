@@ -34,14 +34,7 @@ public sealed interface HealthEvent {
      */
     record IsrShrank(Instant at, TopicPartition partition, List<Integer> before, List<Integer> after)
             implements HealthEvent {
-        /**
-         * Copies the lists.
-         *
-         * @param at when it was seen
-         * @param partition which
-         * @param before the ISR before
-         * @param after the ISR now
-         */
+        /** Copies the lists. */
         public IsrShrank {
             before = List.copyOf(before);
             after = List.copyOf(after);
@@ -64,14 +57,7 @@ public sealed interface HealthEvent {
      */
     record IsrExpanded(Instant at, TopicPartition partition, List<Integer> before, List<Integer> after)
             implements HealthEvent {
-        /**
-         * Copies the lists.
-         *
-         * @param at when it was seen
-         * @param partition which
-         * @param before the ISR before
-         * @param after the ISR now
-         */
+        /** Copies the lists. */
         public IsrExpanded {
             before = List.copyOf(before);
             after = List.copyOf(after);

@@ -14,13 +14,7 @@ import java.util.stream.Collectors;
  * @param problem why it could not begin, for example that its topic does not exist; empty if it could
  */
 public record ProbeReport(Instant at, List<BrokerAnswer> answers, Optional<String> problem) {
-    /**
-     * Copies the answers.
-     *
-     * @param at when it began
-     * @param answers one for each broker
-     * @param problem why it could not begin
-     */
+    /** Copies the answers. */
     public ProbeReport {
         answers = List.copyOf(answers);
     }

@@ -32,11 +32,7 @@ public record SettingName(List<Element> elements) {
         }
     }
 
-    /**
-     * Copies the elements.
-     *
-     * @param elements its levels as they are written
-     */
+    /** Copies the elements. */
     public SettingName {
         elements = List.copyOf(elements);
     }

@@ -175,12 +175,7 @@ public final class PolicyReconciler {
      * @param access of each step for access, in their order
      */
     public record Applied(List<StepResult> topics, List<AccessStepResult> access) implements OperationResult {
-        /**
-         * Copies the lists.
-         *
-         * @param topics of each step for a topic
-         * @param access of each step for access
-         */
+        /** Copies the lists. */
         public Applied {
             topics = List.copyOf(topics);
             access = List.copyOf(access);

@@ -48,7 +48,6 @@ public sealed interface StartUpPolicy {
         /**
          * Validates the timeout.
          *
-         * @param timeout must be positive
          * @throws IllegalArgumentException if it is not
          */
         public WaitUpTo {
@@ -65,11 +64,7 @@ public sealed interface StartUpPolicy {
      * @param listener notified of each attempt
      */
     record ContinueAndRetry(StartUpListener listener) implements StartUpPolicy {
-        /**
-         * Checks the listener.
-         *
-         * @param listener notified of each attempt
-         */
+        /** Checks the listener. */
         public ContinueAndRetry {
             Objects.requireNonNull(listener, "listener");
         }

@@ -11,12 +11,7 @@ import java.util.List;
  * @param declarations policies for the topics as they are; a missing topic gets one partition
  */
 public record TopicInspection(List<String> warnings, TopicPolicies declarations) {
-    /**
-     * Copies the warnings.
-     *
-     * @param warnings one sentence for each probable mistake
-     * @param declarations policies for the topics as they are
-     */
+    /** Copies the warnings. */
     public TopicInspection {
         warnings = List.copyOf(warnings);
     }

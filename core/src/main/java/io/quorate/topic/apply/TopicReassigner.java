@@ -27,15 +27,7 @@ public interface TopicReassigner {
             Time time,
             Map<String, Integer> replicationFactors,
             OptionalLong bytesPerSecond) {
-        /**
-         * Copies the map.
-         *
-         * @param admin a client of the cluster
-         * @param callTimeout the deadline of each single call
-         * @param time the clock
-         * @param replicationFactors by topic, how many replicas each of its partitions gets
-         * @param bytesPerSecond the throttle
-         */
+        /** Copies the map. */
         public Request {
             replicationFactors = Map.copyOf(replicationFactors);
         }

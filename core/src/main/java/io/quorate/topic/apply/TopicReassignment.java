@@ -29,13 +29,7 @@ public interface TopicReassignment extends AutoCloseable {
      *     is not known which ones are
      */
     record Result(boolean isDone, String describe, Map<String, String> undone) implements OperationResult {
-        /**
-         * Copies the map.
-         *
-         * @param isDone whether every partition has as many replicas as declared
-         * @param describe what was done and what was not
-         * @param undone by topic, why not
-         */
+        /** Copies the map. */
         public Result {
             undone = Map.copyOf(undone);
         }

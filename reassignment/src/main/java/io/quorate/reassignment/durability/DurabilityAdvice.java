@@ -40,12 +40,7 @@ public sealed interface DurabilityAdvice extends Finding {
      * @param wanted how many there should be
      */
     record StaticQuorum(Set<Integer> voters, int wanted) implements DurabilityAdvice {
-        /**
-         * Copies the ids.
-         *
-         * @param voters the node ids of the voters
-         * @param wanted how many there should be
-         */
+        /** Copies the ids. */
         public StaticQuorum {
             voters = Set.copyOf(voters);
         }
@@ -71,13 +66,7 @@ public sealed interface DurabilityAdvice extends Finding {
      * @param wanted how many voters there should be
      */
     record TooFewControllers(Set<Integer> voters, Set<Integer> waiting, int wanted) implements DurabilityAdvice {
-        /**
-         * Copies the ids.
-         *
-         * @param voters the node ids of the voters
-         * @param waiting the node ids of controllers that do not vote
-         * @param wanted how many voters there should be
-         */
+        /** Copies the ids. */
         public TooFewControllers {
             voters = Set.copyOf(voters);
             waiting = Set.copyOf(waiting);
@@ -167,13 +156,7 @@ public sealed interface DurabilityAdvice extends Finding {
      * @param topics the topics
      */
     record DefaultMinIsrKept(int value, int wanted, List<String> topics) implements DurabilityAdvice {
-        /**
-         * Copies the names.
-         *
-         * @param value what it is
-         * @param wanted what it should be
-         * @param topics the topics
-         */
+        /** Copies the names. */
         public DefaultMinIsrKept {
             topics = List.copyOf(topics);
         }

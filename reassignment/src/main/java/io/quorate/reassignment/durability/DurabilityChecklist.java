@@ -38,11 +38,7 @@ public record DurabilityChecklist(List<Line> lines) {
         }
     }
 
-    /**
-     * Copies the lines.
-     *
-     * @param lines the answers, one for each question; a question that could not be answered is not met
-     */
+    /** Copies the lines. */
     public DurabilityChecklist {
         lines = List.copyOf(lines);
     }

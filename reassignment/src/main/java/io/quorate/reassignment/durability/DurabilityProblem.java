@@ -55,12 +55,7 @@ public sealed interface DurabilityProblem extends Finding {
      * @param online the node ids of those that are online
      */
     record NotEnoughBrokers(int needed, Set<Integer> online) implements DurabilityProblem {
-        /**
-         * Copies the ids.
-         *
-         * @param needed how many brokers are needed
-         * @param online the node ids of those that are online
-         */
+        /** Copies the ids. */
         public NotEnoughBrokers {
             online = Set.copyOf(online);
         }
@@ -141,12 +136,7 @@ public sealed interface DurabilityProblem extends Finding {
      * @param candidates the brokers of which one must come back: the ELR, else the last known ELR, else the ISR
      */
     record OfflinePartition(TopicPartition partition, List<Integer> candidates) implements DurabilityProblem {
-        /**
-         * Copies the ids.
-         *
-         * @param partition which
-         * @param candidates the brokers of which one must come back: the ELR, else the last known ELR, else the ISR
-         */
+        /** Copies the ids. */
         public OfflinePartition {
             candidates = List.copyOf(candidates);
         }
@@ -169,12 +159,7 @@ public sealed interface DurabilityProblem extends Finding {
      * @param target where the reassignment leads
      */
     record ForeignReassignment(TopicPartition partition, List<Integer> target) implements DurabilityProblem {
-        /**
-         * Copies the ids.
-         *
-         * @param partition which
-         * @param target where the reassignment leads
-         */
+        /** Copies the ids. */
         public ForeignReassignment {
             target = List.copyOf(target);
         }

@@ -114,11 +114,7 @@ public sealed interface DurabilityStep
      * @param nodeIds which
      */
     record AwaitBrokers(Set<Integer> nodeIds) implements DurabilityStep {
-        /**
-         * Copies the ids.
-         *
-         * @param nodeIds which
-         */
+        /** Copies the ids. */
         public AwaitBrokers {
             nodeIds = Set.copyOf(nodeIds);
         }
@@ -142,13 +138,7 @@ public sealed interface DurabilityStep
      * @param endpoints where it listens
      */
     record AddVoter(int nodeId, Uuid directoryId, List<ControllerEndpoint> endpoints) implements DurabilityStep {
-        /**
-         * Copies the endpoints.
-         *
-         * @param nodeId the controller
-         * @param directoryId the id of its metadata log directory
-         * @param endpoints where it listens
-         */
+        /** Copies the endpoints. */
         public AddVoter {
             endpoints = List.copyOf(endpoints);
         }
@@ -189,14 +179,7 @@ public sealed interface DurabilityStep
      * @param bytes how much is copied over the network, all new replicas together
      */
     record GrowReplicas(String topic, Uuid topicId, List<PartitionMove> moves, long bytes) implements ReplicaChange {
-        /**
-         * Copies the moves.
-         *
-         * @param topic the topic's name
-         * @param topicId the topic's id: a topic that was deleted and created again is another topic
-         * @param moves the partitions that grow
-         * @param bytes how much is copied over the network, all new replicas together
-         */
+        /** Copies the moves. */
         public GrowReplicas {
             moves = List.copyOf(moves);
         }
@@ -222,11 +205,7 @@ public sealed interface DurabilityStep
      * @param topics their names
      */
     record AwaitFullIsr(Set<String> topics) implements DurabilityStep {
-        /**
-         * Copies the names.
-         *
-         * @param topics their names
-         */
+        /** Copies the names. */
         public AwaitFullIsr {
             topics = Set.copyOf(topics);
         }
@@ -309,13 +288,7 @@ public sealed interface DurabilityStep
      * @param moves the partitions that shrink
      */
     record ShrinkReplicas(String topic, Uuid topicId, List<PartitionMove> moves) implements ReplicaChange {
-        /**
-         * Copies the moves.
-         *
-         * @param topic the topic's name
-         * @param topicId the topic's id: a topic that was deleted and created again is another topic
-         * @param moves the partitions that shrink
-         */
+        /** Copies the moves. */
         public ShrinkReplicas {
             moves = List.copyOf(moves);
         }
@@ -348,12 +321,7 @@ public sealed interface DurabilityStep
      * @param elections the partitions whose preferred leader is elected afterwards
      */
     record SpreadLeaders(List<PartitionMove> reorders, Set<TopicPartition> elections) implements DurabilityStep {
-        /**
-         * Copies the collections.
-         *
-         * @param reorders the partitions whose order changes
-         * @param elections the partitions whose preferred leader is elected afterwards
-         */
+        /** Copies the collections. */
         public SpreadLeaders {
             reorders = List.copyOf(reorders);
             elections = Set.copyOf(elections);

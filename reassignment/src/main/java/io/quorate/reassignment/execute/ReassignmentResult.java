@@ -66,18 +66,7 @@ public record ReassignmentResult(
         }
     }
 
-    /**
-     * Copies the lists.
-     *
-     * @param outcome how it ended
-     * @param progress the final progress
-     * @param unfinished moves that are not done
-     * @param facts what was read back
-     * @param owed the cleanup that is pending
-     * @param failure why it failed
-     * @param timeline the progress over time
-     * @param took how long it took
-     */
+    /** Copies the lists. */
     public ReassignmentResult {
         unfinished = List.copyOf(unfinished);
         facts = List.copyOf(facts);

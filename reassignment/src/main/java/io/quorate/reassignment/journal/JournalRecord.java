@@ -37,13 +37,7 @@ public sealed interface JournalRecord {
      * @param moves at least one, at most {@link #MOST_MOVES}
      */
     record PlannedMoves(String topic, Uuid topicId, List<PartitionMove> moves) implements JournalRecord {
-        /**
-         * Copies the moves and checks them.
-         *
-         * @param topic the topic's name
-         * @param topicId its id
-         * @param moves at least one, at most {@link #MOST_MOVES}, all of the topic
-         */
+        /** Copies the moves and checks them. */
         public PlannedMoves {
             moves = checked(moves);
             for (PartitionMove move : moves) {
@@ -69,12 +63,7 @@ public sealed interface JournalRecord {
             CANCEL
         }
 
-        /**
-         * Copies the moves and checks them.
-         *
-         * @param action what
-         * @param moves at least one, at most {@link #MOST_MOVES}
-         */
+        /** Copies the moves and checks them. */
         public Intent {
             moves = checked(moves);
         }

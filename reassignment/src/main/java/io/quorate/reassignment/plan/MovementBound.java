@@ -34,16 +34,7 @@ public record MovementBound(
         FLOW_DUAL
     }
 
-    /**
-     * Copies the cut.
-     *
-     * @param moves replicas that are copied
-     * @param movesLowerBound no plan that keeps the same rules and balance moves fewer replicas
-     * @param bytes the bytes that are copied
-     * @param bytesLowerBound no plan that keeps the same rules and balance moves fewer bytes
-     * @param proof where the bound comes from
-     * @param cut the brokers that the proof speaks of
-     */
+    /** Copies the cut. */
     public MovementBound {
         cut = List.copyOf(cut);
     }

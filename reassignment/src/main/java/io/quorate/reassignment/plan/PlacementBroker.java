@@ -28,11 +28,6 @@ public record PlacementBroker(int id, @Nullable String rack, Status status, doub
     /**
      * Copies the log dirs and checks the capacity.
      *
-     * @param id its node id
-     * @param rack its rack, or {@code null} if it has none
-     * @param status whether it holds and receives replicas
-     * @param capacity how much it can bear compared with the others; more than 0
-     * @param logDirs its log dirs; empty if they are not known
      * @throws IllegalArgumentException if the id is negative, or the capacity is not a finite number above 0
      */
     public PlacementBroker {

@@ -81,13 +81,7 @@ public sealed interface PlanProblem extends Finding {
      * @param reason why
      */
     record RacksNotSpread(List<String> partitions, int count, String reason) implements PlanProblem {
-        /**
-         * Copies the partitions.
-         *
-         * @param partitions some of them
-         * @param count how many there are
-         * @param reason why
-         */
+        /** Copies the partitions. */
         public RacksNotSpread {
             partitions = List.copyOf(partitions);
         }

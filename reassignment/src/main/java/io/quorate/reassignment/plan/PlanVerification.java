@@ -13,13 +13,7 @@ import java.util.stream.Stream;
  * @param recomputed moves and bytes as counted again, with the lower bounds that the brokers of the plan's proof give
  */
 public record PlanVerification(List<String> findings, List<String> drift, MovementBound recomputed) {
-    /**
-     * Copies the lists.
-     *
-     * @param findings what is wrong with the plan
-     * @param drift where the cluster is no longer what the plan was made from
-     * @param recomputed moves and bytes as counted again
-     */
+    /** Copies the lists. */
     public PlanVerification {
         findings = List.copyOf(findings);
         drift = List.copyOf(drift);

@@ -30,7 +30,6 @@ public sealed interface ReassignmentGoal {
         /**
          * Copies the brokers.
          *
-         * @param brokers the node ids of the new brokers
          * @throws IllegalArgumentException if there are none
          */
         public AddBrokers {
@@ -47,7 +46,6 @@ public sealed interface ReassignmentGoal {
         /**
          * Copies the brokers.
          *
-         * @param brokers the node ids of the brokers to remove
          * @throws IllegalArgumentException if there are none
          */
         public Decommission {
@@ -66,8 +64,6 @@ public sealed interface ReassignmentGoal {
         /**
          * Checks the brokers.
          *
-         * @param broker the node id of the broker to remove
-         * @param replacement the node id of the new broker
          * @throws IllegalArgumentException if they are the same
          */
         public ReplaceBroker {
@@ -90,8 +86,6 @@ public sealed interface ReassignmentGoal {
         /**
          * Copies the map and checks the numbers.
          *
-         * @param replicationFactor for topics that {@code byTopic} does not name; 0 leaves them unchanged
-         * @param byTopic the replication factors of individual topics
          * @throws IllegalArgumentException if a number is below 1 (or 0 for the first), or no change is requested
          */
         public ChangeReplicationFactor {
@@ -125,7 +119,6 @@ public sealed interface ReassignmentGoal {
         /**
          * Checks the multiple.
          *
-         * @param mostOfShare how many times its share a broker may hold
          * @throws IllegalArgumentException if it is not a finite number of 1 or more
          */
         public RelieveBrokers {
@@ -151,7 +144,6 @@ public sealed interface ReassignmentGoal {
         /**
          * Checks the limit.
          *
-         * @param mostUsed the highest allowed disk usage
          * @throws IllegalArgumentException if it is not above 0 and below 1
          */
         public RelieveDisks {
@@ -175,11 +167,7 @@ public sealed interface ReassignmentGoal {
      * @param brokers the node ids of the brokers; empty for all
      */
     record EvenLogDirs(Set<Integer> brokers) implements ReassignmentGoal {
-        /**
-         * Copies the brokers.
-         *
-         * @param brokers the node ids of the brokers; empty for all
-         */
+        /** Copies the brokers. */
         public EvenLogDirs {
             brokers = Collections.unmodifiableSet(new TreeSet<>(brokers));
         }
@@ -200,7 +188,6 @@ public sealed interface ReassignmentGoal {
         /**
          * Copies the brokers.
          *
-         * @param brokers the node ids of the brokers that should not lead
          * @throws IllegalArgumentException if there are none
          */
         public EvacuateLeadership {
@@ -214,11 +201,7 @@ public sealed interface ReassignmentGoal {
      * @param placements the replicas that partitions should have
      */
     record ExplicitTarget(List<TargetReplicas> placements) implements ReassignmentGoal {
-        /**
-         * Copies the placements.
-         *
-         * @param placements the replicas that partitions should have
-         */
+        /** Copies the placements. */
         public ExplicitTarget {
             placements = List.copyOf(placements);
         }
@@ -235,8 +218,6 @@ public sealed interface ReassignmentGoal {
         /**
          * Copies the sets.
          *
-         * @param topics the names
-         * @param brokers the node ids
          * @throws IllegalArgumentException if one is empty
          */
         public MoveTopics {

@@ -20,10 +20,6 @@ public record TargetReplicas(String topic, int partition, List<Integer> replicas
     /**
      * Copies the lists and checks them as {@code kafka-reassign-partitions} does.
      *
-     * @param topic the topic's name
-     * @param partition the partition's number
-     * @param replicas node ids, the preferred leader first
-     * @param logDirs one for each replica, or none
      * @throws IllegalArgumentException if there is no replica, a node is named twice, or the number of log dirs is another
      */
     public TargetReplicas {

@@ -29,8 +29,6 @@ public final class TrafficRates {
         /**
          * Checks the rates.
          *
-         * @param bytesIn bytes per second from producers
-         * @param bytesOut bytes per second to all consumers together
          * @throws IllegalArgumentException if one is negative, not a number, or above 10^15
          */
         public Rate {

@@ -57,12 +57,7 @@ public sealed interface DurabilityEvent {
      * @param missing what is missing
      */
     record StepWaiting(Position position, List<String> missing) implements DurabilityEvent {
-        /**
-         * Copies the list.
-         *
-         * @param position which step
-         * @param missing what is missing
-         */
+        /** Copies the list. */
         public StepWaiting {
             missing = List.copyOf(missing);
         }

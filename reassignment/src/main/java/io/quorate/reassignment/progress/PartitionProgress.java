@@ -16,15 +16,7 @@ import org.apache.kafka.common.TopicPartition;
  */
 public record PartitionProgress(
         TopicPartition partition, List<Integer> adding, long bytes, long bytesTotal, Duration sinceGrowth) {
-    /**
-     * Copies the list.
-     *
-     * @param partition which
-     * @param adding the brokers that it is being copied to
-     * @param bytes how much was copied
-     * @param bytesTotal how much there is to copy
-     * @param sinceGrowth for how long no new replica has grown
-     */
+    /** Copies the list. */
     public PartitionProgress {
         adding = List.copyOf(adding);
     }

@@ -56,11 +56,7 @@ public sealed interface ReassignmentEvent {
      * @param moves the steps that began: the replicas of now, and those of this step
      */
     record MovesStarted(List<PartitionMove> moves) implements ReassignmentEvent {
-        /**
-         * Copies the list.
-         *
-         * @param moves the steps that began
-         */
+        /** Copies the list. */
         public MovesStarted {
             moves = List.copyOf(moves);
         }
@@ -94,11 +90,7 @@ public sealed interface ReassignmentEvent {
      * @param reasons a sentence for each; empty when nothing does any more
      */
     record Holding(List<String> reasons) implements ReassignmentEvent {
-        /**
-         * Copies the list.
-         *
-         * @param reasons a sentence for each
-         */
+        /** Copies the list. */
         public Holding {
             reasons = List.copyOf(reasons);
         }
@@ -117,12 +109,7 @@ public sealed interface ReassignmentEvent {
      * @param cancelled the partitions that were being copied to it
      */
     record DestinationLost(int broker, List<TopicPartition> cancelled) implements ReassignmentEvent {
-        /**
-         * Copies the list.
-         *
-         * @param broker its node id
-         * @param cancelled the partitions that were being copied to it
-         */
+        /** Copies the list. */
         public DestinationLost {
             cancelled = List.copyOf(cancelled);
         }
@@ -141,12 +128,7 @@ public sealed interface ReassignmentEvent {
      * @param instead the target of the plan
      */
     record Redirected(PartitionMove move, List<Integer> instead) implements ReassignmentEvent {
-        /**
-         * Copies the list.
-         *
-         * @param move what is done now
-         * @param instead the target of the plan
-         */
+        /** Copies the list. */
         public Redirected {
             instead = List.copyOf(instead);
         }

@@ -37,17 +37,7 @@ public record ReassignmentProgress(
      */
     public record Copied(long bytes, long bytesTotal, double bytesPerSecond) {}
 
-    /**
-     * Copies the collections.
-     *
-     * @param at when
-     * @param phase what the run is at
-     * @param moves how many moves are in which state
-     * @param copied the bytes
-     * @param eta how long it will still take
-     * @param brokers the brokers that receive or send
-     * @param inFlight the partitions that are being copied
-     */
+    /** Copies the collections. */
     public ReassignmentProgress {
         Map<MoveState, Integer> copy = new EnumMap<>(MoveState.class);
         copy.putAll(moves);

@@ -20,7 +20,6 @@ public record DataRate(long bytesPerSecond) implements Comparable<DataRate> {
     /**
      * Checks the rate.
      *
-     * @param bytesPerSecond at least 1
      * @throws IllegalArgumentException if it is less
      */
     public DataRate {

@@ -17,13 +17,7 @@ import org.apache.kafka.common.TopicPartition;
  * @param adding the brokers that get it
  */
 public record InFlightMove(TopicPartition partition, Set<Integer> sources, Set<Integer> adding) {
-    /**
-     * Copies the sets. A broker that has the partition does not get it.
-     *
-     * @param partition which
-     * @param sources the brokers that have it already
-     * @param adding the brokers that get it
-     */
+    /** Copies the sets. A broker that has the partition does not get it. */
     public InFlightMove {
         sources = Set.copyOf(sources);
         Set<Integer> receivers = new TreeSet<>(adding);

@@ -42,12 +42,7 @@ public interface ThrottleGateway {
      * @param failed what could not be read, and why
      */
     record Reading(Map<ConfigResource, Map<String, String>> found, Map<ConfigResource, KafkaException> failed) {
-        /**
-         * Copies the maps.
-         *
-         * @param found what was read
-         * @param failed what was not
-         */
+        /** Copies the maps. */
         public Reading {
             found = inOrder(found);
             failed = inOrder(failed);

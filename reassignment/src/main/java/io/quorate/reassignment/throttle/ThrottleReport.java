@@ -26,12 +26,7 @@ public record ThrottleReport(List<LeftThrottle> left, List<Gap> gaps) {
             .thenComparing(found -> found.resource().name())
             .thenComparing(LeftThrottle::key);
 
-    /**
-     * Copies the lists.
-     *
-     * @param left each config
-     * @param gaps what could not be seen
-     */
+    /** Copies the lists. */
     public ThrottleReport {
         left = List.copyOf(left);
         gaps = List.copyOf(gaps);

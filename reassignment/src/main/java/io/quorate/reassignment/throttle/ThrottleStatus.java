@@ -16,12 +16,7 @@ import org.apache.kafka.common.config.ConfigResource;
  */
 public record ThrottleStatus(Map<ConfigResource, String> missing, List<ThrottleEvent> events)
         implements OperationResult {
-    /**
-     * Copies both.
-     *
-     * @param missing what is not as it should be, and why
-     * @param events what happened, in order
-     */
+    /** Copies both. */
     public ThrottleStatus {
         missing = Map.copyOf(missing);
         events = List.copyOf(events);

@@ -13,12 +13,7 @@ import java.util.stream.Collectors;
  * @param kept those that are not, and why
  */
 public record ThrottleSweep(List<LeftThrottle> removed, Map<LeftThrottle, String> kept) implements OperationResult {
-    /**
-     * Copies both.
-     *
-     * @param removed the throttles that are gone
-     * @param kept those that are not, and why
-     */
+    /** Copies both. */
     public ThrottleSweep {
         removed = List.copyOf(removed);
         kept = Map.copyOf(kept);

@@ -27,11 +27,6 @@ public record NodeSpec(
     /**
      * Checks the values.
      *
-     * @param nodeId its id
-     * @param roles its roles
-     * @param rack its rack
-     * @param properties its properties
-     * @param distribution its Kafka
      * @throws IllegalArgumentException if the id is negative or there is no role
      */
     public NodeSpec {

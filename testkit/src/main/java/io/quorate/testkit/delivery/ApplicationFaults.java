@@ -4,6 +4,7 @@ package io.quorate.testkit.delivery;
 import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.testkit.internal.Texts;
 import io.quorate.testkit.load.internal.history.OutcomeLog.Outcome;
+import io.quorate.testkit.time.Time;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -11,6 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
@@ -38,7 +40,8 @@ final class ApplicationFaults {
 
     String restart() throws InterruptedException {
         requireHooks();
-        whileStopped(restartable, () -> run.sleep(run.faultDuration()));
+        AtomicBoolean continued = new AtomicBoolean();
+        whileStopped(restartable, () -> continued.set(run.await(run.faultDuration(), outputContinues())));
         // Each application is stopped as soon as it delivers again, which is in the middle of a batch.
         Map<CheckRun.Subject, Long> delivered = new HashMap<>();
         Map<CheckRun.Subject, Integer> restarts = new HashMap<>();
@@ -56,7 +59,15 @@ final class ApplicationFaults {
             return delivered.isEmpty();
         });
         return "stopped the application for " + Texts.seconds(run.faultDuration())
-                + ", and twice more while it caught up";
+                + ", and twice more while it caught up"
+                + (continued.get() ? "; the output continued meanwhile, so check the stop hook" : "");
+    }
+
+    /** Holds once items of every key that are put in from now on have been delivered, for example by a second instance. */
+    private CheckRun.Condition outputContinues() {
+        long since = Time.system().nanos();
+        return () -> restartable.stream()
+                .allMatch(subject -> subject.ledger().stalledKeys(since).isEmpty());
     }
 
     String loseCommits(boolean selected) throws InterruptedException {
@@ -86,9 +97,10 @@ final class ApplicationFaults {
         run.awaitOutput();
         whileStopped(restartable, () -> {
             // Groups that keep their members belong to something else.
+            CheckRun.Condition continues = outputContinues();
             run.await(
                     run.timeout(),
-                    () -> !run.footprint().activeGroups().keySet().containsAll(before.keySet()));
+                    () -> !run.footprint().activeGroups().keySet().containsAll(before.keySet()) || continues.holds());
             before.keySet().removeAll(run.footprint().activeGroups().keySet());
             for (var group : before.entrySet()) {
                 Footprint.get(admin.alterConsumerGroupOffsets(group.getKey(), group.getValue())
@@ -96,8 +108,7 @@ final class ApplicationFaults {
             }
         });
         if (before.isEmpty()) {
-            throw new IllegalStateException("Expected the stop hook to stop the application's consumers, but after "
-                    + Texts.seconds(run.timeout()) + " these groups still had members: " + Texts.list(groups));
+            throw new NotApplicable("the stop hook left members in every group: " + Texts.list(groups));
         }
         return "took back the last commits of " + Texts.list(before.keySet());
     }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.testkit.delivery;
 
-/** A fault does not apply to this cluster or application. Nothing was changed. */
+/** A fault does not apply to this cluster or application. Nothing is left to undo. */
 final class NotApplicable extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

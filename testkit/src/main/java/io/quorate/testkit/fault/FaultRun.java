@@ -12,13 +12,7 @@ import java.util.List;
  * @param steps the steps that were done, in the order of their begin
  */
 public record FaultRun(long seed, Duration took, List<Done> steps) {
-    /**
-     * Copies the steps.
-     *
-     * @param seed repeats its steps
-     * @param took how long it took
-     * @param steps what was done
-     */
+    /** Copies the steps. */
     public FaultRun {
         steps = List.copyOf(steps);
     }

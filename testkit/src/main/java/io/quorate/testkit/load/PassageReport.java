@@ -24,17 +24,7 @@ public record PassageReport(
         RecordFaults faults,
         List<Anomaly> anomalies,
         List<String> incompleteBecause) {
-    /**
-     * Copies the lists.
-     *
-     * @param acknowledged records that were acknowledged
-     * @param read records in the topic that they were copied to
-     * @param foreign whole records of another workload among them
-     * @param unverified acknowledged and not found
-     * @param faults what was wrong
-     * @param anomalies the first of each kind
-     * @param incompleteBecause why some zeros may only mean that nobody looked
-     */
+    /** Copies the lists. */
     public PassageReport {
         anomalies = List.copyOf(anomalies);
         incompleteBecause = List.copyOf(incompleteBecause);

@@ -30,12 +30,6 @@ public record PhaseReport(
     /**
      * Makes a report of a phase.
      *
-     * @param name the name given to {@link Workload#mark(String)}
-     * @param beganAfter how long after the start of the load it began
-     * @param length how long it lasted
-     * @param acknowledged records acknowledged in it
-     * @param longestTimeWithoutAckByPartition the longest time without an acknowledgement within it
-     * @param longestTimeWithoutDeliveryByPartition the longest time within it without a record for the group
      * @throws NullPointerException if a component is null
      */
     public PhaseReport {

@@ -37,13 +37,7 @@ public record UpgradeRecord(Instant at, Kind kind, Map<String, String> values) {
         ENDED
     }
 
-    /**
-     * Copies the values.
-     *
-     * @param at when it was written
-     * @param kind what it says
-     * @param values names and values
-     */
+    /** Copies the values. */
     public UpgradeRecord {
         Objects.requireNonNull(at, "at");
         Objects.requireNonNull(kind, "kind");

@@ -25,8 +25,6 @@ public record ConfigChange(SortedMap<String, String> set, SortedSet<String> unse
     /**
      * Copies and checks.
      *
-     * @param set keys with their new values
-     * @param unset keys to take out
      * @throws IllegalArgumentException if a key is in both
      */
     public ConfigChange {

@@ -15,8 +15,6 @@ public record Fence(String runId, long token) {
     /**
      * Checks the values.
      *
-     * @param runId the run of the upgrade
-     * @param token 1 or more
      * @throws IllegalArgumentException if the run has no name or the token is not positive
      */
     public Fence {

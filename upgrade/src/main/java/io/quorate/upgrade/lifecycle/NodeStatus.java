@@ -28,12 +28,6 @@ public record NodeStatus(
     /**
      * Checks the values.
      *
-     * @param nodeId {@code node.id}
-     * @param state whether its process runs
-     * @param startId which run of the process
-     * @param version the release
-     * @param exitCode how the last process ended
-     * @param lastError the last fatal line of its log
      * @throws IllegalArgumentException if a process runs and has no start id: it could not be stopped safely
      */
     public NodeStatus {

@@ -16,9 +16,6 @@ public record StopRequest(String startId, StopMode mode, Duration timeout) {
     /**
      * Checks the values.
      *
-     * @param startId the process, as {@link NodeStatus#startId()} named it
-     * @param mode how
-     * @param timeout how long it may take
      * @throws IllegalArgumentException if the timeout is not positive
      */
     public StopRequest {

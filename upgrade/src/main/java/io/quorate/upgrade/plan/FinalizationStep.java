@@ -22,11 +22,6 @@ public record FinalizationStep(String feature, int fromLevel, int toLevel, Rever
     /**
      * Checks the levels.
      *
-     * @param feature its name
-     * @param fromLevel the finalized level now
-     * @param toLevel the level to finalize
-     * @param reversibility whether it can be lowered again
-     * @param note why
      * @throws IllegalArgumentException if the level does not rise
      */
     public FinalizationStep {

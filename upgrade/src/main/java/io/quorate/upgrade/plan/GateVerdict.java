@@ -12,11 +12,7 @@ import java.util.List;
 public record GateVerdict(List<GateReason> reasons) {
     private static final int SHOWN = 20;
 
-    /**
-     * Copies the reasons.
-     *
-     * @param reasons everything that speaks against it
-     */
+    /** Copies the reasons. */
     public GateVerdict {
         reasons = List.copyOf(reasons);
     }

@@ -14,13 +14,7 @@ import java.util.List;
  */
 public record HostFacts(
         Observed<Integer> java, Observed<List<ConfigProblem>> configProblems, Observed<Double> deprecatedRequests) {
-    /**
-     * Copies the problems.
-     *
-     * @param java the feature version of the Java that the node starts with
-     * @param configProblems what the target will not start with
-     * @param deprecatedRequests requests that Kafka 4.0 does not answer any more
-     */
+    /** Copies the problems. */
     public HostFacts {
         configProblems = configProblems.map(List::copyOf);
     }

@@ -22,8 +22,6 @@ public record Parallelism(int maxNodes, Spread spread) {
     /**
      * Checks the cap.
      *
-     * @param maxNodes 1 or more
-     * @param spread which nodes may share a wave
      * @throws IllegalArgumentException if {@code maxNodes} is less than 1
      */
     public Parallelism {

@@ -31,15 +31,7 @@ public record PreflightFinding(
         IMPOSSIBLE
     }
 
-    /**
-     * Copies the list.
-     *
-     * @param check which
-     * @param severity how bad it is
-     * @param saw what was seen
-     * @param remedy what to do about it
-     * @param override why the caller continues all the same
-     */
+    /** Copies the list. */
     public PreflightFinding {
         saw = List.copyOf(saw);
     }

@@ -13,11 +13,7 @@ import java.util.stream.Collectors;
  * @param findings one for each check that was made, in the order of {@link PreflightCheck}
  */
 public record PreflightReport(List<PreflightFinding> findings) {
-    /**
-     * Copies the findings.
-     *
-     * @param findings one for each check
-     */
+    /** Copies the findings. */
     public PreflightReport {
         findings = List.copyOf(findings);
     }

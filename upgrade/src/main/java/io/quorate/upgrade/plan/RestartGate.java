@@ -24,13 +24,7 @@ import java.util.TreeSet;
  * @param policy how careful to be
  */
 public record RestartGate(Era era, Set<Integer> brokers, RestartPolicy policy) {
-    /**
-     * Copies the nodes.
-     *
-     * @param era where the cluster keeps its metadata
-     * @param brokers the nodes with replicas
-     * @param policy how careful to be
-     */
+    /** Copies the nodes. */
     public RestartGate {
         brokers = Set.copyOf(brokers);
     }

@@ -41,10 +41,6 @@ public record RestartPolicy(SafetyLevel level, int isrMargin, QuorumRule quorumR
     /**
      * Copies the topics and checks the margin.
      *
-     * @param level what must be true of the partitions
-     * @param isrMargin in-sync replicas that must stay beyond min ISR
-     * @param quorumRule what must be true of the controllers
-     * @param interruptibleTopics topics that may be interrupted
      * @throws IllegalArgumentException if the margin is negative
      */
     public RestartPolicy {

@@ -27,12 +27,7 @@ import java.util.stream.Collectors;
  * @param count how many there are and how many there must be at least
  */
 public record RestartWaves(List<List<Integer>> waves, RoundCount count) {
-    /**
-     * Copies the waves.
-     *
-     * @param waves broker ids, wave by wave
-     * @param count how many there are
-     */
+    /** Copies the waves. */
     public RestartWaves {
         waves = waves.stream().map(List::copyOf).toList();
     }

@@ -41,14 +41,7 @@ public record Roll(Purpose purpose, Optional<KafkaVersion> version, ConfigChange
         BACK_TO_ZOOKEEPER_MODE
     }
 
-    /**
-     * Copies the waves.
-     *
-     * @param purpose what it is for
-     * @param version the release that is installed
-     * @param change what changes in the properties files
-     * @param waves the nodes, in order
-     */
+    /** Copies the waves. */
     public Roll {
         waves = List.copyOf(waves);
     }

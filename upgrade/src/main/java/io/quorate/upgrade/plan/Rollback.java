@@ -22,11 +22,7 @@ public sealed interface Rollback {
      * @param steps what to do, in order; at least one
      */
     record Possible(List<RollbackStep> steps) implements Rollback {
-        /**
-         * Copies the steps.
-         *
-         * @param steps what to do
-         */
+        /** Copies the steps. */
         public Possible {
             steps = List.copyOf(steps);
         }
@@ -48,11 +44,7 @@ public sealed interface Rollback {
      * @param reasons why not, with values
      */
     record Refused(List<String> reasons) implements Rollback {
-        /**
-         * Copies the reasons.
-         *
-         * @param reasons why not
-         */
+        /** Copies the reasons. */
         public Refused {
             reasons = List.copyOf(reasons);
         }

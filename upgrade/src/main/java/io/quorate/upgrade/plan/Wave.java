@@ -27,9 +27,6 @@ public record Wave(NodeRole role, Kind kind, List<NodeStep> steps) {
     /**
      * Copies the steps.
      *
-     * @param role what its nodes do
-     * @param kind whether it is watched more closely
-     * @param steps the nodes
      * @throws IllegalArgumentException if there is no node, a node of another role, or more than one canary
      */
     public Wave {

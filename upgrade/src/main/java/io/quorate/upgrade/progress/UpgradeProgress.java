@@ -21,15 +21,7 @@ import java.util.stream.Collectors;
  */
 public record UpgradeProgress(
         Instant at, RunPhase phase, RunControl control, String waitingFor, List<NodeState> nodes) {
-    /**
-     * Copies the nodes.
-     *
-     * @param at when
-     * @param phase what the run is at
-     * @param control whether it continues by itself
-     * @param waitingFor why it waits
-     * @param nodes where each node is
-     */
+    /** Copies the nodes. */
     public UpgradeProgress {
         nodes = List.copyOf(nodes);
     }

@@ -47,17 +47,7 @@ public record UpgradeResult(
         FENCED
     }
 
-    /**
-     * Copies the lists.
-     *
-     * @param outcome how the run ended
-     * @param runId the run
-     * @param began when it began
-     * @param ended when it ended
-     * @param reasons why the run stopped, and what to do
-     * @param warnings problems that did not stop the run
-     * @param timings the duration of each node's restart
-     */
+    /** Copies the lists. */
     public UpgradeResult {
         reasons = List.copyOf(reasons);
         warnings = List.copyOf(warnings);

@@ -13,14 +13,7 @@ import java.util.Objects;
  * @param detail what it waits for, or went wrong; may be empty
  */
 public record NodeState(int nodeId, NodeStage stage, Instant since, String detail) {
-    /**
-     * Checks the values.
-     *
-     * @param nodeId the node
-     * @param stage where
-     * @param since since when
-     * @param detail what it waits for
-     */
+    /** Checks the values. */
     public NodeState {
         Objects.requireNonNull(stage, "stage");
         Objects.requireNonNull(since, "since");

@@ -16,10 +16,6 @@ public record DetectedVersion(int nodeId, Optional<ReleaseLine> line, Optional<K
     /**
      * Checks that the parts agree.
      *
-     * @param nodeId the node
-     * @param line the minor release
-     * @param exact the release with its patch number
-     * @param evidence what the answer rests on
      * @throws IllegalArgumentException if {@code exact} is of another minor release than {@code line}
      */
     public DetectedVersion {

@@ -20,15 +20,7 @@ public record PathQuery(
         Optional<Map<String, Integer>> finalized,
         Map<Integer, String> protocols,
         OptionalInt maxLogDirs) {
-    /**
-     * Copies the maps.
-     *
-     * @param era where it keeps its metadata
-     * @param nodes what every node runs
-     * @param finalized the finalized feature levels
-     * @param protocols the protocol that each broker speaks
-     * @param maxLogDirs the largest number of log dirs
-     */
+    /** Copies the maps. */
     public PathQuery {
         nodes = Map.copyOf(nodes);
         finalized = finalized.map(Map::copyOf);

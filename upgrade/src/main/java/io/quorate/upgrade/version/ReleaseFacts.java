@@ -22,16 +22,7 @@ public record ReleaseFacts(
         OptionalInt maxMetadataVersion,
         int java,
         Map<String, Integer> maxFeatureLevels) {
-    /**
-     * Copies the levels.
-     *
-     * @param line which
-     * @param newestProtocol its newest inter-broker protocol
-     * @param minMetadataVersion the lowest metadata.version
-     * @param maxMetadataVersion the highest metadata.version
-     * @param java the lowest Java
-     * @param maxFeatureLevels the highest level of the other features
-     */
+    /** Copies the levels. */
     public ReleaseFacts {
         maxFeatureLevels = Map.copyOf(maxFeatureLevels);
     }

@@ -21,8 +21,6 @@ public record ReleaseLine(int major, int minor) implements Comparable<ReleaseLin
     /**
      * Checks the numbers.
      *
-     * @param major 1 or more
-     * @param minor 0 or more
      * @throws IllegalArgumentException if a number is out of range
      */
     public ReleaseLine {

@@ -23,13 +23,7 @@ public sealed interface UpgradePath {
      * @param notes what to know about it
      */
     record Direct(ReleaseLine from, KafkaVersion to, List<String> notes) implements UpgradePath {
-        /**
-         * Copies the notes.
-         *
-         * @param from the oldest release that a node runs
-         * @param to the release that all are to run
-         * @param notes what to know about it
-         */
+        /** Copies the notes. */
         public Direct {
             notes = List.copyOf(notes);
         }
@@ -54,14 +48,7 @@ public sealed interface UpgradePath {
      * @param reason why it cannot be done at once
      */
     record Bridge(ReleaseLine from, KafkaVersion to, List<String> steps, String reason) implements UpgradePath {
-        /**
-         * Copies the steps.
-         *
-         * @param from the oldest release that a node runs
-         * @param to the release that all are to run
-         * @param steps what to do, in order
-         * @param reason why it cannot be done at once
-         */
+        /** Copies the steps. */
         public Bridge {
             steps = List.copyOf(steps);
         }

@@ -19,13 +19,7 @@ import java.util.TreeSet;
  * @param preflight what must hold, and does or does not
  */
 public record MigrationPlan(MigrationSurvey survey, MigrationRequest request, PreflightReport preflight) {
-    /**
-     * Checks the values.
-     *
-     * @param survey the cluster as it was seen
-     * @param request which controllers take over
-     * @param preflight what must hold
-     */
+    /** Checks the values. */
     public MigrationPlan {
         Objects.requireNonNull(survey, "survey");
         Objects.requireNonNull(request, "request");

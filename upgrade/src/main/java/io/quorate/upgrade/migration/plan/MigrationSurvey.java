@@ -27,15 +27,7 @@ public record MigrationSurvey(
         Map<Integer, NodeSettings> settings,
         Optional<String> obstacle,
         Observed<Optional<String>> note) {
-    /**
-     * Copies the settings.
-     *
-     * @param cluster the cluster as brokers show it
-     * @param signs what each node says of the migration
-     * @param settings what is in the brokers' files
-     * @param obstacle what keeps the lifecycle from it
-     * @param note what {@code /migration} says
-     */
+    /** Copies the settings. */
     public MigrationSurvey {
         settings = Map.copyOf(settings);
     }

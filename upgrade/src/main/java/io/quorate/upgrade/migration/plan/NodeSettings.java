@@ -12,12 +12,7 @@ import java.util.Set;
  * @param inFile keys that its file has, secrets too
  */
 public record NodeSettings(Map<String, String> values, Set<String> inFile) {
-    /**
-     * Copies both.
-     *
-     * @param values effective values by key
-     * @param inFile keys that its file has
-     */
+    /** Copies both. */
     public NodeSettings {
         values = Map.copyOf(values);
         inFile = Set.copyOf(inFile);

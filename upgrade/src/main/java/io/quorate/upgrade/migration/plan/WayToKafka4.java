@@ -32,14 +32,7 @@ public record WayToKafka4(KafkaVersion target, Part part, Optional<UpgradePlan> 
         UPGRADE
     }
 
-    /**
-     * Checks the values.
-     *
-     * @param target the release to arrive at
-     * @param part which part is next
-     * @param upgrade the upgrade that is next
-     * @param migration the migration
-     */
+    /** Checks the values. */
     public WayToKafka4 {
         Objects.requireNonNull(target, "target");
         Objects.requireNonNull(part, "part");

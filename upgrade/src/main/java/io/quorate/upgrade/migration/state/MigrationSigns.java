@@ -29,15 +29,7 @@ public record MigrationSigns(
     private static final int DUAL_WRITE = 1;
     private static final int FINALIZED = 3;
 
-    /**
-     * Copies the values.
-     *
-     * @param brokers the mode of each broker
-     * @param controllers each controller, and whether it has the flag
-     * @param state {@code ZkMigrationState}
-     * @param copied whether the controllers know the topics
-     * @param unseen nodes that did not respond
-     */
+    /** Copies the values. */
     public MigrationSigns {
         brokers = Map.copyOf(brokers);
         controllers = Map.copyOf(controllers);
