@@ -71,4 +71,7 @@ module io.quorate.core {
     exports io.quorate.internal.poll to
             io.quorate.reassignment,
             io.quorate.upgrade;
+    exports io.quorate.internal.text to
+            io.quorate.reassignment,
+            io.quorate.upgrade;
 }

@@ -3,7 +3,7 @@ package io.quorate.availability;
 
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Gap;
-import io.quorate.internal.Text;
+import io.quorate.internal.text.Text;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

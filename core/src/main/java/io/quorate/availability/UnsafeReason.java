@@ -2,7 +2,7 @@
 package io.quorate.availability;
 
 import io.quorate.cluster.Gap;
-import io.quorate.internal.Text;
+import io.quorate.internal.text.Text;
 import io.quorate.result.Finding;
 import java.time.Duration;
 import java.util.List;

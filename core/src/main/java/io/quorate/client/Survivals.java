@@ -3,7 +3,7 @@ package io.quorate.client;
 
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Topic;
-import io.quorate.internal.Text;
+import io.quorate.internal.text.Text;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

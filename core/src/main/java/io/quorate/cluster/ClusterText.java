@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.cluster;
 
+import io.quorate.internal.text.Text;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -32,11 +33,11 @@ final class ClusterText {
                 .gap()
                 .filter(gap -> gap.kind() != Gap.Kind.NOT_ASKED)
                 .ifPresent(gap -> text.lines.add("    " + gap.cause()));
-        text.section("topic configs", state.topicConfigs(), configs -> "for " + Words.count(configs.size(), "topic"));
+        text.section("topic configs", state.topicConfigs(), configs -> "for " + Text.count(configs.size(), "topic"));
         text.section(
                 "broker configs",
                 state.brokerConfigs(),
-                configs -> "for " + Words.count(configs.size(), "broker") + " " + some(configs.keySet()));
+                configs -> "for " + Text.count(configs.size(), "broker") + " " + some(configs.keySet()));
         text.section(
                 "cluster-wide defaults",
                 state.clusterDefaults(),
@@ -53,10 +54,7 @@ final class ClusterText {
         if (section.value().isPresent() || !gaps.isEmpty()) {
             lines.add("  " + name + ": " + section.value().map(words).orElse("unknown"));
         }
-        gaps.stream().limit(Words.SHOWN).forEach(gap -> lines.add("    could not read " + gap.describe()));
-        if (gaps.size() > Words.SHOWN) {
-            lines.add("    and " + (gaps.size() - Words.SHOWN) + " more");
-        }
+        lines.addAll(Text.lines(gaps.stream().map(gap -> "could not read " + gap.describe()).toList(), 5, "    "));
     }
 
     private String brokers(List<Broker> brokers) {
@@ -74,7 +72,7 @@ final class ClusterText {
     }
 
     private static String quorum(MetadataQuorum quorum) {
-        return Words.count(quorum.voters().size(), "voter") + " "
+        return Text.count(quorum.voters().size(), "voter") + " "
                 + some(quorum.voters().stream()
                         .map(QuorumReplica::nodeId)
                         .sorted()
@@ -119,8 +117,8 @@ final class ClusterText {
             }
         }
 
-        return Words.count(topics.size(), "topic") + ", " + Words.count(partitions, "partition") + ", "
-                + (state.replicaGap().isPresent() ? "replicas not reported" : Words.count(replicas, "replica"))
+        return Text.count(topics.size(), "topic") + ", " + Text.count(partitions, "partition") + ", "
+                + (state.replicaGap().isPresent() ? "replicas not reported" : Text.count(replicas, "replica"))
                 + bad("without a leader", offline)
                 + bad("under min.insync.replicas", underMinIsr)
                 + bad("under-replicated", underReplicated);
@@ -148,12 +146,12 @@ final class ClusterText {
                 .sum();
         long failed = all.stream().filter(dir -> dir.problem().isPresent()).count();
         long cordoned = all.stream().filter(LogDir::cordoned).count();
-        return all.size() + " on " + Words.count(byBroker.size(), "broker") + " with " + Bytes.describe(bytes)
+        return all.size() + " on " + Text.count(byBroker.size(), "broker") + " with " + Bytes.describe(bytes)
                 + (failed == 0 ? "" : ", " + failed + " failed")
                 + (cordoned == 0 ? "" : ", " + cordoned + " cordoned");
     }
 
     private static String some(Collection<?> all) {
-        return "(" + Words.list(all) + ")";
+        return "(" + Text.list(all) + ")";
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.cluster;
 
+import io.quorate.internal.text.Text;
 import java.util.Optional;
 import org.apache.kafka.common.TopicPartition;
 
@@ -51,7 +52,7 @@ public record TieredPartition(TopicPartition partition, Offsets offsets, Optiona
 
     /** {@return one line for people: what waits, and how much of that is past local retention} */
     public String describe() {
-        return partition + ": " + Words.count(offsets.pending(), "offset") + " not uploaded ("
+        return partition + ": " + Text.count(offsets.pending(), "offset") + " not uploaded ("
                 + backlog.map(known -> "about " + Bytes.describe(known.bytes())
                                 + (blocksRetention()
                                         ? ", " + Bytes.describe(known.overdueBytes()) + " past local retention"

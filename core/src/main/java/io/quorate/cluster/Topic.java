@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.cluster;
 
+import io.quorate.internal.text.Text;
 import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -307,7 +308,7 @@ public final class Topic {
 
     @Override
     public String toString() {
-        return "Topic " + name + " (" + id + ", " + Words.count(partitionCount(), "partition") + ")";
+        return "Topic " + name + " (" + id + ", " + Text.count(partitionCount(), "partition") + ")";
     }
 
     private final class Partitions extends AbstractList<Partition> implements RandomAccess {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.cluster;
 
+import io.quorate.internal.text.Text;
 import java.util.Collections;
 import java.util.Optional;
 import java.util.Set;
@@ -54,7 +55,7 @@ public final class TopicVisibility {
         if (hiddenTopics.isEmpty()) {
             throw new IllegalArgumentException("Expected at least one hidden topic");
         }
-        String names = Words.list(hiddenTopics.stream().sorted().toList());
+        String names = Text.list(hiddenTopics.stream().sorted().toList());
         return new TopicVisibility(
                 Status.PARTIAL,
                 hiddenTopics,

@@ -3,7 +3,7 @@ package io.quorate.config;
 
 import io.quorate.internal.JsonObject;
 import io.quorate.internal.JsonText;
-import io.quorate.internal.Text;
+import io.quorate.internal.text.Text;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;

@@ -4,7 +4,7 @@ package io.quorate.config;
 import io.quorate.cluster.ConfigValue;
 import io.quorate.internal.JsonObject;
 import io.quorate.internal.JsonText;
-import io.quorate.internal.Text;
+import io.quorate.internal.text.Text;
 import io.quorate.topic.ConfigRisk;
 import io.quorate.topic.Risk;
 import java.util.ArrayList;

@@ -4,7 +4,7 @@ package io.quorate.group;
 import io.quorate.cluster.Observed;
 import io.quorate.internal.ByPartition;
 import io.quorate.internal.JsonText;
-import io.quorate.internal.Text;
+import io.quorate.internal.text.Text;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.group;
 
-import io.quorate.internal.Text;
+import io.quorate.internal.text.Text;
 import java.util.Collection;
 
 /**

@@ -4,7 +4,7 @@ package io.quorate.group;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.internal.ByPartition;
-import io.quorate.internal.Text;
+import io.quorate.internal.text.Text;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;

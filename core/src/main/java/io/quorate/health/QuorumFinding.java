@@ -3,7 +3,7 @@ package io.quorate.health;
 
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.ReplacedVoter;
-import io.quorate.internal.Text;
+import io.quorate.internal.text.Text;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;

@@ -7,7 +7,7 @@ import io.quorate.cluster.Observed;
 import io.quorate.cluster.Partition;
 import io.quorate.cluster.Topic;
 import io.quorate.health.TopicReadiness.Status;
-import io.quorate.internal.Text;
+import io.quorate.internal.text.Text;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -46,7 +46,7 @@ final class ReadinessCheck {
         }
         return new TopicReadiness(
                 Status.UP,
-                (topics.size() == 1 ? "1 topic exists" : topics.size() + " topics exist")
+                Text.count(topics.size(), "topic exists", "topics exist")
                         + ", every partition has a leader" + replicas());
     }
 

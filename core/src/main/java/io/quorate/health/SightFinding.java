@@ -2,7 +2,7 @@
 package io.quorate.health;
 
 import io.quorate.cluster.Gap;
-import io.quorate.internal.Text;
+import io.quorate.internal.text.Text;
 import java.util.List;
 
 /** Something that could not be read. */

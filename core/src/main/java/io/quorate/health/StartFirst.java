@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.health;
 
-import io.quorate.internal.Text;
+import io.quorate.internal.text.Text;
 
 /**
  * A broker to start so that partitions get a leader again.

@@ -2,7 +2,7 @@
 package io.quorate.health;
 
 import io.quorate.cluster.TieredPartition;
-import io.quorate.internal.Text;
+import io.quorate.internal.text.Text;
 import java.util.Comparator;
 import java.util.List;
 

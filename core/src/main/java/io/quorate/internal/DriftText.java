@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.internal;
 
+import io.quorate.internal.text.Text;
 import java.util.List;
 
 /** The wording that the reports on topics and on access share. */

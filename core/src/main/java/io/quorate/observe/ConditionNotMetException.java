@@ -2,7 +2,7 @@
 package io.quorate.observe;
 
 import io.quorate.error.KafkaOperationException;
-import io.quorate.internal.Text;
+import io.quorate.internal.text.Text;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -5,7 +5,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.quorate.cluster.Gap;
 import io.quorate.error.OperationInterruptedException;
-import io.quorate.internal.Text;
+import io.quorate.internal.text.Text;
 import io.quorate.records.SendResult.Delivery;
 import java.util.List;
 import java.util.Map;

@@ -2,7 +2,7 @@
 package io.quorate.records;
 
 import io.quorate.cluster.Gap;
-import io.quorate.internal.Text;
+import io.quorate.internal.text.Text;
 import io.quorate.result.OperationResult;
 import java.util.Collections;
 import java.util.List;

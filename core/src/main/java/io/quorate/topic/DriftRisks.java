@@ -4,7 +4,7 @@ package io.quorate.topic;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.ConfigSet;
 import io.quorate.internal.InheritedConfigs;
-import io.quorate.internal.Text;
+import io.quorate.internal.text.Text;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;

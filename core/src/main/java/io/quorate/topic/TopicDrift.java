@@ -3,7 +3,7 @@ package io.quorate.topic;
 
 import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.Gap;
-import io.quorate.internal.Text;
+import io.quorate.internal.text.Text;
 import io.quorate.result.Finding;
 import java.util.Collections;
 import java.util.SortedMap;

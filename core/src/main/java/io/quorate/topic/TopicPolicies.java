@@ -2,7 +2,7 @@
 package io.quorate.topic;
 
 import io.quorate.cluster.ClusterState;
-import io.quorate.internal.Text;
+import io.quorate.internal.text.Text;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.quorate.topic;
 
 import io.quorate.cluster.ClusterState;
 import io.quorate.internal.DriftText;
-import io.quorate.internal.Text;
+import io.quorate.internal.text.Text;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -2,7 +2,7 @@
 package io.quorate.topic;
 
 import io.quorate.internal.InheritedConfigs;
-import io.quorate.internal.Text;
+import io.quorate.internal.text.Text;
 import java.util.Collections;
 import java.util.Map;
 import java.util.Set;

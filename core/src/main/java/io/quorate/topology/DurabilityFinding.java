@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.topology;
 
-import io.quorate.internal.Text;
+import io.quorate.internal.text.Text;
 
 /** A risk in the replication or storage settings of a topology. */
 public sealed interface DurabilityFinding extends TopologyFinding {

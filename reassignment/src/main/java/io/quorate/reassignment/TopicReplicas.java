@@ -3,7 +3,7 @@ package io.quorate.reassignment;
 
 import io.quorate.Quorate;
 import io.quorate.cluster.ClusterState;
-import io.quorate.internal.Text;
+import io.quorate.internal.text.Text;
 import io.quorate.reassignment.execute.ReassignmentExecution;
 import io.quorate.reassignment.execute.ReassignmentExecutor;
 import io.quorate.reassignment.execute.ReassignmentResult;

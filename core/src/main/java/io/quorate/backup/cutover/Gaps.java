@@ -2,7 +2,7 @@
 package io.quorate.backup.cutover;
 
 import io.quorate.cluster.Gap;
-import io.quorate.internal.Text;
+import io.quorate.internal.text.Text;
 import java.util.List;
 
 /** Describes the gaps of a section. */

@@ -7,7 +7,7 @@ import io.quorate.cluster.Observed;
 import io.quorate.group.CommittedOffset;
 import io.quorate.group.ConsumerGroup;
 import io.quorate.group.GroupDescription;
-import io.quorate.internal.Text;
+import io.quorate.internal.text.Text;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;

@@ -2,7 +2,7 @@
 package io.quorate.backup.cutover;
 
 import io.quorate.cluster.Observed;
-import io.quorate.internal.Text;
+import io.quorate.internal.text.Text;
 import java.util.Optional;
 import org.apache.kafka.common.TopicPartition;
 

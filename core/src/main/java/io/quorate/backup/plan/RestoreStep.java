@@ -5,7 +5,7 @@ import io.quorate.backup.ConfigScope;
 import io.quorate.backup.QuotaBackup;
 import io.quorate.group.CommittedOffset;
 import io.quorate.internal.ByPartition;
-import io.quorate.internal.Text;
+import io.quorate.internal.text.Text;
 import io.quorate.result.Finding;
 import java.util.Collections;
 import java.util.List;

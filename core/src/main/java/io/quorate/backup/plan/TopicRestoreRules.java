@@ -9,7 +9,7 @@ import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.Topic;
 import io.quorate.internal.ReplicaLists;
-import io.quorate.internal.Text;
+import io.quorate.internal.text.Text;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.deploy.lint;
 
-import io.quorate.internal.Text;
+import io.quorate.internal.text.Text;
 import java.util.OptionalInt;
 
 /** How many brokers have a record: K11, K12, K16, K32. What to write depends on how many brokers there are. */

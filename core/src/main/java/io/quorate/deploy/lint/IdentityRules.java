@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.deploy.lint;
 
+import io.quorate.internal.text.Text;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -75,7 +76,7 @@ final class IdentityRules implements Rules {
                         LintRule.K04,
                         node,
                         "process.roles",
-                        String.join(" and ", missing) + (missing.size() == 1 ? " is" : " are")
+                        String.join(" and ", missing) + Text.plural(missing.size(), " is", " are")
                                 + " not set: Kafka does not" + " start"
                                 + (replaced
                                         ? ", because variables replace the image's entire default configuration"

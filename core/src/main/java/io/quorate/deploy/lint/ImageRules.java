@@ -2,6 +2,7 @@
 package io.quorate.deploy.lint;
 
 import io.quorate.internal.BrokerKeys;
+import io.quorate.internal.text.Text;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
@@ -129,7 +130,7 @@ final class ImageRules implements Rules {
                     LintRule.K25,
                     node,
                     node.place,
-                    Findings.names(deaf) + (deaf.size() == 1 ? " is" : " are") + " ignored: the image reads only "
+                    Findings.names(deaf) + Text.plural(deaf.size(), " is", " are") + " ignored: the image reads only "
                             + file,
                     "Mount your own properties file at that path");
         }
@@ -149,7 +150,7 @@ final class ImageRules implements Rules {
                 LintRule.K25,
                 node,
                 first.place(),
-                Findings.names(names) + (names.size() == 1 ? " is " : " are ") + renaming.wrong(),
+                Findings.names(names) + Text.plural(names.size(), " is ", " are ") + renaming.wrong(),
                 "Use " + first.key().replaceFirst(renaming.begins(), renaming.should())
                         + (names.size() == 1 ? "" : " instead of " + first.key() + ", and rename the others likewise"));
     }
@@ -199,7 +200,7 @@ final class ImageRules implements Rules {
                     clusterId ? LintRule.K03 : LintRule.K04,
                     node,
                     node.place,
-                    String.join(", ", missing) + (missing.size() == 1 ? " is" : " are")
+                    String.join(", ", missing) + Text.plural(missing.size(), " is", " are")
                             + " not set: the image exits at startup",
                     "Set "
                             + String.join(", ", missing)

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.deploy.lint;
 
+import io.quorate.internal.text.Text;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
@@ -20,8 +21,8 @@ final class SecretRules implements Rules {
                         LintRule.K27,
                         node,
                         open.get(0).place(),
-                        (names.size() == 1 ? "the password in " : "the passwords in ") + Findings.names(names)
-                                + (names.size() == 1 ? " is" : " are") + " stored in the file as plaintext",
+                        Text.plural(names.size(), "the password in ", "the passwords in ") + Findings.names(names)
+                                + Text.plural(names.size(), " is", " are") + " stored in the file as plaintext",
                         "Refer to a Secret or a file");
             }
         }

@@ -2,7 +2,7 @@
 package io.quorate.deploy.lint;
 
 import io.quorate.deploy.lint.Manifests.Resource;
-import io.quorate.internal.Text;
+import io.quorate.internal.text.Text;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.Set;

@@ -7,7 +7,7 @@ import io.quorate.group.GroupPartition;
 import io.quorate.group.GroupPhase;
 import io.quorate.group.LagSum;
 import io.quorate.group.PartitionLag;
-import io.quorate.internal.Text;
+import io.quorate.internal.text.Text;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;

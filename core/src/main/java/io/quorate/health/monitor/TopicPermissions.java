@@ -3,7 +3,7 @@ package io.quorate.health.monitor;
 
 import io.quorate.health.TopicReadiness;
 import io.quorate.health.TopicReadiness.Status;
-import io.quorate.internal.Text;
+import io.quorate.internal.text.Text;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashMap;

@@ -4,7 +4,7 @@ package io.quorate.topic.apply;
 import io.quorate.cluster.Observed;
 import io.quorate.internal.JsonObject;
 import io.quorate.internal.JsonText;
-import io.quorate.internal.Text;
+import io.quorate.internal.text.Text;
 import io.quorate.topic.Risk;
 import io.quorate.topic.TopicConsent;
 import java.util.ArrayList;

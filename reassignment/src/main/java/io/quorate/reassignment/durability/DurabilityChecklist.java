@@ -7,7 +7,7 @@ import io.quorate.cluster.MetadataQuorum;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.Partition;
 import io.quorate.cluster.Topic;
-import io.quorate.internal.Text;
+import io.quorate.internal.text.Text;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;

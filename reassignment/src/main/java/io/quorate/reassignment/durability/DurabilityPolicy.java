@@ -4,7 +4,7 @@ package io.quorate.reassignment.durability;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.ControllerEndpoint;
 import io.quorate.cluster.Topic;
-import io.quorate.internal.Text;
+import io.quorate.internal.text.Text;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -2,7 +2,7 @@
 package io.quorate.reassignment.durability;
 
 import io.quorate.cluster.Gap;
-import io.quorate.internal.Text;
+import io.quorate.internal.text.Text;
 import io.quorate.result.Finding;
 import java.util.List;
 import java.util.Set;

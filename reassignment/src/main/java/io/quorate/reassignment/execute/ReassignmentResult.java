@@ -4,7 +4,7 @@ package io.quorate.reassignment.execute;
 import io.quorate.error.KafkaOperationException;
 import io.quorate.internal.JsonParts;
 import io.quorate.internal.JsonText;
-import io.quorate.internal.Text;
+import io.quorate.internal.text.Text;
 import io.quorate.reassignment.progress.MoveState;
 import io.quorate.reassignment.progress.ReassignmentProgress;
 import io.quorate.result.OperationResult;

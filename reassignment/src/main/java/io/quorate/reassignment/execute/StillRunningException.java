@@ -2,7 +2,7 @@
 package io.quorate.reassignment.execute;
 
 import io.quorate.error.KafkaOperationException;
-import io.quorate.internal.Text;
+import io.quorate.internal.text.Text;
 import java.time.Duration;
 
 /** An operation did not finish in the time that the caller wanted to wait. It continues. */

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.journal;
 
-import io.quorate.internal.Text;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.AdminClients;
 import io.quorate.internal.admin.AdminErrors;
@@ -11,6 +10,7 @@ import io.quorate.internal.admin.Recheck;
 import io.quorate.internal.admin.Reply;
 import io.quorate.internal.admin.WriteMode;
 import io.quorate.internal.poll.Poller;
+import io.quorate.internal.text.Text;
 import io.quorate.time.Time;
 import java.time.Duration;
 import java.util.HashMap;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.json;
 
-import io.quorate.internal.Text;
 import io.quorate.internal.TextFile;
+import io.quorate.internal.text.Text;
 import io.quorate.reassignment.plan.PlacementBroker;
 import io.quorate.reassignment.plan.ReplicaMap;
 import io.quorate.reassignment.plan.ReplicaMapBuilder;

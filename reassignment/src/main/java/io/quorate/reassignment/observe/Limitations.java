@@ -2,7 +2,7 @@
 package io.quorate.reassignment.observe;
 
 import io.quorate.cluster.Gap;
-import io.quorate.internal.Text;
+import io.quorate.internal.text.Text;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashSet;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.plan;
 
-import io.quorate.internal.Text;
+import io.quorate.internal.text.Text;
 import io.quorate.result.Finding;
 import java.util.List;
 

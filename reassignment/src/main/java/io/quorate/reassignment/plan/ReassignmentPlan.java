@@ -4,7 +4,7 @@ package io.quorate.reassignment.plan;
 import io.quorate.internal.JsonObject;
 import io.quorate.internal.JsonParts;
 import io.quorate.internal.JsonText;
-import io.quorate.internal.Text;
+import io.quorate.internal.text.Text;
 import io.quorate.reassignment.plan.internal.verify.PlanVerifier;
 import java.util.List;
 import java.util.Objects;

@@ -2,7 +2,7 @@
 package io.quorate.reassignment.plan;
 
 import io.quorate.cluster.ClusterState;
-import io.quorate.internal.Text;
+import io.quorate.internal.text.Text;
 import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -3,7 +3,7 @@ package io.quorate.reassignment.report;
 
 import static j2html.TagCreator.tag;
 
-import io.quorate.internal.Text;
+import io.quorate.internal.text.Text;
 import j2html.tags.ContainerTag;
 
 /** Where copies go: a row for each rack or broker that they come from, a column for each that they go to. */

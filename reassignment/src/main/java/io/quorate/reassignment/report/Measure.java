@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.report;
 
-import io.quorate.internal.Text;
+import io.quorate.internal.text.Text;
 import io.quorate.reassignment.report.PlanFigures.Load;
 
 /** One aspect of a broker's load. Tables and charts show those that are known, in this order. */

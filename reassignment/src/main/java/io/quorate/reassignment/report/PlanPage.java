@@ -27,7 +27,7 @@ import static j2html.TagCreator.summary;
 import static j2html.TagCreator.title;
 import static j2html.TagCreator.ul;
 
-import io.quorate.internal.Text;
+import io.quorate.internal.text.Text;
 import io.quorate.reassignment.plan.MovementBound;
 import io.quorate.reassignment.plan.ReassignmentPlan;
 import j2html.tags.DomContent;

@@ -9,7 +9,7 @@ import static j2html.TagCreator.p;
 import static j2html.TagCreator.section;
 import static j2html.TagCreator.span;
 
-import io.quorate.internal.Text;
+import io.quorate.internal.text.Text;
 import io.quorate.reassignment.execute.ReassignmentResult;
 import io.quorate.reassignment.progress.MoveState;
 import j2html.tags.DomContent;

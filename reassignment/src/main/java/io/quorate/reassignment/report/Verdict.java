@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.report;
 
-import io.quorate.internal.Text;
+import io.quorate.internal.text.Text;
 import io.quorate.reassignment.plan.MovementBound;
 import io.quorate.reassignment.plan.MovementPolicy;
 import io.quorate.reassignment.plan.ReassignmentGoal;
@@ -127,6 +127,6 @@ final class Verdict {
             next = range ? last + 1 : next + 1;
         }
         int rest = ids.size() - next;
-        return (ids.size() == 1 ? "broker " : "brokers ") + String.join(", ", named) + Text.more(rest, " ");
+        return Text.plural(ids.size(), "broker ", "brokers ") + String.join(", ", named) + Text.more(rest, " ");
     }
 }

@@ -3,7 +3,7 @@ package io.quorate.upgrade.execute;
 
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Observed;
-import io.quorate.internal.Text;
+import io.quorate.internal.text.Text;
 import io.quorate.upgrade.internal.phase.Downgrade;
 import io.quorate.upgrade.internal.phase.PreviousSettings;
 import io.quorate.upgrade.internal.phase.UpgradeRun;

@@ -3,7 +3,7 @@ package io.quorate.upgrade.lifecycle;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.quorate.internal.Text;
+import io.quorate.internal.text.Text;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.lifecycle;
 
-import io.quorate.internal.Text;
+import io.quorate.internal.text.Text;
 import io.quorate.upgrade.lifecycle.CommandRunner.Finished;
 import io.quorate.upgrade.lifecycle.ZooKeeperNodes.PartitionState;
 import java.io.IOException;

@@ -2,7 +2,7 @@
 package io.quorate.upgrade.plan;
 
 import io.quorate.cluster.ConfigSet;
-import io.quorate.internal.Text;
+import io.quorate.internal.text.Text;
 import io.quorate.upgrade.version.KafkaVersion;
 import io.quorate.upgrade.version.ReleaseLine;
 import io.quorate.upgrade.version.ReleaseTable;

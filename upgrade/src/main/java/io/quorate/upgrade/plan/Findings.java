@@ -3,7 +3,7 @@ package io.quorate.upgrade.plan;
 
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
-import io.quorate.internal.Text;
+import io.quorate.internal.text.Text;
 import io.quorate.upgrade.plan.PreflightFinding.Severity;
 import java.util.ArrayList;
 import java.util.List;

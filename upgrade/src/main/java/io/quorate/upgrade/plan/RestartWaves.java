@@ -3,7 +3,7 @@ package io.quorate.upgrade.plan;
 
 import io.quorate.cluster.Broker;
 import io.quorate.cluster.ClusterState;
-import io.quorate.internal.Text;
+import io.quorate.internal.text.Text;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.plan;
 
-import io.quorate.internal.Text;
+import io.quorate.internal.text.Text;
 
 /**
  * How many rounds a roll over the brokers takes.

@@ -3,7 +3,7 @@ package io.quorate.upgrade.plan;
 
 import io.quorate.cluster.LogDir;
 import io.quorate.cluster.Observed;
-import io.quorate.internal.Text;
+import io.quorate.internal.text.Text;
 import io.quorate.upgrade.version.DetectedVersion;
 import io.quorate.upgrade.version.Era;
 import io.quorate.upgrade.version.KafkaVersion;

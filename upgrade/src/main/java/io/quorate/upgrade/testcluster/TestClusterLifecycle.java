@@ -4,7 +4,7 @@ package io.quorate.upgrade.testcluster;
 import io.quorate.cluster.Endpoint;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
-import io.quorate.internal.Text;
+import io.quorate.internal.text.Text;
 import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.testkit.cluster.TestNode;
 import io.quorate.testkit.distribution.DistributionException;

@@ -2,7 +2,7 @@
 package io.quorate.reassignment.internal.admission;
 
 import io.quorate.cluster.LogDir;
-import io.quorate.internal.Text;
+import io.quorate.internal.text.Text;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

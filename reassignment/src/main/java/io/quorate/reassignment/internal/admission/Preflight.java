@@ -3,7 +3,7 @@ package io.quorate.reassignment.internal.admission;
 
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.OngoingReassignment;
-import io.quorate.internal.Text;
+import io.quorate.internal.text.Text;
 import io.quorate.reassignment.internal.moves.Ongoing;
 import io.quorate.reassignment.internal.moves.Route;
 import io.quorate.reassignment.plan.PartitionMove;

@@ -5,7 +5,7 @@ import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.LogDir;
 import io.quorate.cluster.OngoingReassignment;
 import io.quorate.cluster.Partition;
-import io.quorate.internal.Text;
+import io.quorate.internal.text.Text;
 import io.quorate.reassignment.internal.admission.Admission.Candidate;
 import io.quorate.reassignment.internal.admission.Admission.Urgency;
 import io.quorate.reassignment.internal.moves.MoveTable;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.internal.csv;
 
-import io.quorate.internal.Text;
 import io.quorate.internal.TextFile;
+import io.quorate.internal.text.Text;
 import io.quorate.reassignment.internal.csv.CsvScanner.Line;
 import java.io.BufferedReader;
 import java.io.CharConversionException;

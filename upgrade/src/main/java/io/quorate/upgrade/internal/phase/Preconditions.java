@@ -2,7 +2,7 @@
 package io.quorate.upgrade.internal.phase;
 
 import io.quorate.cluster.Observed;
-import io.quorate.internal.Text;
+import io.quorate.internal.text.Text;
 import io.quorate.upgrade.internal.run.ClusterIdCheck;
 import io.quorate.upgrade.internal.run.RequiredReads;
 import io.quorate.upgrade.internal.run.RunContext;

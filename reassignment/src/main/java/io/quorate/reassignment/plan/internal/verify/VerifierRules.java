@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.plan.internal.verify;
 
-import io.quorate.internal.Text;
+import io.quorate.internal.text.Text;
 import io.quorate.reassignment.plan.BrokerLoad;
 import io.quorate.reassignment.plan.MovementPolicy;
 import io.quorate.reassignment.plan.RackRule;
