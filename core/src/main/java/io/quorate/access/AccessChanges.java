@@ -4,6 +4,7 @@ package io.quorate.access;
 import io.quorate.internal.JsonObject;
 import io.quorate.internal.JsonParts;
 import io.quorate.internal.JsonText;
+import io.quorate.internal.PlannedSteps;
 import io.quorate.topic.PlanReport;
 import io.quorate.topic.Risk;
 import java.util.Collection;
@@ -33,7 +34,7 @@ public record AccessChanges(String clusterId, List<AccessStep> steps, List<LeftO
      * @param leftOut the violations that stay
      */
     public AccessChanges {
-        steps = steps instanceof PlanBasis.Steps ? steps : List.copyOf(steps);
+        steps = PlannedSteps.copyOf(steps);
         leftOut = List.copyOf(leftOut);
     }
 

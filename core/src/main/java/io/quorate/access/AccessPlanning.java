@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.access;
 
+import io.quorate.internal.PlannedSteps;
 import io.quorate.topic.Mode;
 import io.quorate.topic.Risk;
 import java.util.ArrayList;
@@ -52,7 +53,7 @@ final class AccessPlanning {
         List<AccessStep> ordered = new ArrayList<>(steps);
         // Nobody is without a right for a moment because it is given by another ACL from now on.
         ordered.sort(java.util.Comparator.comparing(AccessStep.RemoveAcl.class::isInstance));
-        return new AccessChanges(report.state().clusterId(), new PlanBasis.Steps(ordered, basis), leftOut);
+        return new AccessChanges(report.state().clusterId(), PlannedSteps.withBasis(ordered, basis), leftOut);
     }
 
     private static Set<AccessStep> steps(List<AccessDrift> drifts) {

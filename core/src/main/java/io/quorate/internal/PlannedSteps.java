@@ -3,31 +3,50 @@ package io.quorate.internal;
 
 import java.util.AbstractList;
 import java.util.List;
+import java.util.Optional;
+import java.util.RandomAccess;
 import java.util.Set;
 
 /**
- * The steps of a topic plan, and the topics that may grow only as long as they are not compacted. The records of a plan are released
- * and cannot get a component for that. Immutable.
+ * The steps of a plan, and the assumptions that they are based on. The records of a plan are released and cannot get a component for
+ * those. Immutable.
  *
  * @param <S> the type of the steps
  */
-public final class PlannedSteps<S> extends AbstractList<S> {
+public final class PlannedSteps<S> extends AbstractList<S> implements RandomAccess {
     private final List<S> steps;
-    private final Set<String> uncompacted;
+    private final Object basis;
 
-    private PlannedSteps(List<S> steps, Set<String> uncompacted) {
+    private PlannedSteps(List<S> steps, Object basis) {
         this.steps = List.copyOf(steps);
-        this.uncompacted = Set.copyOf(uncompacted);
+        this.basis = basis;
+    }
+
+    /** An immutable copy of the steps that carries this basis. */
+    public static <S> List<S> withBasis(List<S> steps, Object basis) {
+        return new PlannedSteps<>(steps, basis);
+    }
+
+    /** An immutable copy that keeps the basis, if there is one. */
+    public static <S> List<S> copyOf(List<S> steps) {
+        return steps instanceof PlannedSteps<?> ? steps : List.copyOf(steps);
+    }
+
+    /** The basis of the steps; empty if they have none of this type. */
+    public static <B> Optional<B> basis(List<?> steps, Class<B> type) {
+        return steps instanceof PlannedSteps<?> planned && type.isInstance(planned.basis)
+                ? Optional.of(type.cast(planned.basis))
+                : Optional.empty();
     }
 
     /** An immutable copy of the steps, which were planned on the premise that these topics are not compacted. */
     public static <S> List<S> of(List<S> steps, Set<String> uncompacted) {
-        return uncompacted.isEmpty() ? List.copyOf(steps) : new PlannedSteps<>(steps, uncompacted);
+        return uncompacted.isEmpty() ? List.copyOf(steps) : withBasis(steps, new Uncompacted(Set.copyOf(uncompacted)));
     }
 
     /** The topics that must not be compacted; none if the list was not made by {@link #of}. */
     public static Set<String> uncompacted(List<?> steps) {
-        return steps instanceof PlannedSteps<?> planned ? planned.uncompacted : Set.of();
+        return basis(steps, Uncompacted.class).map(Uncompacted::topics).orElse(Set.of());
     }
 
     @Override
@@ -39,4 +58,6 @@ public final class PlannedSteps<S> extends AbstractList<S> {
     public int size() {
         return steps.size();
     }
+
+    private record Uncompacted(Set<String> topics) {}
 }

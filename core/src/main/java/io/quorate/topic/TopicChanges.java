@@ -25,7 +25,7 @@ public record TopicChanges(String clusterId, List<TopicStep> steps, List<LeftOut
      * @param leftOut the violations that stay
      */
     public TopicChanges {
-        steps = PlannedSteps.of(steps, PlannedSteps.uncompacted(steps));
+        steps = PlannedSteps.copyOf(steps);
         leftOut = List.copyOf(leftOut);
     }
 
