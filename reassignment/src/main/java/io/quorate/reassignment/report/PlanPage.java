@@ -2,31 +2,24 @@
 package io.quorate.reassignment.report;
 
 import static j2html.TagCreator.b;
-import static j2html.TagCreator.body;
 import static j2html.TagCreator.details;
 import static j2html.TagCreator.div;
-import static j2html.TagCreator.document;
 import static j2html.TagCreator.each;
 import static j2html.TagCreator.footer;
 import static j2html.TagCreator.h1;
 import static j2html.TagCreator.h2;
-import static j2html.TagCreator.head;
 import static j2html.TagCreator.header;
-import static j2html.TagCreator.html;
 import static j2html.TagCreator.i;
 import static j2html.TagCreator.iffElse;
 import static j2html.TagCreator.li;
-import static j2html.TagCreator.main;
-import static j2html.TagCreator.meta;
 import static j2html.TagCreator.p;
 import static j2html.TagCreator.rawHtml;
 import static j2html.TagCreator.section;
 import static j2html.TagCreator.span;
-import static j2html.TagCreator.style;
 import static j2html.TagCreator.summary;
-import static j2html.TagCreator.title;
 import static j2html.TagCreator.ul;
 
+import io.quorate.internal.text.HtmlPage;
 import io.quorate.internal.text.Text;
 import io.quorate.reassignment.plan.MovementBound;
 import io.quorate.reassignment.plan.ReassignmentPlan;
@@ -94,14 +87,7 @@ final class PlanPage {
             parts.add(moves());
         }
         parts.add(footer("Quorate. This page is self-contained. Sizes are per replica, where known."));
-        return document(html(
-                        head(
-                                meta().withCharset("utf-8"),
-                                meta().withName("viewport").withContent("width=device-width,initial-scale=1"),
-                                title((run == null ? "Reassignment plan" : "Reassignment") + cluster(plan)),
-                                style(rawHtml(Style.SHEET))),
-                        body(main(parts.toArray(DomContent[]::new))))
-                .attr("lang", "en"));
+        return HtmlPage.render((run == null ? "Reassignment plan" : "Reassignment") + cluster(plan), Style.SHEET, parts);
     }
 
     static String cluster(ReassignmentPlan plan) {

@@ -1,29 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.report;
 
-/** How pages look, on a light screen and on a dark one, and on paper. */
+/** The style rules that this module adds to those of {@code HtmlPage}. */
 final class Style {
     static final String SHEET = """
-            :root{--page:#f6f7f9;--card:#fff;--ink:#1c2530;--soft:#647182;--rule:#e3e7ec;--before:#b9c3cf;--after:#1f6fb2;
-            --after-fill:rgba(31,111,178,.30);--good:#1d7a4c;--good-soft:#e2f3ea;--warn:#8a5a00;--warn-soft:#fdf1d8;
-            --bad:#a3263a;--bad-soft:#fde7ea;--mean:#d08a18}
-            @media (prefers-color-scheme:dark){:root{--page:#12161b;--card:#1a2027;--ink:#e4e9ef;--soft:#97a4b2;--rule:#2b333c;
-            --before:#4c5866;--after:#5aa9e6;--after-fill:rgba(90,169,230,.30);--good:#6fd3a0;--good-soft:#173326;
-            --warn:#f0c36a;--warn-soft:#352a12;--bad:#ff97a6;--bad-soft:#3a1a20;--mean:#e8b04a}}
-            *{box-sizing:border-box}
-            body{margin:0;background:var(--page);color:var(--ink);font:15px/1.5 system-ui,-apple-system,"Segoe UI",sans-serif}
-            main{max-width:1220px;margin:0 auto;padding:36px 28px 64px}
-            header p{margin:0;color:var(--soft)}
-            h1{font-size:34px;line-height:1.2;margin:4px 0 14px;letter-spacing:-.02em}
-            h2{font-size:17px;margin:0 0 2px}
+            :root{--before:#b9c3cf;--after:#1f6fb2;--after-fill:rgba(31,111,178,.30);--mean:#d08a18}
+            @media (prefers-color-scheme:dark){:root{--before:#4c5866;--after:#5aa9e6;--after-fill:rgba(90,169,230,.30);--mean:#e8b04a}}
             .badge{display:inline-block;padding:6px 12px;border-radius:8px;font-weight:600}
-            .good{background:var(--good-soft);color:var(--good)}.warn{background:var(--warn-soft);color:var(--warn)}
-            .bad{background:var(--bad-soft);color:var(--bad)}
             .tiles{display:grid;grid-template-columns:repeat(auto-fit,minmax(142px,1fr));gap:12px;margin:24px 0}
-            .tile,.card{background:var(--card);border:1px solid var(--rule);border-radius:12px}
             .tile{padding:14px 16px}.tile b{display:block;font-size:22px;line-height:1.25;letter-spacing:-.01em}
-            .tile span{color:var(--soft);font-size:13px}
-            .card{padding:20px 22px;margin:14px 0}.card>p{margin:0 0 10px;color:var(--soft);font-size:13.5px}
             .pair{display:grid;grid-template-columns:repeat(auto-fit,minmax(430px,1fr));gap:14px}.pair .card{margin:0}
             .pair{margin:14px 0}
             ul{margin:6px 0;padding-left:20px}li{margin:4px 0}
@@ -46,8 +31,6 @@ final class Style {
             th,td{padding:5px 10px;text-align:right;border-bottom:1px solid var(--rule);white-space:nowrap}
             th{color:var(--soft);font-weight:600;position:sticky;top:0;background:var(--card)}
             .l{text-align:left}td.up{color:var(--after)}td.down{color:var(--soft)}
-            footer{color:var(--soft);font-size:12.5px;margin-top:28px}
-            @media print{body{background:#fff}.card,.tile{break-inside:avoid}main{padding:0}}
             """;
 
     private Style() {}
