@@ -6,16 +6,13 @@ import io.quorate.cluster.ControllerEndpoint;
 import io.quorate.cluster.Endpoint;
 import io.quorate.cluster.MetadataQuorum;
 import io.quorate.cluster.Observed;
-import io.quorate.cluster.QuorumReplica;
 import io.quorate.cluster.VersionRange;
 import io.quorate.internal.ClientFeature;
 import io.quorate.internal.admin.AdminCalls;
-import java.time.Instant;
+import io.quorate.internal.admin.Quorums;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.FeatureMetadata;
 import org.apache.kafka.clients.admin.QuorumInfo;
@@ -47,33 +44,12 @@ final class QuorumReader {
                                 .map(found -> new ControllerEndpoint(
                                         listener(found), new Endpoint(found.host(), found.port())))
                                 .toList()));
-        return new MetadataQuorum(
-                new MetadataQuorum.Leadership(
-                        info.leaderId(), Math.toIntExact(info.leaderEpoch()), info.highWatermark()),
-                info.voters().stream().map(QuorumReader::replica).toList(),
-                info.observers().stream().map(QuorumReader::replica).toList(),
-                endpoints);
+        return Quorums.of(info, endpoints);
     }
 
     @SuppressWarnings("removal") // the only name of it before 4.1
     private static String listener(RaftVoterEndpoint endpoint) {
         return ClientFeature.VOTER_LISTENERS.isAvailable() ? endpoint.listener() : endpoint.name();
-    }
-
-    private static QuorumReplica replica(QuorumInfo.ReplicaState state) {
-        return new QuorumReplica(
-                state.replicaId(),
-                state.replicaDirectoryId(),
-                new QuorumReplica.Progress(
-                        state.logEndOffset(),
-                        instant(state.lastFetchTimestamp()),
-                        instant(state.lastCaughtUpTimestamp())));
-    }
-
-    private static Optional<Instant> instant(OptionalLong millis) {
-        return millis.isPresent() && millis.getAsLong() >= 0
-                ? Optional.of(Instant.ofEpochMilli(millis.getAsLong()))
-                : Optional.empty();
     }
 
     private static ClusterFeatures features(FeatureMetadata metadata) {

@@ -4,20 +4,17 @@ package io.quorate.upgrade.internal;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.MetadataQuorum;
 import io.quorate.cluster.Observed;
-import io.quorate.cluster.QuorumReplica;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.ConfigCalls;
+import io.quorate.internal.admin.Quorums;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.QuorumInfo;
 import org.apache.kafka.common.KafkaException;
 import org.jspecify.annotations.Nullable;
 
@@ -97,11 +94,11 @@ public final class QuorumClient implements AutoCloseable {
             if (mismatch.isPresent()) {
                 return Observed.unavailable(new Gap("quorum", Gap.Kind.FAILED, mismatch.get()));
             }
-            return Observed.present(ask(client -> translate(new AdminCalls(client, callTimeout)
+            return Observed.present(ask(client -> Quorums.of(new AdminCalls(client, callTimeout)
                     .withoutRetries()
                     .cluster()
                     .quorum()
-                    .get())));
+                    .get(), Map.of())));
         } catch (KafkaException e) {
             // A controller that is still starting reports other errors, even "unsupported", so only a denial is final.
             return Observed.unavailable(
@@ -109,31 +106,6 @@ public final class QuorumClient implements AutoCloseable {
                             ? AdminErrors.gap("quorum", e)
                             : new Gap("quorum", Gap.Kind.UNREACHABLE, AdminErrors.reason(e)));
         }
-    }
-
-    private static MetadataQuorum translate(QuorumInfo info) {
-        return new MetadataQuorum(
-                new MetadataQuorum.Leadership(
-                        info.leaderId(), Math.toIntExact(info.leaderEpoch()), info.highWatermark()),
-                info.voters().stream().map(QuorumClient::replica).toList(),
-                info.observers().stream().map(QuorumClient::replica).toList(),
-                Map.of());
-    }
-
-    private static QuorumReplica replica(QuorumInfo.ReplicaState state) {
-        return new QuorumReplica(
-                state.replicaId(),
-                state.replicaDirectoryId(),
-                new QuorumReplica.Progress(
-                        state.logEndOffset(),
-                        instant(state.lastFetchTimestamp()),
-                        instant(state.lastCaughtUpTimestamp())));
-    }
-
-    private static Optional<Instant> instant(OptionalLong millis) {
-        return millis.isPresent() && millis.getAsLong() >= 0
-                ? Optional.of(Instant.ofEpochMilli(millis.getAsLong()))
-                : Optional.empty();
     }
 
     @Override
