@@ -54,7 +54,8 @@ final class ClusterText {
         if (section.value().isPresent() || !gaps.isEmpty()) {
             lines.add("  " + name + ": " + section.value().map(words).orElse("unknown"));
         }
-        lines.addAll(Text.lines(gaps.stream().map(gap -> "could not read " + gap.describe()).toList(), 5, "    "));
+        lines.addAll(Text.lines(
+                gaps.stream().map(gap -> "could not read " + gap.describe()).toList(), 5, "    "));
     }
 
     private String brokers(List<Broker> brokers) {

@@ -46,8 +46,8 @@ final class ReadinessCheck {
         }
         return new TopicReadiness(
                 Status.UP,
-                Text.count(topics.size(), "topic exists", "topics exist")
-                        + ", every partition has a leader" + replicas());
+                Text.count(topics.size(), "topic exists", "topics exist") + ", every partition has a leader"
+                        + replicas());
     }
 
     private String replicas() {

@@ -87,7 +87,8 @@ final class PlanPage {
             parts.add(moves());
         }
         parts.add(footer("Quorate. This page is self-contained. Sizes are per replica, where known."));
-        return HtmlPage.render((run == null ? "Reassignment plan" : "Reassignment") + cluster(plan), Style.SHEET, parts);
+        return HtmlPage.render(
+                (run == null ? "Reassignment plan" : "Reassignment") + cluster(plan), Style.SHEET, parts);
     }
 
     static String cluster(ReassignmentPlan plan) {

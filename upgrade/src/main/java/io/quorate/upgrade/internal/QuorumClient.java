@@ -94,11 +94,13 @@ public final class QuorumClient implements AutoCloseable {
             if (mismatch.isPresent()) {
                 return Observed.unavailable(new Gap("quorum", Gap.Kind.FAILED, mismatch.get()));
             }
-            return Observed.present(ask(client -> Quorums.of(new AdminCalls(client, callTimeout)
-                    .withoutRetries()
-                    .cluster()
-                    .quorum()
-                    .get(), Map.of())));
+            return Observed.present(ask(client -> Quorums.of(
+                    new AdminCalls(client, callTimeout)
+                            .withoutRetries()
+                            .cluster()
+                            .quorum()
+                            .get(),
+                    Map.of())));
         } catch (KafkaException e) {
             // A controller that is still starting reports other errors, even "unsupported", so only a denial is final.
             return Observed.unavailable(
