@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
 public record TopicChanges(String clusterId, List<TopicStep> steps, List<LeftOut> leftOut) {
     /** Copies the lists. */
     public TopicChanges {
-        steps = PlannedSteps.of(steps, PlannedSteps.uncompacted(steps));
+        steps = PlannedSteps.copyOf(steps);
         leftOut = List.copyOf(leftOut);
     }
 
