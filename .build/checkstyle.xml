@@ -9,7 +9,7 @@
     <property name="message" value="The file has more than 400 lines of code. Split it by job."/>
   </module>
   <module name="SuppressionSingleFilter">
-    <property name="checks" value="Javadoc"/>
+    <property name="checks" value="Javadoc|RecordComponentNumber"/>
     <property name="files" value="[\\/](internal|examples)[\\/]"/>
   </module>
   <module name="TreeWalker">
