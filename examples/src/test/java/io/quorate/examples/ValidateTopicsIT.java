@@ -54,7 +54,9 @@ class ValidateTopicsIT {
             Examples.Ended created = validate(servers, policies, "create-missing");
 
             assertThat(missing.exitCode()).as(missing.out()).isEqualTo(1);
-            assertThat(missing.out()).contains("topic does not exist (risk of the fix: SAFE)").contains("-> create it");
+            assertThat(missing.out())
+                    .contains("topic does not exist (risk of the fix: SAFE)")
+                    .contains("-> create it");
             assertThat(planned.exitCode()).as(planned.out()).isEqualTo(2);
             assertThat(planned.out()).contains("\"status\": \"planned\"", "\"risk\": \"SAFE\"");
             assertThat(created.exitCode()).as(created.out()).isZero();
