@@ -80,6 +80,10 @@ public record Gap(String subject, Kind kind, String cause) {
      * @return for example {@code quorum: UNREACHABLE (TimeoutException: ...)}
      */
     public String describe() {
+        // What is not found may never have existed, as after a typo.
+        if (kind == Kind.VANISHED) {
+            return subject + ": " + (cause.startsWith("not found") ? cause : "not found (" + cause + ")");
+        }
         return subject + ": " + kind + " (" + cause + ")";
     }
 }

@@ -130,7 +130,7 @@ final class ConfigRun {
         return lacking.isEmpty()
                 ? Optional.empty()
                 : Optional.of(
-                        "there is no consent to " + lacking + "\n  " + String.join("\n  ", ConfigPlan.lines(risky))
+                        "there is no consent to " + lacking + "; to accept that, pass it to apply(plan, ...)\n  " + String.join("\n  ", ConfigPlan.lines(risky))
                                 // A risk may come only from what could not be seen.
                                 + fresh.notes().stream()
                                         .map(note -> "\n  Note: " + note)

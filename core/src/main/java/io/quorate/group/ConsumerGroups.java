@@ -125,7 +125,8 @@ public final class ConsumerGroups {
      * Reads one group of any type, and returns it as a human-readable table.
      *
      * @param groupId its id
-     * @return its state; a row for each partition with commit, log end, lag and owner; and what could not be read
+     * @return its state; a row for each partition with commit, log end, lag and owner; and what could not be read. A group
+     *     that does not exist is reported in the text too, so a tool that must fail then checks {@link #observe(String)}
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
     public String describeTable(String groupId) {

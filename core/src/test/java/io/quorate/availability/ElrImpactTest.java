@@ -70,7 +70,7 @@ class ElrImpactTest {
         assertThat(ElrImpact.ofBrokers(blind.build()).partitions()).hasSize(2);
         assertThat(ElrImpact.ofBrokers(partial.build()).isHarmless()).isFalse();
         assertThat(ElrImpact.ofTopics(partial.build(), Set.of("x")).describe())
-                .contains("could not read topic x: VANISHED (not observed)");
+                .contains("could not read topic x: not found (not observed)");
     }
 
     @Test

@@ -56,7 +56,7 @@ class SightHealthTest {
         ClusterHealth health = Seen.check(Seen.healthy().toBuilder().topicConfigs(Observed.present(Map.of())));
 
         assertThat(health.status()).isEqualTo(HealthStatus.DEGRADED);
-        assertThat(health.describe()).contains("configs of topic orders: VANISHED");
+        assertThat(health.describe()).contains("configs of topic orders: not found");
     }
 
     @Test

@@ -67,7 +67,7 @@ final class DeclaredTopics {
         } catch (TopicPolicyFileException e) {
             throw new StartRefusedException(
                     "Invalid topic configuration:\n\n" + String.join("\n", e.problems()),
-                    "Correct the configuration. The Javadoc of io.quorate.topic.yaml.TopicPolicyFile lists all keys.",
+                    "Correct the configuration. Keys and value formats are in docs/topics.md.",
                     e);
         } catch (IOException e) {
             throw new StartRefusedException(

@@ -106,7 +106,11 @@ final class CheckRun {
         List<DeliveryReport> reports = new ArrayList<>();
         for (Subject subject : subjects) {
             subject.traffic().stopSending();
-            reports.add(new DeliveryReport(subject.ledger(), settings.seed(), phases, incomplete));
+            DeliveryReport report = new DeliveryReport(subject.ledger(), settings.seed(), phases, incomplete);
+            if (incomplete.isEmpty()) {
+                LOGGER.info("{}", report.describe());
+            }
+            reports.add(report);
         }
         return reports;
     }
@@ -187,7 +191,7 @@ final class CheckRun {
     }
 
     private void inject(Planned fault) throws InterruptedException {
-        LOGGER.info("Delivery check: injecting {} (seed: {})", fault.name(), settings.seed());
+        LOGGER.info("Delivery check: next is {} (seed: {})", fault.name(), settings.seed());
         current = "after " + fault.name();
         long began = time.nanos();
         subjects.forEach(subject -> subject.ledger().mark(fault.name(), began));

@@ -351,7 +351,7 @@ public final class DeliveryCheck {
     }
 
     /**
-     * Runs the check, which takes one to two minutes with all faults. Every fault is undone afterwards.
+     * Runs the check, which takes about two minutes with all faults. Every fault is undone afterwards.
      *
      * @return the report, on which to assert the guarantee that the application promises
      * @throws IllegalStateException if the description is incomplete

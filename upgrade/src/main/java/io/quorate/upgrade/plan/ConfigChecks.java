@@ -99,7 +99,9 @@ final class ConfigChecks {
         warnings.addAll(Findings.unseen(survey.state().topicConfigs()));
         List<String> all =
                 Stream.of(breaking, warnings, defaults).flatMap(List::stream).toList();
-        String remedy = "To change static node settings during the roll, use UpgradeRequest.Builder.change.";
+        String remedy = request.change().set().isEmpty()
+ ? "To change static node settings during the roll, use UpgradeRequest.Builder.change."
+ : "Correct these settings, in the request's change(...) if they are static, and plan again.";
         if (!breaking.isEmpty()) {
             findings.failed(PreflightCheck.CONFIGS, all, remedy);
         } else if (!warnings.isEmpty()) {

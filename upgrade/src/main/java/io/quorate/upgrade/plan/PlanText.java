@@ -33,10 +33,14 @@ final class PlanText {
                         : "Finalize (a separate call, once every node runs the target release):");
         plan.finalization().forEach(step -> lines.add("  " + step.describe()));
         lines.add("Point of no return: " + plan.pointOfNoReturn().description());
-        lines.add("Rollback before finalization:");
-        lines.add(plan.rollbackBeforeFinalization().describe().indent(2).stripTrailing());
-        lines.add("Rollback after finalization:");
-        lines.add(plan.rollbackAfterFinalization().describe().indent(2).stripTrailing());
+        String before = plan.rollbackBeforeFinalization().describe();
+        String after = plan.rollbackAfterFinalization().describe();
+        lines.add(before.equals(after) ? "Rollback:" : "Rollback before finalization:");
+        lines.add(before.indent(2).stripTrailing());
+        if (!before.equals(after)) {
+            lines.add("Rollback after finalization:");
+            lines.add(after.indent(2).stripTrailing());
+        }
         return String.join("\n", lines);
     }
 }

@@ -173,7 +173,7 @@ final class SurroundingsChecks {
         List<String> saw = new ArrayList<>();
         saw.add("producers with acks=1 or acks=0 may lose records whenever"
                 + " a leader stops, and Quorate cannot detect them");
-        saw.add("clients list more than one broker in bootstrap.servers");
+        saw.add("make sure that clients list more than one broker in bootstrap.servers");
         if (survey.era() == Era.ZOOKEEPER
                 && target.map(to -> to.line().isAtLeast(NEWER_ZOOKEEPER)).orElse(false)) {
             saw.add("the ZooKeeper servers are 3.5 or newer, which Kafka 3.6 and newer need (KIP-902)");

@@ -40,7 +40,10 @@ record NodeRevert(RunContext context, Set<String> outOfSyncBefore) {
         }
         boolean canRollBack = handled.stream()
                 .allMatch(node -> context.update().revertObstacle(context, node).isEmpty());
-        reasons.add("No further nodes were restarted; any that this run restarted earlier keep the change. " + REMEDY
+        String others = handled.containsAll(context.journal().touched())
+                ? "This run restarted no other node. "
+                : "No further nodes were restarted; those that this run restarted earlier keep the change. ";
+        reasons.add(others + REMEDY
                 + (canRollBack ? " To undo the whole run, call rollBack(plan)." : ""));
         return new RunStoppedException(Outcome.BLOCKED, reasons);
     }
