@@ -3,6 +3,7 @@ package io.quorate.testkit.delivery;
 
 import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.testkit.internal.Texts;
+import io.quorate.testkit.load.WorkloadException;
 import io.quorate.testkit.load.internal.history.OutcomeLog.Outcome;
 import io.quorate.testkit.time.Time;
 import java.time.Duration;
@@ -12,7 +13,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
@@ -40,8 +40,17 @@ final class ApplicationFaults {
 
     String restart() throws InterruptedException {
         requireHooks();
-        AtomicBoolean continued = new AtomicBoolean();
-        whileStopped(restartable, () -> continued.set(run.await(run.faultDuration(), outputContinues())));
+        Set<String> members = run.footprint().members();
+        whileStopped(restartable, () -> {
+            CheckRun.Condition continues = outputContinues();
+            run.sleep(run.faultDuration());
+            // If another instance has taken over, a member has left.
+            if (continues.holds() && !members.isEmpty() && run.footprint().members().containsAll(members)) {
+                throw new WorkloadException(
+                        "The stop hook did not stop the application: items still reach the output, and no consumer has left its group.",
+                        null);
+            }
+        });
         // Each application is stopped as soon as it delivers again, which is in the middle of a batch.
         Map<CheckRun.Subject, Long> delivered = new HashMap<>();
         Map<CheckRun.Subject, Integer> restarts = new HashMap<>();
@@ -59,8 +68,7 @@ final class ApplicationFaults {
             return delivered.isEmpty();
         });
         return "stopped the application for " + Texts.seconds(run.faultDuration())
-                + ", and twice more while it caught up"
-                + (continued.get() ? "; the output continued meanwhile, so check the stop hook" : "");
+                + ", and twice more while it caught up";
     }
 
     /** Holds once items of every key that are put in from now on have been delivered, for example by a second instance. */
@@ -110,6 +118,8 @@ final class ApplicationFaults {
         if (before.isEmpty()) {
             throw new NotApplicable("the stop hook left members in every group: " + Texts.list(groups));
         }
+        // The replay belongs to this fault, also if the application flushes it late.
+        run.awaitOutput();
         return "took back the last commits of " + Texts.list(before.keySet());
     }
 

@@ -151,7 +151,8 @@ final class BrokerFaults {
                         .map(ConfigResource::name)
                         .sorted()
                         .toList())
-                + " below min ISR for at least " + Texts.seconds(run.faultDuration());
+                + " below min ISR for at least " + Texts.seconds(run.faultDuration())
+ + " (a send fails only if its delivery.timeout.ms is shorter than the outage)";
     }
 
     private static List<AlterConfigOp> minIsr(AlterConfigOp.OpType type, String value) {

@@ -13,7 +13,9 @@ import java.util.TreeSet;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ConsumerGroupDescription;
 import org.apache.kafka.clients.admin.ListTopicsOptions;
+import org.apache.kafka.clients.admin.MemberDescription;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.KafkaFuture;
@@ -92,19 +94,26 @@ final class Footprint {
     }
 
     /** The coordinator of each consumer group that has members. */
-    @SuppressWarnings({"deprecation", "removal"}) // listGroups needs kafka-clients 4.0
     Map<String, Integer> activeGroups() throws InterruptedException {
+        return describeGroups().stream()
+                .filter(group -> !group.members().isEmpty())
+                .collect(Collectors.toMap(ConsumerGroupDescription::groupId, group -> group.coordinator().id()));
+    }
+
+    /** The ids of the members of all consumer groups. */
+    Set<String> members() throws InterruptedException {
+        return describeGroups().stream()
+                .flatMap(group -> group.members().stream())
+                .map(MemberDescription::consumerId)
+                .collect(Collectors.toSet());
+    }
+
+    @SuppressWarnings({"deprecation", "removal"}) // listGroups needs kafka-clients 4.0
+    private Collection<ConsumerGroupDescription> describeGroups() throws InterruptedException {
         List<String> groups = get(admin.listConsumerGroups().valid()).stream()
                 .map(listing -> listing.groupId())
                 .toList();
-        Map<String, Integer> coordinators = new HashMap<>();
-        for (var future : admin.describeConsumerGroups(groups).describedGroups().values()) {
-            var group = get(future);
-            if (!group.members().isEmpty()) {
-                coordinators.put(group.groupId(), group.coordinator().id());
-            }
-        }
-        return coordinators;
+        return get(admin.describeConsumerGroups(groups).all()).values();
     }
 
     /** Whether a producer other than the check's own has written to the transaction log. */
