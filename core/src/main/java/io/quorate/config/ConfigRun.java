@@ -129,12 +129,12 @@ final class ConfigRun {
                 .toList();
         return lacking.isEmpty()
                 ? Optional.empty()
-                : Optional.of(
-                        "there is no consent to " + lacking + "; to accept that, pass it to apply(plan, ...)\n  " + String.join("\n  ", ConfigPlan.lines(risky))
-                                // A risk may come only from what could not be seen.
-                                + fresh.notes().stream()
-                                        .map(note -> "\n  Note: " + note)
-                                        .collect(Collectors.joining()));
+                : Optional.of("there is no consent to " + lacking + "; to accept that, pass it to apply(plan, ...)\n  "
+                        + String.join("\n  ", ConfigPlan.lines(risky))
+                        // A risk may come only from what could not be seen.
+                        + fresh.notes().stream()
+                                .map(note -> "\n  Note: " + note)
+                                .collect(Collectors.joining()));
     }
 
     private static Stream<String> hazards(ConfigPlan.Effect effect) {

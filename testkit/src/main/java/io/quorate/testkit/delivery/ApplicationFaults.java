@@ -45,7 +45,9 @@ final class ApplicationFaults {
             CheckRun.Condition continues = outputContinues();
             run.sleep(run.faultDuration());
             // If another instance has taken over, a member has left.
-            if (continues.holds() && !members.isEmpty() && run.footprint().members().containsAll(members)) {
+            if (continues.holds()
+                    && !members.isEmpty()
+                    && run.footprint().members().containsAll(members)) {
                 throw new WorkloadException(
                         "The stop hook did not stop the application: items still reach the output, and no consumer has left its group.",
                         null);

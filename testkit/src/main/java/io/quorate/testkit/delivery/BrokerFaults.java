@@ -152,7 +152,7 @@ final class BrokerFaults {
                         .sorted()
                         .toList())
                 + " below min ISR for at least " + Texts.seconds(run.faultDuration())
- + " (a send fails only if its delivery.timeout.ms is shorter than the outage)";
+                + " (a send fails only if its delivery.timeout.ms is shorter than the outage)";
     }
 
     private static List<AlterConfigOp> minIsr(AlterConfigOp.OpType type, String value) {

@@ -97,7 +97,8 @@ final class Footprint {
     Map<String, Integer> activeGroups() throws InterruptedException {
         return describeGroups().stream()
                 .filter(group -> !group.members().isEmpty())
-                .collect(Collectors.toMap(ConsumerGroupDescription::groupId, group -> group.coordinator().id()));
+                .collect(Collectors.toMap(ConsumerGroupDescription::groupId, group -> group.coordinator()
+                        .id()));
     }
 
     /** The ids of the members of all consumer groups. */

@@ -314,7 +314,7 @@ final class RunOpening {
                         journal.outcome().equals(Optional.of(Outcome.ROLLED))
                                 ? "Call finalizeUpgrade (finalizeMigration for a migration) or rollBack"
                                 : "Call start with a corrected plan (or the same one, if its settings are not the cause),"
- + " call rollBack(plan)";
+                                        + " call rollBack(plan)";
                     case FINALIZE -> "Repeat its finalization";
                     case ROLL_BACK -> "Repeat its rollback";
                 };

@@ -100,8 +100,8 @@ final class ConfigChecks {
         List<String> all =
                 Stream.of(breaking, warnings, defaults).flatMap(List::stream).toList();
         String remedy = request.change().set().isEmpty()
- ? "To change static node settings during the roll, use UpgradeRequest.Builder.change."
- : "Correct these settings, in the request's change(...) if they are static, and plan again.";
+                ? "To change static node settings during the roll, use UpgradeRequest.Builder.change."
+                : "Correct these settings, in the request's change(...) if they are static, and plan again.";
         if (!breaking.isEmpty()) {
             findings.failed(PreflightCheck.CONFIGS, all, remedy);
         } else if (!warnings.isEmpty()) {

@@ -43,8 +43,7 @@ record NodeRevert(RunContext context, Set<String> outOfSyncBefore) {
         String others = handled.containsAll(context.journal().touched())
                 ? "This run restarted no other node. "
                 : "No further nodes were restarted; those that this run restarted earlier keep the change. ";
-        reasons.add(others + REMEDY
-                + (canRollBack ? " To undo the whole run, call rollBack(plan)." : ""));
+        reasons.add(others + REMEDY + (canRollBack ? " To undo the whole run, call rollBack(plan)." : ""));
         return new RunStoppedException(Outcome.BLOCKED, reasons);
     }
 
