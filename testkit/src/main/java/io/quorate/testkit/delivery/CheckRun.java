@@ -148,13 +148,15 @@ final class CheckRun {
                 .map(partition -> partition.name().topic())
                 .distinct()
                 .toList();
-        List<Long> foreign = ledger.foreignIds();
+        List<Long> foreign = subject.traffic().unexpectedIds();
         return "Before any fault, the input accepted " + Texts.count(ledger.count(Outcome.ACKNOWLEDGED), "item")
                 + ", but none of " + Texts.list(ledger.stalledKeys(since)) + " reached the output within "
                 + Texts.seconds(settings.startTimeout()) + "."
                 + subject.traffic().diagnosis()
                 + (foreign.isEmpty() ? "" : " The output has other ids than Item.id(): " + Texts.list(foreign) + ".")
-                + " Topics written: " + (topics.isEmpty() ? "none" : Texts.list(topics)) + "."
+                + (topics.isEmpty()
+                        ? " No topic was written: does the input throw if its call fails?"
+                        : " Topics written: " + Texts.list(topics) + ".")
                 + " Check that the application is running and passes every item on; if it is slow, raise timeout.";
     }
 
@@ -260,11 +262,12 @@ final class CheckRun {
         Optional<Subject> stuck = stalled(began);
         if (stuck.isPresent()) {
             Ledger ledger = stuck.get().ledger();
-            throw new Incomplete("The application did not recover " + current + ": in " + Texts.seconds(timeout())
-                    + ", the input accepted " + Texts.count(ledger.count(Outcome.ACKNOWLEDGED, began), "item")
-                    + ", and no new item of " + Texts.list(ledger.stalledKeys(began)) + " reached the output."
-                    + stuck.get().traffic().diagnosis()
-                    + " Look in its log for an exception that stopped a consumer or a producer.");
+            throw new Incomplete(
+                    "The application did not recover " + current + ": in " + Texts.seconds(timeout())
+                            + ", the input accepted " + Texts.count(ledger.count(Outcome.ACKNOWLEDGED, began), "item")
+                            + ", and no new item of " + Texts.list(ledger.stalledKeys(began)) + " reached the output."
+                            + stuck.get().traffic().diagnosis()
+                            + " Look in its log for an exception that stopped a consumer or a producer, and check the start hook if there is one.");
         }
         return Duration.ofNanos(time.nanos() - began);
     }

@@ -156,7 +156,7 @@ public final class DeliveryReport {
                 !splitKeys.isEmpty(),
                 "Expected the items of each key in order, but those of " + Texts.list(splitKeys)
                         + " are in several partitions of the output topic, which have no common order."
-                        + " Send them with their key.");
+                        + " Send them with their key. If the application changes keys on purpose, this assertion does not apply.");
         return assertNone("the items of each key in order", Anomaly.Kind.REORDERED);
     }
 
@@ -244,6 +244,10 @@ public final class DeliveryReport {
 
     @Override
     public String toString() {
+        if (isSet) {
+            return "%d accepted, %d unknown, %d %s; duplicates and order not checked, because the output is a Set"
+                    .formatted(accepted, unknown, lost().size(), word(Anomaly.Kind.LOST));
+        }
         return "%d accepted, %d unknown, %d %s, %d duplicated, %d reordered"
                 .formatted(
                         accepted,

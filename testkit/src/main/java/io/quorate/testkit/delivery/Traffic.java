@@ -24,6 +24,7 @@ final class Traffic implements AutoCloseable {
     private final Source source;
     private final Output output;
     private final Ledger ledger;
+    private final Set<Long> earlierIds;
     private final List<Thread> senders = new ArrayList<>();
     private final Thread reader;
     private volatile boolean sending = true;
@@ -39,7 +40,9 @@ final class Traffic implements AutoCloseable {
         this.source = source;
         this.output = output;
         try {
-            int firstId = unusedRange(output.read()) + 1;
+            Output.Content before = output.read();
+            this.earlierIds = before.entries().stream().map(Output.Entry::id).collect(Collectors.toSet());
+            int firstId = unusedRange(earlierIds) + 1;
             this.ledger = new Ledger(firstId, keys, time.nanos());
         } catch (Exception | AssertionError e) {
             source.close();
@@ -58,9 +61,8 @@ final class Traffic implements AutoCloseable {
     }
 
     /** Rows of earlier tests must not stand in for lost items. */
-    private static int unusedRange(Output.Content before) {
-        Set<Long> used =
-                before.entries().stream().map(entry -> entry.id() / Ledger.IDS).collect(Collectors.toSet());
+    private static int unusedRange(Set<Long> ids) {
+        Set<Long> used = ids.stream().map(id -> id / Ledger.IDS).collect(Collectors.toSet());
         int ranges = Integer.MAX_VALUE / Ledger.IDS - 1;
         for (int attempt = 0; attempt < ranges; attempt++) {
             int range = 1 + RANGES.getAndIncrement() % ranges;
@@ -141,6 +143,13 @@ final class Traffic implements AutoCloseable {
 
     Ledger ledger() {
         return ledger;
+    }
+
+    /** The ids that have appeared in the output during this run, and are not those of items. */
+    List<Long> unexpectedIds() {
+        return ledger.foreignIds().stream()
+                .filter(id -> !earlierIds.contains(id))
+                .toList();
     }
 
     void startAborting() {

@@ -158,6 +158,17 @@ class DeliveryCheckIT {
     }
 
     @Test
+    void aStopHookThatStopsNothingFails() throws Exception {
+        Worker worker = worker("unstoppable", Worker.Commit.AFTER_PROCESSING);
+
+        assertThatThrownBy(check("unstoppable", worker)
+                        .restartWith(() -> {}, () -> {})
+                        .faultDuration(Duration.ofSeconds(8))
+                        .faults(DeliveryFault.RESTART_APPLICATION)::run)
+                .hasMessageContaining("The stop hook did not stop the application");
+    }
+
+    @Test
     void aCheckInWhichNoFaultIsPossibleFails() throws Exception {
         createTopic("staging");
 

@@ -85,7 +85,7 @@ class FaultScheduleTest {
                         .steps(Set.of(1, 2, 3))
                         .describe())
                 .isEqualTo("""
-                        Fault schedule with seed 42, at most 1 nodes disturbed at once, 4 steps
+                        Fault schedule with seed 42, at most 1 node disturbed at once, 4 steps
                           at 1455 ms, for 2235 ms: PAUSE node 1
                           at 5690 ms, for 4614 ms: PAUSE node 2
                           at 12304 ms, for 2855 ms: PAUSE node 3
