@@ -138,7 +138,7 @@ class ReaderLimitsTest {
         assertThat(unreadable(new ManifestFile("a.yaml", PODS + map + "cd C:\\users")))
                 .isEmpty();
         assertThat(unreadable(new ManifestFile("a.yaml", PODS + map + "log.dirs=C:\\users")))
-                .contains("a.yaml:17", "four digits");
+                .contains("a.yaml:17", "four hexadecimal digits");
     }
 
     @Test

@@ -182,7 +182,7 @@ class ClusterBackupTest {
                 "\"clusterId\" : \"cluster\" | \"clusterId\" : 7  | clusterId is not a string but 7",
                 "2026-11-20T12:00:00Z   | yesterday                | observedAt is not a timestamp but yesterday",
                 "\"kraft.version\" : 1  | \"kraft.version\" : 4294967296 | features.content.kraft.version is not a"
-                        + " whole",
+                        + " 32-bit integer",
                 "\"status\" : \"PARTIAL\" | \"status\" : \"OK\"    | topicConfigs has status OK but has 1 gap",
                 "\"status\" : \"PARTIAL\" | \"status\" : \"FINE\"  | topicConfigs.status is not OK, PARTIAL,",
                 "\"status\" : \"PARTIAL\" | \"status\" : \"DENIED\" | topicConfigs has status DENIED but has content",

@@ -26,7 +26,7 @@ class OptionalJarTest {
 
         assertThat(answers).hasSize(5).allSatisfy((door, answer) -> assertThat(answer)
                 .asString()
-                .startsWith("java.lang.IllegalStateException: Did not ")
+                .startsWith("java.lang.IllegalStateException: Cannot ")
                 .endsWith(": org.snakeyaml:snakeyaml-engine is not on the class path. Add it to your dependencies."));
     }
 

@@ -75,7 +75,7 @@ class ClientsIT {
                 "audit-client", good.toString(), "--topics", topic, "--bootstrap-servers", cluster.bootstrapServers());
 
         assertThat(ended.exitCode()).as(ended.out()).isEqualTo(1);
-        assertThat(ended.out()).contains("P10 topics " + topic, "Raise the replication factor to 3");
+        assertThat(ended.out()).contains("P10 topic " + topic, "Raise the replication factor to 3");
     }
 
     @Test

@@ -116,7 +116,7 @@ class ValidateTopicsIT {
                 "topics: []|--mode=all|--mode must be validate, create-missing",
                 "topics: []|--consent=orders|is not SUBJECT=RISK",
                 "topics: []|--consent=orders=SAFE|is not SUBJECT=RISK",
-                "'topics: [{name: a, partitons: 3}]'|--mode=validate|has no 'partitons'",
+                "'topics: [{name: a, partitons: 3}]'|--mode=validate|has unknown key 'partitons'",
                 "'topics: ['|--mode=validate|invalid YAML"
             })
     void badArgumentsAndFilesEndWith2AndSayWhatIsWrong(String yaml, String option, String message) throws Exception {

@@ -30,7 +30,7 @@ public record KafkaVersion(int major, int minor, int patch) implements Comparabl
     public KafkaVersion {
         if (major < 1 || minor < 0 || patch < 0) {
             throw new IllegalArgumentException("Invalid Kafka version: " + major + "." + minor + "." + patch
-                    + ". Expected major.minor.patch, such as 4.3.1.");
+                    + ". Expected three numbers, such as 4.3.1.");
         }
     }
 
@@ -45,7 +45,7 @@ public record KafkaVersion(int major, int minor, int patch) implements Comparabl
         Matcher form = FORM.matcher(text);
         if (!form.matches()) {
             throw new IllegalArgumentException(
-                    "Invalid Kafka version: '" + text + "'. Expected major.minor.patch, such as 4.3.1.");
+                    "Invalid Kafka version: '" + text + "'. Expected three numbers, such as 4.3.1.");
         }
         return new KafkaVersion(
                 Integer.parseInt(form.group(1)), Integer.parseInt(form.group(2)), Integer.parseInt(form.group(3)));

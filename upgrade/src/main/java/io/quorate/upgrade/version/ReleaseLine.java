@@ -26,7 +26,7 @@ public record ReleaseLine(int major, int minor) implements Comparable<ReleaseLin
     public ReleaseLine {
         if (major < 1 || minor < 0) {
             throw new IllegalArgumentException(
-                    "Invalid Kafka minor release: " + major + "." + minor + ". Expected major.minor, such as 4.3.");
+                    "Invalid Kafka minor release: " + major + "." + minor + ". Expected two numbers, such as 4.3.");
         }
     }
 
@@ -41,7 +41,7 @@ public record ReleaseLine(int major, int minor) implements Comparable<ReleaseLin
         Matcher form = FORM.matcher(text);
         if (!form.matches()) {
             throw new IllegalArgumentException(
-                    "Invalid Kafka minor release: '" + text + "'. Expected major.minor, such as 4.3.");
+                    "Invalid Kafka minor release: '" + text + "'. Expected two numbers, such as 4.3.");
         }
         return new ReleaseLine(Integer.parseInt(form.group(1)), Integer.parseInt(form.group(2)));
     }

@@ -60,12 +60,12 @@ class UpgradePlanJsonTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             "era" : "KRAFT"          | "era" : "PAPER"              | era is not one of [ZOOKEEPER, KRAFT]
-            "predicted" :            | "expected" :                 | rounds.predicted is not a whole number
+            "predicted" :            | "expected" :                 | rounds.predicted is not an integer
             "line" : "4.2"           | "line" : "four"              | versions.[0].line is not a minor release
             "maxNodes" : 20          | "maxNodes" : 0               | request.parallelism is not a parallelism limit
             "format" : 1             | "format" : 3                 | unsupported format 3
             "type" : "direct"        | "type" : "detour"            | path.type is not direct, bridge, forbidden or unchanged
-            "clusterId" :            | "format" :                   | the field format is there twice
+            "clusterId" :            | "format" :                   | duplicate field format
             """)
     void namesThePlaceOfWhatIsWrong(String right, String wrong, String said) throws IOException {
         String text = write(PlanSamples.racked());

@@ -127,7 +127,7 @@ class RestartGateTest {
         ClusterState state = healthy().topic("one", 1).partition("one", 4).state();
 
         assertThat(gate(4, RestartPolicy.DEFAULT).check(state, Set.of(4), NONE).describe())
-                .contains("one-0: has ISR [4], so nobody could read or write it.");
+                .contains("one-0: has ISR [4], so it would go offline.");
     }
 
     @Test
@@ -219,7 +219,7 @@ class RestartGateTest {
         assertThat(kinds(healthy().fenced(4).state(), policy(SafetyLevel.READY_FOR_REQUESTS), Set.of(3), Set.of(4)))
                 .isEmpty();
         GateVerdict absent = gate(5, RestartPolicy.DEFAULT).check(healthy().state(), Set.of(3), NONE);
-        assertThat(absent.describe()).contains("node 5: is fenced, or not registered.");
+        assertThat(absent.describe()).contains("node 5: is fenced or not registered.");
     }
 
     @Test

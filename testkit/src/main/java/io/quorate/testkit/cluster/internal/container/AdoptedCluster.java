@@ -72,7 +72,7 @@ public final class AdoptedCluster extends ConnectedTestCluster {
         DockerEngine engine = DockerEngine.of(container);
         if (!engine.isRunning(id)) {
             throw new IllegalStateException(
-                    "Cannot connect: container " + id + " is no longer running. Check its log (getLogs()).");
+                    "Cannot connect: container " + id + " is no longer running. Check its log.");
         }
         if (engine.isPaused(id)) {
             throw new IllegalStateException("Cannot connect: container " + id + " is paused. Resume it first.");
