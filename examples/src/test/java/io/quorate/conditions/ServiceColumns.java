@@ -64,7 +64,7 @@ final class ServiceColumns {
                                 HealthSection.CLUSTER_DEFAULTS)
                         .partial("log dirs", "sample-traffic")
                         .refuses("(?i)unsupported", "throttled-move", "broker-config")
-                        .fails("no consent to AVAILABILITY", "apply-access"),
+                        .fails("consent to AVAILABILITY is required", "apply-access"),
                 service(
                                 "event-hubs",
                                 "Event Hubs, imitated: the same APIs are missing, and partitions have no replica lists.",
@@ -79,7 +79,7 @@ final class ServiceColumns {
                         .refuses("(?i)unsupported|replica", "throttled-move")
                         .partial("replica", "backup", "export")
                         .refuses("replica", "validate-topics", "cutover")
-                        .fails("no consent to AVAILABILITY", "apply-access")
+                        .fails("consent to AVAILABILITY is required", "apply-access")
                         .notCovered("start-up", "apply-topics"),
                 service(
                                 "redpanda",

@@ -49,7 +49,7 @@ class MainIT {
         } finally {
             process.destroyForcibly();
         }
-        assertOneLine(Examples.call("cluster", "--nodes", "0"), 2, "1 or more");
+        assertOneLine(Examples.call("cluster", "--nodes", "0"), 2, "at least 1");
     }
 
     @Test
