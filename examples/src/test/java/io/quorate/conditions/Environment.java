@@ -84,6 +84,8 @@ final class Environment implements AutoCloseable {
                 builder.version("2.6.3")
                         .layout(Layout.ZOOKEEPER)
                         .nodes(3)
+                        // As with KRaft: on a busy machine, no broker may lose its session.
+                        .property("zookeeper.session.timeout.ms", "12000")
                         .property("inter.broker.protocol.version", "2.6");
             case SINGLE_NODE -> builder.nodes(1);
             default ->
