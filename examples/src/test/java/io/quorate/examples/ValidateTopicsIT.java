@@ -36,9 +36,9 @@ class ValidateTopicsIT {
                         "will not change orders: topic does not exist",
                         "DONE: create topic orders with 6 partitions",
                         "DONE: alter topic orders: set segment.ms 60000 -> 3600000",
-                        "DATA_LOSS: retention.ms is 99999999999",
+                        "expected retention.ms=604800000, found 99999999999 (DYNAMIC_TOPIC) (risk of the fix: DATA_LOSS)",
                         "DONE: alter topic orders: set retention.ms 99999999999 -> 604800000",
-                        "topics of cluster");
+                        "No differences in 1 topic of cluster");
     }
 
     @Test
