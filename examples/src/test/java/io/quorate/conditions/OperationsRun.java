@@ -113,7 +113,11 @@ final class OperationsRun {
             List<Callable<Boolean>> loops = List.of(
                     () -> repeat(() -> fault(random)),
                     () -> repeat(this::startUp),
-                    () -> repeat(() -> move(moves, targets) && move(moves, targets) && restart(upgrades)));
+                    () -> repeat(() -> {
+                        move(moves, targets);
+                        move(moves, targets);
+                        return restart(upgrades);
+                    }));
             for (Future<Boolean> loop : threads.invokeAll(loops)) {
                 loop.get();
             }
