@@ -42,9 +42,9 @@ abstract class UsageCases {
 
         assertThat(log).contains(
                 "Topic invoises is consumed, but does not exist. Did you mean invoices?",
-                "Topic refunds-again is less durable than its main topic refunds (replication factor 1 against 3)",
+                "Topic refunds-again is less durable than its main topic refunds (replication factor 1 instead of 3)",
                 "Topic refunds-dlt is less durable",
-                "Topic invoices.v1.DLT is less durable than its main topic invoices.v1 (min.insync.replicas 1 against 2)");
+                "Topic invoices.v1.DLT is less durable than its main topic invoices.v1 (min.insync.replicas 1 instead of 2)");
         String yaml = log.substring(log.indexOf("quorate:\n")).split("\n\n", -1)[0];
         var source = new YamlPropertySourceLoader().load("pasted", new ByteArrayResource(yaml.getBytes(StandardCharsets.UTF_8))).get(0);
         App pasted = new App(kafka.app("quorate.startup.mode=create-missing", "quorate.startup.on-drift=fail").runner()
