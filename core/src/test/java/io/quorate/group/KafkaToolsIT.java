@@ -74,7 +74,7 @@ class KafkaToolsIT {
                         "0 1 1 1 - -",
                         "1 1 1 1 - -");
         assertThat(topics.createIfMissing(new NewTopic("ours", 5, (short) 1))).isFalse();
-        assertThatThrownBy(() -> topics.create("ours")).hasMessageContaining("it exists");
+        assertThatThrownBy(() -> topics.create("ours")).hasMessageContaining("it already exists");
         assertThatThrownBy(() -> topics.create("no spaces"))
                 .isInstanceOf(TopicOperationException.class)
                 .hasMessageStartingWith("Did not create topic no spaces");
