@@ -57,7 +57,7 @@ final class ApplicationFaults {
         Map<CheckRun.Subject, Long> delivered = new HashMap<>();
         Map<CheckRun.Subject, Integer> restarts = new HashMap<>();
         restartable.forEach(subject -> delivered.put(subject, subject.ledger().delivered()));
-        run.await(run.timeout(), () -> {
+        boolean restarted = run.await(run.timeout(), () -> {
             for (CheckRun.Subject subject : restartable) {
                 if (subject.ledger().delivered() > delivered.getOrDefault(subject, Long.MAX_VALUE)) {
                     whileStopped(List.of(subject), () -> {});
@@ -70,7 +70,7 @@ final class ApplicationFaults {
             return delivered.isEmpty();
         });
         return "stopped the application for " + Texts.seconds(run.faultDuration())
-                + ", and twice more while it caught up";
+                + (restarted ? ", and twice more while it caught up" : "");
     }
 
     /** Holds once items of every key that are put in from now on have been delivered, for example by a second instance. */

@@ -9,6 +9,7 @@ import io.quorate.testkit.fault.Fault;
 import io.quorate.testkit.fault.RollingRestart;
 import io.quorate.testkit.fault.Target;
 import io.quorate.testkit.internal.Texts;
+import io.quorate.testkit.load.WorkloadException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -168,7 +169,12 @@ final class BrokerFaults {
     /** Starts a killed broker again after others have taken over; if it came back sooner, it would continue to lead. */
     private void keepDown(Fault killed, Duration afterFencing) throws InterruptedException {
         if (canBeFenced(killed.nodeId())) {
-            run.await(FENCING, () -> isFenced(killed.nodeId()));
+            if (!run.await(FENCING, () -> isFenced(killed.nodeId()))) {
+                throw new WorkloadException(
+                        "Broker " + killed.nodeId() + " was killed, but not fenced within " + Texts.seconds(FENCING)
+                                + ", so no failover was tested. Lower the brokers' session timeout.",
+                        null);
+            }
             run.sleep(afterFencing);
         } else {
             run.sleep(run.faultDuration());
