@@ -5,6 +5,7 @@ import io.quorate.testkit.cluster.Endpoint;
 import io.quorate.testkit.cluster.NodeSpec;
 import io.quorate.testkit.cluster.TestNode;
 import io.quorate.testkit.cluster.internal.ClusterFiles;
+import io.quorate.testkit.cluster.internal.LostBootstrap;
 import io.quorate.testkit.cluster.internal.ManagedCluster;
 import io.quorate.testkit.cluster.internal.Membership;
 import io.quorate.testkit.cluster.internal.OpenClusters;
@@ -78,14 +79,22 @@ public final class ProcessTestCluster extends ManagedCluster<ProcessNode> {
     }
 
     private void form() {
-        Instant since = launchAll();
-        membership.awaitFirst(nodes.all(), since);
-        // Another client: the first may have met a broker that knew of no other yet, and stop when that one does.
-        connect(membership, since);
+        LostBootstrap.avoidIn(nodes.all(), this::startAll, () -> {
+            disconnect();
+            nodes.kill();
+            nodes.awaitGone();
+        });
         if (store.isZooKeeper()) {
             store.named(membership.clusterId(nodes.all(), admin()));
             membership.awaitController(nodes.all(), admin());
         }
+    }
+
+    private void startAll() {
+        Instant since = launchAll();
+        membership.awaitFirst(nodes.all(), since);
+        // Another client: the first may have met a broker that knew of no other yet, and stop when that one does.
+        connect(membership, since);
     }
 
     /** Takes a shared cluster over that was left running; if it does not answer, nothing of it stays. */
