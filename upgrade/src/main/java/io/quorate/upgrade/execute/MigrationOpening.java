@@ -4,6 +4,7 @@ package io.quorate.upgrade.execute;
 import io.quorate.upgrade.internal.migration.MigrationJournal;
 import io.quorate.upgrade.internal.run.RunJournal;
 import io.quorate.upgrade.internal.run.RunJournal.Mode;
+import io.quorate.upgrade.internal.secret.PlanKeys;
 import io.quorate.upgrade.migration.plan.MigrationPlan;
 import io.quorate.upgrade.migration.state.BrokerMode;
 import io.quorate.upgrade.migration.state.MigrationPhase;
@@ -75,8 +76,10 @@ final class MigrationOpening {
         if (!isSamePlan()) {
             throw new UpgradeRefusedException(
                     describe(mode),
-                    List.of("Run " + journal.runId() + " of another plan is unfinished: " + journal.begun("plan")
-                            + ". Finish it, roll it back or abandon it first. This plan: " + key() + "."));
+                    List.of("Run " + journal.runId() + " of another plan is unfinished: "
+                            + PlanKeys.describe(journal.begun("plan"))
+                            + ". Finish it, roll it back or abandon it first. This plan: " + PlanKeys.describe(key())
+                            + "."));
         }
     }
 

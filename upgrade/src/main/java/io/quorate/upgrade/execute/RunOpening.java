@@ -86,7 +86,8 @@ final class RunOpening {
         if (!isRolling) {
             throw refusal(
                     START,
-                    "Run " + journal.runId() + " of the same plan is in state " + mode() + ". " + remedy(journal));
+                    "Run " + journal.runId() + " of the same plan has begun its finalization or rollback. State: "
+                            + state() + ". " + remedy(journal));
         }
         requireInterruptedNodes(Mode.ROLL, START);
         // Nodes that are down or upgraded already fail the preflight of a plan that was made again.
@@ -118,7 +119,7 @@ final class RunOpening {
         if (mode() != Mode.FINALIZE && !journal.outcome().equals(Optional.of(Outcome.ROLLED))) {
             throw refusal(
                     FINALIZE,
-                    "The restarts are not finished: run " + journal.runId() + " is in state " + state() + ". "
+                    "The restarts are not finished. State of run " + journal.runId() + ": " + state() + ". "
                             + remedy(journal));
         }
         if (plan.rolls().isEmpty()) {
@@ -298,8 +299,9 @@ final class RunOpening {
         omitted.removeAll(PlanKeys.settings(key));
         return refusal(
                 what,
-                "Run " + journal.runId() + " of another plan is unfinished: " + other + ", in state " + state() + ". "
-                        + remedy(journal) + " This plan: " + key
+                "Run " + journal.runId() + " of another plan is unfinished: " + PlanKeys.describe(other) + ". State: "
+                        + state() + ". "
+                        + remedy(journal) + " This plan: " + PlanKeys.describe(key)
                         + (other.equals(key) ? ", with different secret values." : ".")
                         + (isCorrectable() && !omitted.isEmpty()
                                 ? " To correct that run, a plan must also set or remove " + omitted + "."
@@ -326,7 +328,7 @@ final class RunOpening {
     }
 
     private String state() {
-        return mode() + journal.outcome().map(how -> ", " + how).orElse("");
+        return UpgradeStatus.state(journal);
     }
 
     private static UpgradeRefusedException refusal(String what, String reason) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.execute;
 
+import io.quorate.upgrade.internal.Names;
 import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.internal.run.RunJournal;
 import io.quorate.upgrade.internal.run.RunJournal.Mode;
@@ -25,20 +26,14 @@ public final class UpgradeStatus {
     UpgradeStatus(RunJournal journal, BrokerLifecycle lifecycle) {
         this.runId = journal.runId();
         this.plan = journal.begun(PlanKeys.PLAN);
-        this.phase = switch (journal.mode().orElse(Mode.ROLL)) {
-            case ROLL -> RunPhase.ROLLING;
-            case FINALIZE -> RunPhase.FINALIZING;
-            case ROLL_BACK -> RunPhase.ROLLING_BACK;
-        };
+        this.phase = phase(journal);
         this.outcome = journal.outcome();
         this.finished = journal.isSettled();
         this.interrupted = List.copyOf(journal.interrupted());
-        List<String> lines = new ArrayList<>(List.of("Run " + runId + ": " + plan));
-        lines.add(phase + ": "
-                + (journal.isAbandoned()
-                        ? "abandoned"
-                        : outcome.map(Outcome::name).orElse("running, waiting for approval, or its process has exited"))
-                + (journal.reason().isEmpty() ? "" : ". " + journal.reason()));
+        List<String> lines = new ArrayList<>();
+        lines.add("Run " + runId + ": " + PlanKeys.describe(plan));
+        lines.add("State: " + state(journal));
+        journal.reasons().forEach(reason -> lines.add("- " + reason));
         interrupted.forEach(node -> lines.add(
                 "Interrupted restart: " + RunContext.status(lifecycle, node).describe()));
         if (!finished) {
@@ -47,12 +42,27 @@ public final class UpgradeStatus {
         this.text = String.join("\n", lines);
     }
 
+    private static RunPhase phase(RunJournal journal) {
+        return switch (journal.mode().orElse(Mode.ROLL)) {
+            case ROLL -> RunPhase.ROLLING;
+            case FINALIZE -> RunPhase.FINALIZING;
+            case ROLL_BACK -> RunPhase.ROLLING_BACK;
+        };
+    }
+
+    /** For example {@code BLOCKED (phase: rolling)}. */
+    static String state(RunJournal journal) {
+        String outcome =
+                journal.outcome().map(Outcome::name).orElse("running, waiting for approval, or its process has exited");
+        return (journal.isAbandoned() ? "abandoned" : outcome) + " (phase: " + Names.of(phase(journal)) + ")";
+    }
+
     /** {@return the id of the run} */
     public String runId() {
         return runId;
     }
 
-    /** {@return the cluster, target, nodes and config change of its plan, without secrets} */
+    /** {@return the cluster, target, nodes and config change of its plan, as the journal stores them; without secrets} */
     public String plan() {
         return plan;
     }
@@ -77,7 +87,7 @@ public final class UpgradeStatus {
         return interrupted;
     }
 
-    /** {@return a human-readable text, with the state of those nodes and the calls that continue the run} */
+    /** {@return a human-readable text, with a line for each reason, the state of those nodes and the calls that continue the run} */
     public String describe() {
         return text;
     }

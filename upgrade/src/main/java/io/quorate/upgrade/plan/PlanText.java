@@ -2,6 +2,7 @@
 package io.quorate.upgrade.plan;
 
 import io.quorate.internal.text.Text;
+import io.quorate.upgrade.internal.Names;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -12,7 +13,7 @@ final class PlanText {
     static String of(UpgradePlan plan) {
         List<String> lines = new ArrayList<>();
         String what = plan.request().target().map(to -> "Upgrade to " + to).orElse("Rolling restart");
-        lines.add(what + " of cluster " + plan.clusterId() + " (" + plan.era() + "), "
+        lines.add(what + " of cluster " + plan.clusterId() + " (" + Names.of(plan.era()) + "), "
                 + Text.count(plan.nodeIds().size(), "node"));
         lines.add("Path: " + plan.path().describe());
         lines.add("Policy: " + plan.request().policy().describe());
@@ -26,7 +27,7 @@ final class PlanText {
                 lines.add("  " + number + ". " + wave.describe());
             }
         }
-        lines.add("Rounds: " + plan.rounds().describe());
+        lines.add("Broker restarts: " + plan.rounds().describe());
         lines.add(
                 plan.finalization().isEmpty()
                         ? "Finalize: nothing"

@@ -2,10 +2,10 @@
 package io.quorate.upgrade.plan;
 
 import io.quorate.internal.text.Text;
+import io.quorate.upgrade.internal.Names;
 import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.version.KafkaVersion;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 
 /**
@@ -57,7 +57,7 @@ public record Roll(Purpose purpose, Optional<KafkaVersion> version, ConfigChange
 
     /** {@return the roll in words for people} */
     public String describe() {
-        return "roll " + purpose.name().toLowerCase(Locale.ROOT).replace('_', ' ')
+        return Names.of(purpose)
                 + version.map(to -> " (" + to + ")").orElse("")
                 + ": " + Text.count(steps().size(), "node") + " in " + Text.count(waves.size(), "wave") + ", "
                 + (purpose == Purpose.BACK && change.isEmpty() ? "restores any changed settings" : change.describe());

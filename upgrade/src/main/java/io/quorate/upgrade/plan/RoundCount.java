@@ -4,7 +4,7 @@ package io.quorate.upgrade.plan;
 import io.quorate.internal.text.Text;
 
 /**
- * How many rounds a roll over the brokers takes.
+ * How many {@linkplain Wave waves} a roll over the brokers takes.
  *
  * @param predicted waves of the plan
  * @param lowerBound waves that no plan can do without: some partition has so many in-sync replicas and can spare so few
@@ -14,6 +14,6 @@ import io.quorate.internal.text.Text;
 public record RoundCount(int predicted, int lowerBound, String bound) {
     /** {@return the count in words for people} */
     public String describe() {
-        return Text.count(predicted, "round") + ", minimum " + lowerBound + " (" + bound + ")";
+        return Text.count(predicted, "wave") + ", minimum " + lowerBound + " (" + bound + ")";
     }
 }

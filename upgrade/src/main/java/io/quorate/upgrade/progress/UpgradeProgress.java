@@ -2,6 +2,7 @@
 package io.quorate.upgrade.progress;
 
 import io.quorate.internal.text.Text;
+import io.quorate.upgrade.internal.Names;
 import io.quorate.upgrade.state.NodeStage;
 import io.quorate.upgrade.state.NodeState;
 import io.quorate.upgrade.state.RunControl;
@@ -38,7 +39,8 @@ public record UpgradeProgress(
      * @return a line, and a line for each node
      */
     public String describe() {
-        return phase + " (" + control + "), " + done() + " of " + Text.count(nodes.size(), "node") + " done"
+        return Names.of(phase) + (control == RunControl.RUNNING ? "" : " (" + Names.of(control) + ")") + ", " + done()
+                + " of " + Text.count(nodes.size(), "node") + " done"
                 + (waitingFor.isEmpty() ? "" : ", waiting for: " + waitingFor)
                 + nodes.stream().map(node -> "\n  " + node.describe()).collect(Collectors.joining());
     }

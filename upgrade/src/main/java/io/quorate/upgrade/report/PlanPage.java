@@ -22,6 +22,7 @@ import static j2html.TagCreator.tr;
 import static j2html.TagCreator.ul;
 
 import io.quorate.internal.text.Text;
+import io.quorate.upgrade.internal.Names;
 import io.quorate.upgrade.plan.FinalizationStep;
 import io.quorate.upgrade.plan.FinalizationStep.Reversibility;
 import io.quorate.upgrade.plan.PointOfNoReturn.Where;
@@ -66,7 +67,7 @@ final class PlanPage {
         boolean good = plan.isExecutable();
         int blocking = plan.preflight().blocking().size();
         return header(
-                p("Plan for cluster " + plan.clusterId() + " · " + plan.era() + " · "
+                p("Plan for cluster " + plan.clusterId() + " · " + Names.of(plan.era()) + " · "
                         + plan.path().describe()),
                 h1(Style.heading(plan)),
                 span(good ? "Ready to start" : "Blocked by " + Text.count(blocking, "check"))
@@ -84,7 +85,7 @@ final class PlanPage {
                         tile(String.valueOf(waves), "waves in total"),
                         tile(
                                 String.valueOf(plan.rounds().predicted()),
-                                "broker rounds, minimum " + plan.rounds().lowerBound()),
+                                "waves of brokers, minimum " + plan.rounds().lowerBound()),
                         tile(String.valueOf(plan.finalization().size()), "feature levels to finalize"),
                         tile(plan.pointOfNoReturn().where() == Where.NOWHERE ? "none" : "one", "point of no return"))
                 .withClass("tiles");

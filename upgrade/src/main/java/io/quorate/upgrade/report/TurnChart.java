@@ -3,6 +3,7 @@ package io.quorate.upgrade.report;
 
 import static j2html.TagCreator.tag;
 
+import io.quorate.upgrade.internal.Names;
 import io.quorate.upgrade.progress.NodeTiming;
 import io.quorate.upgrade.progress.UpgradeResult;
 import j2html.tags.DomContent;
@@ -12,7 +13,7 @@ import java.util.List;
 
 /** When each node was out: a line for each turn, time from left to right. */
 final class TurnChart {
-    private static final int LABELS = 150;
+    private static final int LABELS = 260;
     private static final int WIDTH = 900;
     private static final int LINE = 22;
     private static final int BAR = 14;
@@ -32,11 +33,7 @@ final class TurnChart {
         shapes.add(text("soft", LABELS + WIDTH - 40, 14, result.duration().toSeconds() + " s"));
         int y = HEAD;
         for (NodeTiming timing : result.timings()) {
-            shapes.add(text(
-                    "",
-                    0,
-                    y + 11,
-                    "node " + timing.nodeId() + " " + timing.roll().toLowerCase(java.util.Locale.ROOT)));
+            shapes.add(text("", 0, y + 11, "node " + timing.nodeId() + " " + Names.of(timing.roll())));
             Duration from = Duration.between(result.began(), timing.began());
             shapes.add(bar("stopping", from, timing.stop(), y));
             shapes.add(bar("canary", from.plus(timing.stop()), timing.rejoin(), y));

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.state;
 
-import java.util.Locale;
+import io.quorate.upgrade.internal.Names;
 import java.util.Map;
 import java.util.Set;
 
@@ -68,6 +68,6 @@ public enum NodeStage {
      * @return for example {@code leaders returning}
      */
     public String describe() {
-        return name().toLowerCase(Locale.ROOT).replace('_', ' ');
+        return Names.of(this);
     }
 }

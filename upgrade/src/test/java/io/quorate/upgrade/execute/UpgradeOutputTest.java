@@ -2,15 +2,28 @@
 package io.quorate.upgrade.execute;
 
 import static io.quorate.upgrade.plan.PlanSamples.assertOutput;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import io.quorate.upgrade.journal.JournalSession;
+import io.quorate.upgrade.journal.UpgradeRecord;
+import io.quorate.upgrade.journal.UpgradeRecord.Kind;
 import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.plan.PlanSamples;
+import io.quorate.upgrade.plan.Roll;
 import io.quorate.upgrade.plan.UpgradePlan;
 import io.quorate.upgrade.plan.UpgradePlanner;
 import io.quorate.upgrade.plan.UpgradeRequest;
+import io.quorate.upgrade.progress.NodeTiming;
 import io.quorate.upgrade.progress.UpgradeResult;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** The texts that an operator reads. */
 class UpgradeOutputTest {
@@ -57,6 +70,49 @@ class UpgradeOutputTest {
                 result,
                 refusal(() -> simulation.rollBack(bad)) + "\n\n"
                         + refusal(() -> simulation.start(simulation.restart(KEY, "other"))));
+    }
+
+    @Test
+    void progressOfAnUpgradeAndItsRollback() {
+        List<String> lines = new ArrayList<>();
+        RollingUpgradeCoordinator coordinator = simulation
+                .coordinator()
+                .listener(event -> lines.add(event.describe().replaceAll("\\d+\\.\\d s", "N s")))
+                .build();
+        UpgradePlan plan = simulation.plan();
+
+        coordinator.start(plan).await(Duration.ofMinutes(1)).throwIfFailed();
+        UpgradeExecution rollback = coordinator.rollBack(plan);
+        String runId = rollback.await(Duration.ofMinutes(1)).throwIfFailed().runId();
+
+        lines.removeIf(line -> line.matches("(?s)(node [23]|waiting for|warning).*"));
+        lines.add(rollback.progress().describe());
+        lines.add(coordinator.status().orElseThrow().describe().replace(runId, "RUN_ID"));
+        assertOutput("upgrade-progress", String.join("\n", lines));
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aTimingNamesItsRollInWords(Roll.Purpose roll) {
+        var timing = new NodeTiming(1, roll.name(), Instant.EPOCH, Duration.ZERO, Duration.ZERO, Duration.ZERO);
+
+        assertThat(timing.describe()).matches("node 1 \\((upgrade|restart|roll back)[A-Za-z -]*\\): .*");
+    }
+
+    @Test
+    void statusOfAMigrationThatAnEarlierReleaseRecorded() {
+        try (JournalSession session = simulation.journal().open(SimulatedCluster.ID)) {
+            String key = "simulated from ZooKeeper to KRaft, controllers 11@c1:9093";
+            session.append(new UpgradeRecord(Instant.EPOCH, Kind.RUN_BEGUN, Map.of("runId", "r", "plan", key)));
+            session.append(new UpgradeRecord(Instant.EPOCH, Kind.ENDED, Map.of("outcome", "BLOCKED", "why", "A. B.")));
+        }
+
+        assertThat(simulation.coordinator().build().status().orElseThrow().describe())
+                .startsWith("""
+                        Run r: migration of cluster simulated from ZooKeeper to KRaft, controllers 11@c1:9093
+                        State: BLOCKED (phase: rolling)
+                        - A. B.
+                        Next:""");
     }
 
     private static String refusal(Runnable call) {

@@ -37,7 +37,7 @@ class RestartWavesTest {
         RestartWaves found = waves(rackAware(30, 1000).state(), Parallelism.withinOneRack(10));
 
         assertThat(found.waves()).hasSize(3);
-        assertThat(found.count().describe()).startsWith("3 rounds, minimum 3 (t-0 has 3 replicas");
+        assertThat(found.count().describe()).startsWith("3 waves, minimum 3 (t-0 has 3 replicas");
     }
 
     @Test

@@ -313,7 +313,7 @@ class UpgradePlannerTest {
 
         assertThat(plan.rolls()).singleElement().satisfies(roll -> {
             assertThat(roll.purpose()).isEqualTo(Roll.Purpose.RESTART);
-            assertThat(roll.describe()).isEqualTo("roll restart: 5 nodes in 5 waves, set num.network.threads=4");
+            assertThat(roll.describe()).isEqualTo("restart: 5 nodes in 5 waves, set num.network.threads=4");
         });
         assertThat(plan.finalization()).isEmpty();
         assertThat(plan.isExecutable()).isTrue();

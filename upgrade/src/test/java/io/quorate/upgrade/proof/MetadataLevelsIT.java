@@ -123,8 +123,8 @@ class MetadataLevelsIT {
             assertThat(hands.events)
                     .containsSubsequence(
                             "Lowered metadata.version from 29 to 25",
-                            "ROLLING_BACK: wait until every node has a metadata snapshot taken after the last feature downgrade",
-                            "ROLLING_BACK: roll back (4.0.1): 1 node in 1 wave, restores any changed settings");
+                            "rolling back: wait until every node has a metadata snapshot taken after the last feature downgrade",
+                            "rolling back: roll back (4.0.1): 1 node in 1 wave, restores any changed settings");
             assertThat(cluster.node(1).release()).hasToString("4.0.1");
             assertThat(Proof.metadataVersion(cluster)).containsExactly((short) 25);
         }

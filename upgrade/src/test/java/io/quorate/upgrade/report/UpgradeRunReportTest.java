@@ -48,14 +48,14 @@ class UpgradeRunReportTest {
     void drawsTurnsWhereTheyWereInTime() {
         String page = UpgradeRunReport.of(PLAN, List.of(BLOCKED)).html();
 
-        // 90 s are 900 wide and begin at 150: 5 s, 6.5 s, 15.5 s.
-        assertThat(page).contains("x=\"200\"", "x=\"215\"", "x=\"305\"");
+        // 90 s are 900 wide and begin at 260: 5 s, 6.5 s, 15.5 s.
+        assertThat(page).contains("x=\"310\"", "x=\"325\"", "x=\"415\"");
     }
 
     @Test
     void tellsTheSameInWords() {
         assertThat(UpgradeRunReport.of(PLAN, List.of(BLOCKED)).describe())
-                .contains("run-1", "BLOCKED after 90 s", "node 1 (BINARIES): stopped in 1.5 s");
+                .contains("run-1", "BLOCKED after 90 s", "node 1 (upgrade): stopped in 1.5 s");
     }
 
     @Test

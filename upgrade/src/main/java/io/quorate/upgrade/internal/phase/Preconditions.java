@@ -3,6 +3,7 @@ package io.quorate.upgrade.internal.phase;
 
 import io.quorate.cluster.Observed;
 import io.quorate.internal.text.Text;
+import io.quorate.upgrade.internal.Names;
 import io.quorate.upgrade.internal.run.ClusterIdCheck;
 import io.quorate.upgrade.internal.run.RequiredReads;
 import io.quorate.upgrade.internal.run.RunContext;
@@ -61,7 +62,7 @@ record Preconditions(RunContext context) {
         ClusterIdCheck.haltIfOther(plan, survey.state());
         List<String> violations = new ArrayList<>();
         if (survey.era() != plan.era()) {
-            violations.add("Expected metadata in " + plan.era() + ", found " + survey.era() + ".");
+            violations.add("Expected metadata in " + Names.of(plan.era()) + ", found " + Names.of(survey.era()) + ".");
         }
         Set<Integer> added = new TreeSet<>(survey.state().onlineBrokers());
         survey.state().quorum().value().ifPresent(quorum -> quorum.voters()

@@ -134,7 +134,7 @@ public final class UpgradeRun {
         try {
             // A fenced run no longer owns the journal, and a detached one ends like a killed one.
             if (outcome != Outcome.FENCED && outcome != Outcome.DETACHED) {
-                context.journal().ended(outcome, String.join(" ", reasons));
+                context.journal().ended(outcome, reasons);
             }
         } catch (JournalException | JournalOwnershipException e) {
             context.tracker().warn(String.valueOf(e.getMessage()));

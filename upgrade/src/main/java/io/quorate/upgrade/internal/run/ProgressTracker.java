@@ -45,8 +45,9 @@ public final class ProgressTracker {
     public synchronized void phase(RunPhase next, String text) {
         String detail = redact(text);
         phase = next;
-        LOGGER.info("Upgrade entered phase {} {}", next, detail);
-        tell(new UpgradeEvent.PhaseEntered(time.now(), next, detail));
+        UpgradeEvent event = new UpgradeEvent.PhaseEntered(time.now(), next, detail);
+        LOGGER.info("Upgrade entered phase {}", event.describe());
+        tell(event);
     }
 
     /** A pass over the nodes begins. */

@@ -9,6 +9,7 @@ import io.quorate.upgrade.journal.UpgradeRecord.Kind;
 import io.quorate.upgrade.lifecycle.Fence;
 import io.quorate.upgrade.plan.Roll;
 import io.quorate.upgrade.progress.UpgradeResult.Outcome;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -56,6 +57,7 @@ public final class RunJournal {
     public static final String FIRST_CHANGE = "firstChange";
 
     private static final String INHERITED = "inherited";
+    private static final String REASON = "reason/";
     private static final int CHUNK = 1000;
     private static final List<Roll.Purpose> FORWARD = List.of(Roll.Purpose.BINARIES, Roll.Purpose.RESTART);
 
@@ -201,9 +203,14 @@ public final class RunJournal {
         return ended.containsKey("abandoned");
     }
 
-    /** Why the last part of the run ended; empty if it has not, or if it succeeded. */
-    public synchronized String reason() {
-        return ended.getOrDefault("why", "");
+    /** Why the last part of the run ended; none if it has not, or if it succeeded. Earlier releases stored them only as one text. */
+    public synchronized List<String> reasons() {
+        List<String> reasons = new ArrayList<>();
+        while (ended.containsKey(REASON + reasons.size())) {
+            reasons.add(ended.get(REASON + reasons.size()));
+        }
+        String joined = ended.getOrDefault("why", "");
+        return reasons.isEmpty() && !joined.isEmpty() ? List.of(joined) : reasons;
     }
 
     /** Whether the run has begun this action on anything. */
@@ -307,8 +314,12 @@ public final class RunJournal {
         write(Kind.APPROVAL, Map.of("of", of));
     }
 
-    public void ended(Outcome how, String why) {
-        write(Kind.ENDED, Map.of("outcome", how.name(), "why", why));
+    public void ended(Outcome how, List<String> reasons) {
+        Map<String, String> values = new TreeMap<>(Map.of("outcome", how.name(), "why", String.join(" ", reasons)));
+        for (int i = 0; i < reasons.size(); i++) {
+            values.put(REASON + i, reasons.get(i));
+        }
+        write(Kind.ENDED, values);
     }
 
     /** Outcomes are released and cannot grow, so this is an abort with a mark. */

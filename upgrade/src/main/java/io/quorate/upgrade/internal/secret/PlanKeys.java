@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.internal.secret;
 
+import io.quorate.upgrade.internal.Names;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +22,9 @@ public final class PlanKeys {
     public static final String SECRETS = "secrets";
 
     private static final Pattern KEY = Pattern.compile("(.*?), nodes \\[[^]]*], (.*)", Pattern.DOTALL);
+    private static final Pattern GOAL =
+            Pattern.compile("(\\S+) (KRAFT|ZOOKEEPER) to (\\S+)(, nodes .*)", Pattern.DOTALL);
+    private static final Pattern MIGRATION = Pattern.compile("\\S+ from ZooKeeper to KRaft, .*");
     private static final Pattern SEPARATOR = Pattern.compile(", (?=set [^\\s=]+=|remove [^\\s,]+(?:, |$))");
     private static final Pattern SET = Pattern.compile("set ([^=]+)=(.*)", Pattern.DOTALL);
 
@@ -30,6 +34,19 @@ public final class PlanKeys {
     public static String goal(String key) {
         Matcher parts = KEY.matcher(key);
         return parts.matches() ? parts.group(1) : key;
+    }
+
+    /** The key as an operator reads it. One of an unknown shape is returned unchanged. */
+    public static String describe(String key) {
+        if (MIGRATION.matcher(key).matches()) {
+            return "migration of cluster " + key;
+        }
+        Matcher parts = GOAL.matcher(key);
+        if (!parts.matches()) {
+            return key;
+        }
+        return (parts.group(3).equals("restart") ? "rolling restart" : "upgrade to " + parts.group(3)) + " of cluster "
+                + parts.group(1) + " (" + Names.of(parts.group(2)) + ")" + parts.group(4);
     }
 
     public static String change(String key) {

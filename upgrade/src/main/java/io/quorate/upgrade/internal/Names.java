@@ -1,0 +1,32 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.upgrade.internal;
+
+import java.util.Locale;
+
+/** The printed words for eras, rolls, phases and node stages. The names of their constants are stored in plans and journals. */
+public final class Names {
+    private Names() {}
+
+    public static String of(Enum<?> constant) {
+        return of(constant.name());
+    }
+
+    public static String of(String constant) {
+        return switch (constant) {
+            case "KRAFT" -> "KRaft";
+            case "ZOOKEEPER" -> "ZooKeeper";
+            case "BINARIES" -> "upgrade";
+            case "PROTOCOL" -> "upgrade the inter-broker protocol";
+            case "MESSAGE_FORMAT" -> "upgrade the message format";
+            case "BACK" -> "roll back";
+            case "MIGRATION_MODE" -> "restart in migration mode";
+            case "KRAFT_MODE" -> "restart in KRaft mode";
+            case "WITHOUT_ZOOKEEPER" -> "restart without ZooKeeper";
+            case "BACK_TO_MIGRATION_MODE" -> "roll back to migration mode";
+            case "BACK_TO_ZOOKEEPER_MODE" -> "roll back to ZooKeeper mode";
+            case "SWAPPING" -> "applying release and settings";
+            case "AT_GATE" -> "waiting";
+            default -> constant.toLowerCase(Locale.ROOT).replace('_', ' ');
+        };
+    }
+}
