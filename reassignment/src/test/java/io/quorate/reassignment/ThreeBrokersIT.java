@@ -74,8 +74,9 @@ class ThreeBrokersIT {
         }
     }
 
+    /** Last, because the controller learns of an uncordon only with the broker's next heartbeat. */
     @Nested
-    @Order(4)
+    @Order(7)
     class LaggingBroker extends LaggingBrokerCases {
         @Override
         protected TestCluster cluster() {

@@ -4,63 +4,125 @@ package io.quorate.internal.admin;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.internal.poll.Poller;
+import io.quorate.internal.text.Text;
 import io.quorate.time.Time;
 import java.time.Duration;
 import java.util.Collection;
-import java.util.LinkedHashSet;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.ConfigResource;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Changes configs that a run sets and later restores. A broker applies a change a moment after the controller has acknowledged it. A run
  * that starts in that moment would read the value of the run before it, take it for the operator's, and restore it at its own end.
+ * Warnings show the values, so this is not for secrets.
  */
 public final class VisibleConfigWrites {
+    private static final Logger LOGGER = LoggerFactory.getLogger(VisibleConfigWrites.class);
     private static final Duration INTERVAL = Duration.ofMillis(20);
     /** The wait lasts this long only if a broker lags that far behind, or another client overwrites the value at once. */
     private static final Duration LIMIT = Duration.ofSeconds(10);
 
-    private VisibleConfigWrites() {}
+    private static final String NO_VALUE = "no value";
 
-    /** Sets or deletes values, then waits until each changed broker reports them or cannot be read. Returns the failed writes. */
+    private final Map<ConfigResource, Collection<AlterConfigOp>> pending;
+    private final Map<ConfigResource, String> unconfirmed = new TreeMap<>(Comparator.comparing(ConfigResource::name));
+
+    private VisibleConfigWrites(Map<ConfigResource, Collection<AlterConfigOp>> written) {
+        pending = new HashMap<>(written);
+        pending.keySet().removeIf(resource -> resource.type() != ConfigResource.Type.BROKER || resource.isDefault());
+    }
+
+    /**
+     * Sets or deletes values, then waits until each changed broker reports them. Returns the failed writes. A broker that does not confirm
+     * its change is not a failure, because the controller has the change: it is logged, and {@code warnings} gets the same text.
+     */
     public static Map<ConfigResource, KafkaException> alter(
-            ConfigCalls configs, Map<ConfigResource, Collection<AlterConfigOp>> changes) {
+            ConfigCalls configs, Map<ConfigResource, Collection<AlterConfigOp>> changes, Consumer<String> warnings) {
         Map<ConfigResource, KafkaException> failed = configs.alter(changes, WriteMode.APPLY);
-        Set<ConfigResource> behind = new LinkedHashSet<>(changes.keySet());
-        behind.removeIf(resource ->
-                resource.type() != ConfigResource.Type.BROKER || resource.isDefault() || failed.containsKey(resource));
-        if (!behind.isEmpty()) {
-            Poller.every(INTERVAL, Time.system())
-                    .timeout(LIMIT)
-                    .until("brokers to apply a config", () -> poll(configs, changes, behind), Set::isEmpty);
+        Map<ConfigResource, Collection<AlterConfigOp>> written = new HashMap<>(changes);
+        written.keySet().removeAll(failed.keySet());
+        for (String warning : await(
+                written, brokers -> configs.describe(brokers, key -> key, (key, config) -> config), Time.system())) {
+            LOGGER.warn("{}", warning);
+            warnings.accept(warning);
         }
         return failed;
     }
 
-    private static Set<ConfigResource> poll(
-            ConfigCalls configs, Map<ConfigResource, Collection<AlterConfigOp>> changes, Set<ConfigResource> behind) {
-        var replies = configs.describe(Set.copyOf(behind), broker -> broker, (broker, config) -> config);
-        behind.clear();
-        replies.collect(ConfigResource::name, (broker, config) -> {
-            if (!requireNonNull(changes.get(broker)).stream().allMatch(change -> isApplied(change, config))) {
-                behind.add(broker);
-            }
-        });
-        return behind;
+    /** Returns a warning for each broker that has not confirmed its changes. */
+    static List<String> await(
+            Map<ConfigResource, Collection<AlterConfigOp>> written,
+            Function<Set<ConfigResource>, Replies<ConfigResource, Config>> read,
+            Time time) {
+        VisibleConfigWrites wait = new VisibleConfigWrites(written);
+        if (!wait.pending.isEmpty()) {
+            Poller.every(INTERVAL, time)
+                    .timeout(LIMIT)
+                    .until("brokers to apply a config", () -> wait.poll(read), Set::isEmpty);
+        }
+        return wait.unconfirmed.entrySet().stream()
+                .map(entry ->
+                        "Broker " + entry.getKey().name() + " has not confirmed a config change: " + entry.getValue()
+                                + ". Check that it has applied the change before you start another run, which would otherwise"
+                                + " take the outdated value for yours and restore it.")
+                .toList();
     }
 
-    private static boolean isApplied(AlterConfigOp change, Config config) {
-        ConfigEntry found = config.get(change.configEntry().name());
-        if (found == null || found.source() != ConfigEntry.ConfigSource.DYNAMIC_BROKER_CONFIG) {
-            return change.opType() == AlterConfigOp.OpType.DELETE;
-        }
-        return change.opType() != AlterConfigOp.OpType.DELETE
-                && Objects.equals(found.value(), change.configEntry().value());
+    private Set<ConfigResource> poll(Function<Set<ConfigResource>, Replies<ConfigResource, Config>> read) {
+        read.apply(Set.copyOf(pending.keySet())).forEach((broker, reply) -> {
+            Collection<AlterConfigOp> changes = requireNonNull(pending.get(broker));
+            try {
+                List<String> differences = differences(changes, reply.get());
+                if (differences.isEmpty()) {
+                    unconfirmed.remove(broker);
+                    pending.remove(broker);
+                } else {
+                    unconfirmed.put(broker, "after " + Text.duration(LIMIT) + ", " + String.join("; ", differences));
+                }
+            } catch (KafkaException e) {
+                List<String> keys = changes.stream()
+                        .map(change -> change.configEntry().name())
+                        .toList();
+                unconfirmed.put(broker, "could not read " + Text.and(keys) + " (" + AdminErrors.reason(e) + ")");
+                if (!AdminErrors.isTransient(e)) {
+                    pending.remove(broker);
+                }
+            }
+        });
+        return pending.keySet();
+    }
+
+    private static List<String> differences(Collection<AlterConfigOp> changes, Config config) {
+        return changes.stream()
+                .flatMap(change -> difference(change, config).stream())
+                .toList();
+    }
+
+    private static Optional<String> difference(AlterConfigOp change, Config config) {
+        String key = change.configEntry().name();
+        ConfigEntry entry = config.get(key);
+        String found = entry == null || entry.source() != ConfigEntry.ConfigSource.DYNAMIC_BROKER_CONFIG
+                ? NO_VALUE
+                : "'" + entry.value() + "'";
+        String expected = change.opType() == AlterConfigOp.OpType.DELETE
+                ? NO_VALUE
+                : "'" + change.configEntry().value() + "'";
+        return found.equals(expected)
+                ? Optional.empty()
+                : Optional.of("expected " + expected + " for " + key + ", found " + found);
     }
 }

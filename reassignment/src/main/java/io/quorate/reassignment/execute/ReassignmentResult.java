@@ -19,7 +19,7 @@ import org.apache.kafka.common.TopicPartition;
  * @param outcome how it ended
  * @param progress the final progress
  * @param unfinished moves that are not done, at most 1,000 of them; {@link #progress()} has the numbers
- * @param facts what was read back from the cluster afterwards, a sentence each
+ * @param facts what was read back from the cluster afterwards, and warnings such as a throttle or cordon change that a broker has not confirmed
  * @param owed the cleanup that is pending, such as a throttle on a broker that is down; the next run, of this or another
  *     plan, completes it
  * @param failure why it failed, or did not finish
@@ -62,7 +62,7 @@ public record ReassignmentResult(
     public record Unfinished(TopicPartition partition, MoveState state, String detail) {
         @Override
         public String toString() {
-            return partition + " " + state + (detail.isEmpty() ? "" : ": " + detail);
+            return partition + " " + state.describe() + (detail.isEmpty() ? "" : ": " + detail);
         }
     }
 

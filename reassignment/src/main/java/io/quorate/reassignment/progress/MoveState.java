@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.progress;
 
+import java.util.Locale;
+
 /** The state of a move, as it was last seen in the cluster. */
 public enum MoveState {
     /** It is still to be made. */
@@ -38,5 +40,15 @@ public enum MoveState {
      */
     public boolean isSettled() {
         return settled;
+    }
+
+    /** {@return the state as it is printed, for example {@code in flight}} */
+    public String describe() {
+        return switch (this) {
+            case WAITING_FOR_OTHERS -> "waiting for another reassignment";
+            case SKIPPED_DELETED -> "skipped (topic deleted)";
+            case SKIPPED_RECREATED -> "skipped (topic recreated)";
+            default -> name().toLowerCase(Locale.ROOT).replace('_', ' ');
+        };
     }
 }

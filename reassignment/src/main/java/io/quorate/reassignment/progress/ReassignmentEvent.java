@@ -34,7 +34,7 @@ public sealed interface ReassignmentEvent {
     record PhaseChanged(ReassignmentPhase phase) implements ReassignmentEvent {
         @Override
         public String describe() {
-            return "Phase: " + phase;
+            return "Phase: " + phase.describe();
         }
     }
 
@@ -80,7 +80,7 @@ public sealed interface ReassignmentEvent {
             if (state == MoveState.DONE && !detail.isEmpty()) {
                 return partition + " " + detail;
             }
-            return partition + " " + state + (detail.isEmpty() ? "" : ": " + detail);
+            return partition + " " + state.describe() + (detail.isEmpty() ? "" : ": " + detail);
         }
     }
 

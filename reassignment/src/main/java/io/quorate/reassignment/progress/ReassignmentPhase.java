@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.progress;
 
+import java.util.Locale;
+
 /** The phases of a run. */
 public enum ReassignmentPhase {
     /** It looks at the cluster and writes down what it is about to change. */
@@ -20,5 +22,12 @@ public enum ReassignmentPhase {
     /** It takes its throttle and its cordon away. */
     CLEANING_UP,
     /** It has ended. */
-    ENDED
+    ENDED;
+
+    /** {@return the phase as it is printed, for example {@code rolling back}} */
+    public String describe() {
+        return this == GOING_BACK
+                ? "rolling back"
+                : name().toLowerCase(Locale.ROOT).replace('_', ' ');
+    }
 }

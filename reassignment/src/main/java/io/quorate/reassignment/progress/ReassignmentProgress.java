@@ -90,7 +90,7 @@ public record ReassignmentProgress(
 
     /** {@return the progress as text for people} */
     public String describe() {
-        return phase + ": " + count(MoveState.DONE) + " of " + total()
+        return phase.describe() + ": " + count(MoveState.DONE) + " of " + total()
                 + (phase == ReassignmentPhase.GOING_BACK ? " moves rolled back, " : " moves done, ")
                 + count(MoveState.IN_FLIGHT)
                 + " in flight, " + Math.round(Math.floor(fraction() * 100)) + " %, "

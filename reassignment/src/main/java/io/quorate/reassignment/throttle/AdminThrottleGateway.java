@@ -14,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.Config;
@@ -27,9 +28,20 @@ final class AdminThrottleGateway implements ThrottleGateway {
             Set.of(LEADER_REPLICAS, FOLLOWER_REPLICAS, LEADER_RATE, FOLLOWER_RATE, LOG_DIR_RATE);
 
     private final ConfigCalls configs;
+    private final Consumer<String> warnings;
 
     AdminThrottleGateway(Admin admin, Duration callTimeout) {
-        this.configs = new AdminCalls(admin, callTimeout).configs();
+        this(new AdminCalls(admin, callTimeout).configs(), logged -> {});
+    }
+
+    private AdminThrottleGateway(ConfigCalls configs, Consumer<String> warnings) {
+        this.configs = configs;
+        this.warnings = warnings;
+    }
+
+    @Override
+    public ThrottleGateway reportingTo(Consumer<String> warnings) {
+        return new AdminThrottleGateway(configs, warnings);
     }
 
     @Override
@@ -68,7 +80,7 @@ final class AdminThrottleGateway implements ThrottleGateway {
         changes.entrySet().stream()
                 .sorted(Comparator.comparing(entry -> entry.getKey().type() == ConfigResource.Type.BROKER))
                 .forEachOrdered(entry -> request.put(entry.getKey(), ops(entry.getValue())));
-        Map<ConfigResource, KafkaException> failed = VisibleConfigWrites.alter(configs, request);
+        Map<ConfigResource, KafkaException> failed = VisibleConfigWrites.alter(configs, request, warnings);
         if (!failed.isEmpty()
                 && failed.size() == changes.size()
                 && failed.values().stream()

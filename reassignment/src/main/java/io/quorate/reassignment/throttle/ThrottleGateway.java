@@ -8,6 +8,7 @@ import java.util.Comparator;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.ConfigResource;
@@ -74,6 +75,16 @@ public interface ThrottleGateway {
      * @throws ThrottleUnsupportedException if the brokers are older than Kafka 2.3; nothing was changed
      */
     Map<ConfigResource, KafkaException> alter(Map<ConfigResource, Map<String, ConfigChange>> changes);
+
+    /**
+     * Returns a gateway that reports each change that was accepted, but that its broker did not confirm in time.
+     *
+     * @param warnings gets a text that names the broker and the keys, on the thread that calls {@link #alter}
+     * @return a gateway to the same cluster; by default this one, which reports nothing
+     */
+    default ThrottleGateway reportingTo(Consumer<String> warnings) {
+        return this;
+    }
 
     /**
      * Returns the configs of a cluster.

@@ -27,6 +27,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -341,7 +342,7 @@ final class ControllerModel implements ModelGateway {
     }
 
     @Override
-    public void cordon(int broker, Optional<String> logDirs) {
+    public void cordon(int broker, Optional<String> logDirs, Consumer<String> warnings) {
         call(Map.of(), () -> {
             if (restrictions.cordons.isPresent()) {
                 throw restrictions.cordons.get();
@@ -350,6 +351,9 @@ final class ControllerModel implements ModelGateway {
                 cordoned.put(broker, logDirs);
             } else {
                 cordoned.remove(broker);
+            }
+            if (restrictions.lagging.contains(broker)) {
+                warnings.accept("unconfirmed: " + (logDirs.isPresent() ? "cordon" : "uncordon") + " of " + broker);
             }
             return Map.of();
         });

@@ -163,6 +163,27 @@ class FinalCheckTest {
     }
 
     @Test
+    void changesThatABrokerHasNotConfirmedAreWarningsOfASuccessfulRun() {
+        cluster.topic("ledger", 1, List.of(List.of(1, 3)));
+        cluster.restrictions.lagging.add(1);
+        var request = ReassignmentRequest.builder(ReassignmentGoal.decommission(1))
+                .topics("orders"::equals)
+                .build();
+
+        ReassignmentResult result =
+                rig.run(cluster, ReassignmentPlanner.plan(ControllerModel.CLUSTER, Plans.map(cluster), request));
+
+        assertThat(result.isSuccess()).as(result.describe()).isTrue();
+        assertThat(result.facts())
+                .filteredOn(fact -> fact.startsWith("unconfirmed"))
+                .containsExactly(
+                        "unconfirmed: cordon of 1",
+                        "unconfirmed: SET rate of 1",
+                        "unconfirmed: DELETE rate of 1",
+                        "unconfirmed: uncordon of 1");
+    }
+
+    @Test
     void movedTopicsEndOnTheNamedBrokersWithTheirNewPartitionsAndWithoutACordon() {
         cluster.allowingAtOnce(2);
         ReassignmentPlan plan = moveOrders(3, 4);

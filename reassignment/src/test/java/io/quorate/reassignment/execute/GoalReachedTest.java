@@ -68,7 +68,7 @@ class GoalReachedTest {
         ReassignmentPlan old = Plans.of(cluster, Map.of(ORDERS_0, List.of(1, 3)));
         rig.run(cluster, Plans.of(cluster, Map.of(ORDERS_0, List.of(1, 2, 3)))).throwIfFailed();
 
-        assertThatThrownBy(rig.run(cluster, old)::throwIfFailed).hasMessageContaining("orders-0 DRIFTED");
+        assertThatThrownBy(rig.run(cluster, old)::throwIfFailed).hasMessageContaining("orders-0 drifted");
         assertThat(cluster.partition("orders", 0).replicas).containsExactly(1, 2, 3);
     }
 

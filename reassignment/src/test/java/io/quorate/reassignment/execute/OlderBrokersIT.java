@@ -98,7 +98,7 @@ class OlderBrokersIT extends LiveReassignments {
         ReassignmentResult both =
                 run(builder().throttle(DataRate.ofMegabytesPerSecond(20)), drain(Set.of(4, 5), "twice|scratch"));
         assertThat(both.outcome()).as(both.describe()).isEqualTo(Outcome.INCOMPLETE);
-        assertThat(both.unfinished()).singleElement().asString().startsWith("scratch-0 IMPOSSIBLE");
+        assertThat(both.unfinished()).singleElement().asString().startsWith("scratch-0 impossible");
         assertThat(both.owed()).isEmpty();
         Everywhere.await(admin(), ClusterConditions.everyIsrFull(name -> name.matches("orders|twice")));
         assertThrottles("twice", Map.of());

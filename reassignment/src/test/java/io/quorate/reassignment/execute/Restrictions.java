@@ -8,6 +8,7 @@ import io.quorate.cluster.Topic;
 import io.quorate.cluster.TopicVisibility;
 import io.quorate.observe.Section;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -17,6 +18,9 @@ import org.apache.kafka.common.config.ConfigResource;
 
 /** What ACLs or a managed service keep from the client of a {@link ControllerModel}. */
 final class Restrictions {
+    /** Brokers that apply config changes, but do not confirm them in time. */
+    final Set<Integer> lagging = new HashSet<>();
+
     final Map<ConfigResource.Type, KafkaException> configWrites = new HashMap<>();
     final Map<Section, Gap> reads = new HashMap<>();
     Optional<KafkaException> cordons = Optional.empty();

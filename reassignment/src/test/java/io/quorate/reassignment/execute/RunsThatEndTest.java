@@ -54,7 +54,7 @@ class RunsThatEndTest {
         cluster.partition("orders", 0).isr.remove(1);
         ReassignmentResult both = rig.run(cluster, drain(cluster, 3, ""));
         assertThat(both.outcome()).isEqualTo(Outcome.INCOMPLETE);
-        assertThatThrownBy(both::throwIfFailed).hasMessageContaining("scratch-0 IMPOSSIBLE");
+        assertThatThrownBy(both::throwIfFailed).hasMessageContaining("scratch-0 impossible");
         assertThat(both.took()).isLessThan(Duration.ofSeconds(20));
         assertThat(both.unfinished()).singleElement().satisfies(move -> {
             assertThat(move.partition().topic()).isEqualTo("scratch");
@@ -109,7 +109,7 @@ class RunsThatEndTest {
             assertThat(cluster.ongoing()).isEmpty();
             assertThat(cluster.partition("orders", 0).replicas).containsExactly(1, 2, 3);
             assertThat(result.progress().count(MoveState.IN_FLIGHT)).isZero();
-            assertThat(result.describe()).doesNotContain("IN_FLIGHT");
+            assertThat(result.describe()).doesNotContainPattern("Not done: \\S+ in flight");
         }
     }
 

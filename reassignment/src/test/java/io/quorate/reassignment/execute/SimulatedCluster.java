@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
@@ -209,7 +210,7 @@ final class SimulatedCluster implements ModelGateway {
     }
 
     @Override
-    public void cordon(int broker, Optional<String> logDirs) {
+    public void cordon(int broker, Optional<String> logDirs, Consumer<String> warnings) {
         throw new AssertionError("a durability plan cordons nobody");
     }
 

@@ -50,6 +50,19 @@ class TakeoverTest {
     }
 
     @Test
+    void warnsOfRestoresOfTheEarlierRunThatABrokerHasNotConfirmed() {
+        kill(rig, ReassignmentGoal.decommission(1));
+        cluster.copying(10);
+        cluster.restrictions.lagging.add(1);
+        rig.throttle = Optional.empty();
+
+        ReassignmentResult result = rig.run(cluster, Plans.of(cluster, Map.of(LEDGER_0, List.of(2, 1))));
+
+        assertThat(result.isSuccess()).as(result.describe()).isTrue();
+        assertThat(result.facts()).contains("unconfirmed: DELETE rate of 1", "unconfirmed: uncordon of 1");
+    }
+
+    @Test
     void namesAnAdoptedCopyThatAThirdPlanLeavesInFlight() {
         kill(rig, MOVE);
         kill(rig, MOVE);
@@ -123,8 +136,8 @@ class TakeoverTest {
         assertThat(rig.events)
                 .map(ReassignmentEvent::describe)
                 .contains("orders-0 rolled back to [1, 2]")
-                .anyMatch(text -> text.startsWith("GOING_BACK: 1 of 1 moves rolled back"))
-                .noneMatch(text -> text.contains("DONE") || text.contains("1 of 1 moves done"));
+                .anyMatch(text -> text.startsWith("rolling back: 1 of 1 moves rolled back"))
+                .noneMatch(text -> text.contains("orders-0 done") || text.contains("1 of 1 moves done"));
         assertThat(result.describe()).contains("1 of 1 moves rolled back");
     }
 

@@ -10,6 +10,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.TimeoutException;
@@ -83,6 +84,31 @@ final class ThrottleModel implements ThrottleGateway {
             });
             return failed;
         });
+    }
+
+    @Override
+    public ThrottleGateway reportingTo(Consumer<String> warnings) {
+        return new ThrottleGateway() {
+            @Override
+            public Reading read(Collection<ConfigResource> resources) {
+                return ThrottleModel.this.read(resources);
+            }
+
+            @Override
+            public Map<ConfigResource, KafkaException> alter(Map<ConfigResource, Map<String, ConfigChange>> changes) {
+                var failed = ThrottleModel.this.alter(changes);
+                for (int broker : cluster.restrictions.lagging) {
+                    changes
+                            .getOrDefault(new ConfigResource(ConfigResource.Type.BROKER, "" + broker), Map.of())
+                            .values()
+                            .stream()
+                            .map(change -> "unconfirmed: " + change.kind() + " rate of " + broker)
+                            .distinct()
+                            .forEach(warnings);
+                }
+                return failed;
+            }
+        };
     }
 
     private void change(ConfigResource resource, String key, Optional<String> value) {

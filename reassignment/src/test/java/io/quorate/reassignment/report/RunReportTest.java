@@ -93,7 +93,7 @@ class RunReportTest {
         outcome = Outcome.INCOMPLETE;
 
         assertThat(text())
-                .contains("Not done: t-0 REFUSED: why <not>", "Not done: t-19 REFUSED", "Not done: and 5 more")
+                .contains("Not done: t-0 refused: why <not>", "Not done: t-19 refused", "Not done: and 5 more")
                 .doesNotContain("t-20");
         assertThat(html()).contains("why &lt;not&gt;", "Not done: and 5 more").doesNotContain("<not>");
     }

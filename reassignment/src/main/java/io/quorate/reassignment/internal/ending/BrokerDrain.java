@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
@@ -92,7 +93,7 @@ public record BrokerDrain(RunContext context, Set<Integer> leaving) {
     private boolean cordon(int broker, Optional<String> before) {
         context.journal().append(new JournalRecord.CordonPreImage(broker, before));
         try {
-            context.gateway().cordon(broker, Optional.of(ALL));
+            context.gateway().cordon(broker, Optional.of(ALL), context.reporter()::warn);
             return true;
         } catch (KafkaException e) {
             if (hasNoCordons(e) || CallErrors.isFatal(e)) {
@@ -114,14 +115,14 @@ public record BrokerDrain(RunContext context, Set<Integer> leaving) {
 
     /** Restores the previous values of some brokers. Returns a sentence for each that stays cordoned, with its error. */
     public static Map<String, KafkaException> uncordon(
-            ClusterGateway gateway, JournalSession journal, IntPredicate brokers) {
+            ClusterGateway gateway, JournalSession journal, IntPredicate brokers, Consumer<String> warnings) {
         Map<String, KafkaException> pending = new LinkedHashMap<>();
         for (JournalRecord.CordonPreImage image : JournalState.of(journal).cordonsOwed()) {
             if (!brokers.test(image.nodeId())) {
                 continue;
             }
             try {
-                gateway.cordon(image.nodeId(), image.before());
+                gateway.cordon(image.nodeId(), image.before(), warnings);
             } catch (KafkaException e) {
                 if (!hasNoCordons(e)) {
                     pending.put("broker " + image.nodeId() + " is still cordoned: " + AdminErrors.reason(e), e);

@@ -30,8 +30,11 @@ public record Cleanup(RunContext context, Supplier<Set<Integer>> online, Set<Int
             return new Attempt(ThrottleKeeper.owed(status), context.throttle().wasRefused());
         }));
         List<String> cordons = retry("brokers may still be cordoned", () -> {
-            var failures =
-                    BrokerDrain.uncordon(context.gateway(), context.journal(), broker -> !emptied.contains(broker));
+            var failures = BrokerDrain.uncordon(
+                    context.gateway(),
+                    context.journal(),
+                    broker -> !emptied.contains(broker),
+                    context.reporter()::warn);
             return new Attempt(
                     List.copyOf(failures.keySet()), failures.values().stream().anyMatch(CallErrors::isFatal));
         });

@@ -59,7 +59,7 @@ public record Leftovers(ClusterGateway gateway, ThrottleGateway throttles, Reass
 
     /**
      * Settles all unfinished plans but the next one. Returns what could not be restored, a sentence each. {@code facts} hears
-     * what has become of the reassignments that the next plan does not want.
+     * what has become of the reassignments that the next plan does not want, and of restores that a broker has not confirmed.
      */
     public List<String> settle(String clusterId, String nextPlanId, MoveTable wanted, Consumer<String> facts) {
         List<String> owed = new ArrayList<>();
@@ -69,7 +69,7 @@ public record Leftovers(ClusterGateway gateway, ThrottleGateway throttles, Reass
                     RunControl control = new RunControl(time, LONGEST, POLL);
                     Map<TopicPartition, Fate> fates = new LinkedHashMap<>();
                     List<String> left = control.retry(
-                            2, () -> control.retryOnce(() -> settle(session, wanted, fates)), List::isEmpty);
+                            2, () -> control.retryOnce(() -> settle(session, wanted, fates, facts)), List::isEmpty);
                     tell(fates, facts);
                     LOGGER.warn("Cleaned up after an unfinished plan (planId: {}, cleanup pending: {})", planId, left);
                     owed.addAll(left);
@@ -102,13 +102,16 @@ public record Leftovers(ClusterGateway gateway, ThrottleGateway throttles, Reass
                 MAX_NAMES);
     }
 
-    private List<String> settle(JournalSession session, MoveTable wanted, Map<TopicPartition, Fate> fates) {
+    private List<String> settle(
+            JournalSession session, MoveTable wanted, Map<TopicPartition, Fate> fates, Consumer<String> warnings) {
         ClusterState state = gateway.observe(Set.of(Section.REASSIGNMENTS), name -> false);
         if (!state.reassignments().orElse(List.of()).isEmpty()) {
             cancel(session, wanted, state, fates);
         }
-        List<String> owed = ThrottleKeeper.owed(ThrottleLease.restore(throttles, session, state.onlineBrokers()));
-        owed.addAll(BrokerDrain.uncordon(gateway, session, broker -> true).keySet());
+        List<String> owed = ThrottleKeeper.owed(
+                ThrottleLease.restore(throttles.reportingTo(warnings), session, state.onlineBrokers()));
+        owed.addAll(
+                BrokerDrain.uncordon(gateway, session, broker -> true, warnings).keySet());
         if (owed.isEmpty()) {
             session.append(new JournalRecord.Ended(JournalRecord.Ended.Outcome.CANCELLED, time.now()));
             forgetIfSettled(session);

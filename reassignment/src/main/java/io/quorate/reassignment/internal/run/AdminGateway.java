@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -145,23 +146,24 @@ public final class AdminGateway implements ClusterGateway {
     }
 
     @Override
-    public void cordon(int broker, Optional<String> logDirs) {
+    public void cordon(int broker, Optional<String> logDirs, Consumer<String> warnings) {
         alter(
                 CORDONED,
                 Map.of(ConfigCalls.broker(broker), logDirs.orElse("")),
-                logDirs.isPresent() ? OpType.SET : OpType.DELETE);
+                logDirs.isPresent() ? OpType.SET : OpType.DELETE,
+                warnings);
     }
 
     @Override
     public void setMinIsr(Map<ConfigResource, Integer> values) {
-        alter(ElrImpact.CONFIG, values, OpType.SET);
+        alter(ElrImpact.CONFIG, values, OpType.SET, logged -> {});
     }
 
-    private void alter(String key, Map<ConfigResource, ?> values, OpType type) {
+    private void alter(String key, Map<ConfigResource, ?> values, OpType type, Consumer<String> warnings) {
         Map<ConfigResource, Collection<AlterConfigOp>> ops = new HashMap<>();
         values.forEach((resource, value) ->
                 ops.put(resource, List.of(new AlterConfigOp(new ConfigEntry(key, value.toString()), type))));
-        AdminErrors.throwFirst(VisibleConfigWrites.alter(calls.configs(), ops));
+        AdminErrors.throwFirst(VisibleConfigWrites.alter(calls.configs(), ops, warnings));
     }
 
     @Override

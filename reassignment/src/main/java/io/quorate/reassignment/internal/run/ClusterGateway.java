@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
@@ -58,8 +59,11 @@ public interface ClusterGateway {
      */
     Map<Integer, Optional<String>> cordons(Set<Integer> brokers);
 
-    /** Sets {@code cordoned.log.dirs} of a broker (KIP-1066), or deletes it where the value is empty. */
-    void cordon(int broker, Optional<String> logDirs);
+    /**
+     * Sets {@code cordoned.log.dirs} of a broker (KIP-1066), or deletes it where the value is empty. {@code warnings} gets a text if the
+     * broker does not confirm the change in time.
+     */
+    void cordon(int broker, Optional<String> logDirs, Consumer<String> warnings);
 
     /**
      * Sets {@code min.insync.replicas} of topics, of brokers, or as the default of the cluster (broker {@code ""}). The

@@ -9,9 +9,11 @@ import io.quorate.reassignment.progress.ReassignmentListener;
 import io.quorate.reassignment.progress.ReassignmentPhase;
 import io.quorate.reassignment.progress.ReassignmentProgress;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,6 +29,7 @@ public final class RunReporter {
 
     private final ReassignmentListener listener;
     private final List<ReassignmentProgress> timeline = new ArrayList<>();
+    private final Set<String> warnings = new LinkedHashSet<>();
     private List<String> holding = List.of();
     private int every = 1;
     private int offered;
@@ -43,6 +46,15 @@ public final class RunReporter {
         } catch (RuntimeException e) {
             LOGGER.warn("A listener failed; the run continues (event: {})", event.describe(), e);
         }
+    }
+
+    /** Keeps a warning for the result. Its source has logged it. */
+    public void warn(String warning) {
+        warnings.add(warning);
+    }
+
+    public List<String> warnings() {
+        return List.copyOf(warnings);
     }
 
     public void enter(ReassignmentPhase next) {

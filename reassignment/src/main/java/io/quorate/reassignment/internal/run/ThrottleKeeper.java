@@ -66,7 +66,7 @@ public final class ThrottleKeeper {
     /** Takes no throttle yet; without a rate, only outside the time window. */
     public ThrottleKeeper(
             ThrottleGateway gateway, JournalSession journal, Rates rates, RunControl control, RunReporter reporter) {
-        this.gateway = new RecordingGateway(gateway);
+        this.gateway = new RecordingGateway(gateway.reportingTo(reporter::warn));
         this.journal = journal;
         this.lowest = rates.lowest();
         this.wanted = rates.initial();
