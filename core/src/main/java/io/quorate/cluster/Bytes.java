@@ -1,12 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.cluster;
 
-import java.util.Locale;
+import io.quorate.internal.text.Text;
 
 /** Amounts of data as people read them. */
 public final class Bytes {
-    private static final String[] UNITS = {"B", "KiB", "MiB", "GiB", "TiB", "PiB", "EiB"};
-
     private Bytes() {}
 
     /**
@@ -16,12 +14,6 @@ public final class Bytes {
      * @return for example {@code 1.5 GiB}
      */
     public static String describe(long bytes) {
-        double value = bytes;
-        int unit = 0;
-        while (value >= 1024 && unit < UNITS.length - 1) {
-            value /= 1024;
-            unit++;
-        }
-        return unit == 0 ? bytes + " B" : String.format(Locale.ROOT, "%.1f %s", value, UNITS[unit]);
+        return Text.bytes(bytes, value -> 1);
     }
 }

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.DoubleToIntFunction;
 import java.util.stream.Collectors;
 
 /** Formats plurals, lists, sizes and durations for messages. The output does not depend on the locale. */
@@ -85,6 +86,11 @@ public final class Text {
 
     /** A size in binary units, with three significant digits: {@code 512 B}, {@code 1.50 GiB}. */
     public static String bytes(long bytes) {
+        return bytes(bytes, value -> value < 10 ? 2 : value < 100 ? 1 : 0);
+    }
+
+    /** A size in binary units. {@code decimals} gets its absolute value in the chosen unit. */
+    public static String bytes(long bytes, DoubleToIntFunction decimals) {
         double value = bytes;
         int unit = 0;
         while (Math.abs(value) >= 1024) {
@@ -94,8 +100,8 @@ public final class Text {
         if (unit == 0) {
             return bytes + " B";
         }
-        int decimals = Math.abs(value) < 10 ? 2 : Math.abs(value) < 100 ? 1 : 0;
-        return BigDecimal.valueOf(value).setScale(decimals, RoundingMode.HALF_UP) + " " + UNITS.get(unit);
+        return BigDecimal.valueOf(value).setScale(decimals.applyAsInt(Math.abs(value)), RoundingMode.HALF_UP) + " "
+                + UNITS.get(unit);
     }
 
     /** A duration in its largest useful unit: {@code 250 ms}, {@code 1.5 s}, {@code 90 s}, {@code 5 min}, {@code 3 h}. */
