@@ -1,43 +1,33 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.topology;
 
-import static j2html.TagCreator.body;
 import static j2html.TagCreator.each;
 import static j2html.TagCreator.h1;
 import static j2html.TagCreator.h2;
-import static j2html.TagCreator.head;
-import static j2html.TagCreator.html;
 import static j2html.TagCreator.li;
-import static j2html.TagCreator.main;
-import static j2html.TagCreator.meta;
 import static j2html.TagCreator.p;
-import static j2html.TagCreator.rawHtml;
-import static j2html.TagCreator.style;
 import static j2html.TagCreator.table;
 import static j2html.TagCreator.tag;
 import static j2html.TagCreator.td;
 import static j2html.TagCreator.th;
-import static j2html.TagCreator.title;
 import static j2html.TagCreator.tr;
 import static j2html.TagCreator.ul;
 
+import io.quorate.internal.text.HtmlPage;
 import j2html.tags.ContainerTag;
 import java.util.List;
 import java.util.Map;
 
-/** The topology as a page: a picture of nodes by rack, what it survives, and what is unwise. */
+/** The topology as a page: a diagram of the nodes by rack, the failure tolerance and the findings. */
 final class TopologyPage {
     private static final int RACK = 230;
     private static final int GAP = 18;
     private static final int NODE = 58;
     private static final int TOP = 38;
     private static final String SHEET = """
-            :root{--page:#f6f7f9;--card:#fff;--ink:#1c2530;--soft:#647182;--rule:#d5dbe2;--broker:#1f6fb2;--voter:#d08a18;--bad:#a3263a}
-            @media (prefers-color-scheme:dark){:root{--page:#12161b;--card:#1a2027;--ink:#e4e9ef;--soft:#97a4b2;--rule:#38424d;
-            --broker:#5aa9e6;--voter:#e8b04a;--bad:#ff97a6}}
-            body{margin:0;background:var(--page);color:var(--ink);font:15px/1.5 system-ui,sans-serif}
-            main{max-width:1100px;margin:0 auto;padding:32px 24px}h1{font-size:28px;margin:0}h2{font-size:17px;margin:28px 0 6px}
-            .soft{color:var(--soft);margin:4px 0 20px}svg{width:100%;height:auto;font-family:inherit}svg text{fill:var(--ink)}
+            :root{--rule:#d5dbe2;--broker:#1f6fb2;--voter:#d08a18}
+            @media (prefers-color-scheme:dark){:root{--rule:#38424d;--broker:#5aa9e6;--voter:#e8b04a}}
+            h2{margin:28px 0 6px}.soft{color:var(--soft);margin:4px 0 20px}svg{width:100%;height:auto;font-family:inherit}svg text{fill:var(--ink)}
             .rack{fill:var(--card);stroke:var(--rule)}.node{fill:none;stroke:var(--rule);stroke-width:1.5}
             .broker{fill:var(--broker)}.controller{fill:var(--voter)}.name{font-weight:600;font-size:14px}
             svg .small{font-size:12px;fill:var(--soft)}
@@ -53,25 +43,19 @@ final class TopologyPage {
 
     String write() {
         List<TopologyFinding> findings = topology.check();
-        return "<!DOCTYPE html>\n"
-                + html(
-                                head(
-                                        meta().withCharset("utf-8"),
-                                        title("Topology of " + topology.name()),
-                                        style(rawHtml(SHEET))),
-                                body(main(
-                                        h1("Topology of " + topology.name()),
-                                        p(TopologyText.summary(topology)).withClass("soft"),
-                                        picture(),
-                                        h2("Failure tolerance"),
-                                        p(topology.failureTolerance().describe()),
-                                        rows(),
-                                        h2("Findings"),
-                                        findings.isEmpty()
-                                                ? p("None.")
-                                                : ul(each(findings, finding -> li(finding.describe()))))))
-                        .withLang("en")
-                        .render();
+        String title = "Topology of " + topology.name();
+        return HtmlPage.render(
+                title,
+                SHEET,
+                List.of(
+                        h1(title),
+                        p(TopologyText.summary(topology)).withClass("soft"),
+                        picture(),
+                        h2("Failure tolerance"),
+                        p(topology.failureTolerance().describe()),
+                        rows(),
+                        h2("Findings"),
+                        findings.isEmpty() ? p("None.") : ul(each(findings, finding -> li(finding.describe())))));
     }
 
     private ContainerTag<?> picture() {

@@ -436,6 +436,8 @@ class ClusterTopologyTest {
                         "| 2 controllers | accepted | yes | lost |",
                         "| 1 rack |");
         assertThat(topology.html())
+                .startsWith("<!DOCTYPE html>")
+                .contains("<meta name=\"viewport\"")
                 .contains("<svg", "1  controller", "kafka-4", "Failure tolerance")
                 .doesNotContain("http");
         assertThat(builder().combined(1, 2, 3).build().html()).contains("no: only on the lost disks", "no rack");
