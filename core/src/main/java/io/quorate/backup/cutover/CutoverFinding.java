@@ -1,20 +1,37 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.backup.cutover;
 
+import io.quorate.result.Finding;
+
 /**
- * One thing that is wrong, or that could not be read.
+ * One thing that is wrong, or that could not be read. In a report, it has the level of its {@link CutoverItem}.
  *
  * @param subject what it is about, for example {@code group billing in orders-3}
- * @param seen what was seen, with values
- * @param remedy what to do about it
+ * @param seen what was observed, with values
+ * @param remedy what to do about it; starts with {@code Optional:} if the item is {@linkplain CutoverItem.Accepted accepted}
  */
-public record CutoverFinding(String subject, String seen, String remedy) {
-    /**
-     * Returns the finding as a sentence for people.
-     *
-     * @return subject, what was seen, and what to do
-     */
+public record CutoverFinding(String subject, String seen, String remedy) implements Finding {
+    // The record is released and cannot get a component for the level, so the remedy carries it.
+    private static final String OPTIONAL = "Optional: ";
+
+    /** This finding as part of a rule that is accepted as unknown. */
+    CutoverFinding accepted() {
+        return new CutoverFinding(subject, seen, OPTIONAL + remedy);
+    }
+
+    /** {@return {@code WARNING} if the remedy is optional, because the rule is accepted as unknown; otherwise {@code ERROR}} */
+    @Override
+    public Level level() {
+        return remedy.startsWith(OPTIONAL) ? Level.WARNING : Level.ERROR;
+    }
+
+    @Override
+    public String message() {
+        return subject + ": " + seen;
+    }
+
+    /** {@return human-readable text: the message and the remedy} */
     public String describe() {
-        return subject + ": " + seen + ". " + remedy;
+        return message() + ". " + remedy;
     }
 }

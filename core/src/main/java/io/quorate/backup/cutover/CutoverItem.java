@@ -45,9 +45,7 @@ public sealed interface CutoverItem extends Finding {
         return rule() + ": "
                 + (this instanceof Passed passed
                         ? passed.seen()
-                        : findings().stream()
-                                .map(one -> one.subject() + ": " + one.seen())
-                                .collect(Collectors.joining("; ")));
+                        : findings().stream().map(CutoverFinding::message).collect(Collectors.joining("; ")));
     }
 
     @Override

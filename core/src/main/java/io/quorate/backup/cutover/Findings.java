@@ -50,6 +50,11 @@ final class Findings {
             return new CutoverItem.Passed(rule, seenWhenKept);
         }
         @Nullable String reason = accepted.get(rule);
-        return reason == null ? new CutoverItem.Unknown(rule, unread) : new CutoverItem.Accepted(rule, reason, unread);
+        return reason == null
+                ? new CutoverItem.Unknown(rule, unread)
+                : new CutoverItem.Accepted(
+                        rule,
+                        reason,
+                        unread.stream().map(CutoverFinding::accepted).toList());
     }
 }

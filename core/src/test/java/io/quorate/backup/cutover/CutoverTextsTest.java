@@ -4,7 +4,9 @@ package io.quorate.backup.cutover;
 import static io.quorate.architecture.Golden.assertGolden;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.result.Finding;
 import io.quorate.result.Finding.Level;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -32,5 +34,32 @@ class CutoverTextsTest {
         assertThat(blocked.item(CutoverRule.ROLLBACK_SAVED).message())
                 .isEqualTo("ROLLBACK_SAVED: offsets of the source: no backup was given");
         assertThat(blocked.item(CutoverRule.ROLLBACK_SAVED).remedy()).startsWith("Take one now");
+    }
+
+    @Test
+    void aFindingIsAnErrorExactlyIfItFailsTheCheck() {
+        Move unread = new Move().source(side -> side.quotas(Move.notRead()));
+        CutoverReport unknown = unread.check();
+        CutoverReport accepted = unread.check(Move.builder().acceptUnknown(CutoverRule.QUOTAS_EQUAL, "managed"));
+        CutoverReport broken = new Move()
+                .rollback(Optional.empty())
+                .check(Move.builder().acceptUnknown(CutoverRule.ROLLBACK_SAVED, "does not cover a failure"));
+
+        assertThat(unknown.isGreen()).isFalse();
+        assertThat(findings(unknown)).extracting(Finding::level).containsExactly(Level.ERROR);
+        assertThat(accepted.isGreen()).isTrue();
+        assertThat(findings(accepted)).extracting(Finding::level).containsExactly(Level.WARNING);
+        assertThat(broken.isGreen()).isFalse();
+        assertThat(findings(broken)).extracting(Finding::level).containsExactly(Level.ERROR);
+        assertThat(findings(broken))
+                .extracting(Finding::message)
+                .containsExactly("offsets of the source: no backup was given");
+        assertThat(findings(blocked))
+                .extracting(Finding::level)
+                .containsExactly(Level.WARNING, Level.ERROR, Level.ERROR);
+    }
+
+    private static List<? extends Finding> findings(CutoverReport report) {
+        return report.items().stream().flatMap(item -> item.findings().stream()).toList();
     }
 }
