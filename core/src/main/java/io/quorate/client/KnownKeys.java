@@ -2,6 +2,7 @@
 package io.quorate.client;
 
 import io.quorate.internal.DataFile;
+import io.quorate.internal.NearestName;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.Map;
@@ -50,10 +51,10 @@ final class KnownKeys {
 
     /** The known key that is spelt nearly like this one: at most a fifth of its letters differ, or only its punctuation. */
     static Optional<String> near(ClientRole role, String key) {
-        String plain = Spelling.plain(key);
+        String plain = NearestName.uniform(key);
         return names(role).stream()
                 .filter(known -> !known.equals(key))
-                .map(known -> Map.entry(known, Spelling.distance(plain, Spelling.plain(known))))
+                .map(known -> Map.entry(known, NearestName.distance(plain, NearestName.uniform(known))))
                 .filter(one -> one.getValue() <= Math.min(3, 1 + plain.length() / 6))
                 .min(Map.Entry.<String, Integer>comparingByValue().thenComparing(Map.Entry.comparingByKey()))
                 .map(Map.Entry::getKey);

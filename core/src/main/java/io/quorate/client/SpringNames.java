@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.client;
 
+import io.quorate.internal.NearestName;
 import io.quorate.internal.settings.SettingName;
 import java.util.Comparator;
 import java.util.EnumMap;
@@ -125,10 +126,10 @@ final class SpringNames {
 
     /** The setting of this client that is spelt nearly like one that Boot does not know. */
     static Optional<String> near(ClientRole role, String name) {
-        String plain = Spelling.plain(name);
+        String plain = NearestName.uniform(name);
         return fields(role).keySet().stream()
-                .filter(known -> Spelling.distance(plain, Spelling.plain(known)) <= 1 + plain.length() / 10)
-                .min(Comparator.comparingInt((String known) -> Spelling.distance(plain, Spelling.plain(known)))
+                .filter(known -> NearestName.distance(plain, NearestName.uniform(known)) <= 1 + plain.length() / 10)
+                .min(Comparator.comparingInt((String known) -> NearestName.distance(plain, NearestName.uniform(known)))
                         .thenComparing(Comparator.naturalOrder()));
     }
 

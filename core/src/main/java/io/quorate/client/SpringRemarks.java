@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.client;
 
+import io.quorate.internal.NearestName;
 import io.quorate.internal.settings.ApplicationSettings;
 import io.quorate.internal.settings.Setting;
 import java.util.ArrayList;
@@ -78,10 +79,10 @@ final class SpringRemarks {
 
     /** Boot writes times and sizes without their unit. */
     private Optional<String> kafkaKey(String name) {
-        String plain = Spelling.plain(name);
+        String plain = NearestName.uniform(name);
         List<String> spellings = List.of(plain, plain + "ms", plain + "bytes");
         return KnownKeys.names(role).stream()
-                .filter(key -> spellings.contains(Spelling.plain(key)))
+                .filter(key -> spellings.contains(NearestName.uniform(key)))
                 .sorted()
                 .findFirst();
     }

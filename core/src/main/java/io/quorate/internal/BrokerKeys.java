@@ -90,7 +90,7 @@ public final class BrokerKeys {
         String normal = key.toLowerCase(java.util.Locale.ROOT).replace('_', '.').replace('-', '.');
         return KEYS.keySet().stream()
                 .filter(known -> Math.abs(known.length() - key.length()) <= NEAR)
-                .map(known -> Map.entry(distance(normal, known), known))
+                .map(known -> Map.entry(NearestName.distance(normal, known), known))
                 .filter(entry -> entry.getKey() <= NEAR)
                 .min(Comparator.comparing(Map.Entry<Integer, String>::getKey).thenComparing(Map.Entry::getValue))
                 .map(Map.Entry::getValue);
@@ -107,24 +107,6 @@ public final class BrokerKeys {
             }
         }
         return found;
-    }
-
-    /** Returns how many edits lead from one text to the other (Levenshtein). */
-    public static int distance(String from, String to) {
-        int[] row = new int[to.length() + 1];
-        for (int j = 0; j <= to.length(); j++) {
-            row[j] = j;
-        }
-        for (int i = 1; i <= from.length(); i++) {
-            int diagonal = row[0];
-            row[0] = i;
-            for (int j = 1; j <= to.length(); j++) {
-                int replaced = diagonal + (from.charAt(i - 1) == to.charAt(j - 1) ? 0 : 1);
-                diagonal = row[j];
-                row[j] = Math.min(replaced, 1 + Math.min(row[j], row[j - 1]));
-            }
-        }
-        return row[to.length()];
     }
 
     private static Map<String, Key> read() {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.internal;
 
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
@@ -15,10 +16,33 @@ public final class NearestName {
         int allowed = Math.min(3, 1 + wanted.length() / 5);
         return candidates.stream()
                 .filter(other -> !other.equals(name) && Math.abs(uniform(other).length() - wanted.length()) <= allowed)
-                .map(other -> Map.entry(other, BrokerKeys.distance(wanted, uniform(other))))
+                .map(other -> Map.entry(other, distance(wanted, uniform(other))))
                 .filter(entry -> entry.getValue() <= allowed)
                 .min(Map.Entry.<String, Integer>comparingByValue().thenComparing(Map.Entry.comparingByKey()))
                 .map(Map.Entry::getKey);
+    }
+
+    /** How many characters must be inserted, deleted, replaced or swapped with their neighbour to turn one text into the other. */
+    public static int distance(String from, String to) {
+        // Only the last three rows of the table are kept: a text may come from a file, and be long.
+        int[][] rows = new int[3][to.length() + 1];
+        Arrays.setAll(rows[0], j -> j);
+        for (int i = 1; i <= from.length(); i++) {
+            int[] row = rows[i % 3];
+            int[] above = rows[(i - 1) % 3];
+            row[0] = i;
+            for (int j = 1; j <= to.length(); j++) {
+                int replaced = above[j - 1] + (from.charAt(i - 1) == to.charAt(j - 1) ? 0 : 1);
+                row[j] = Math.min(replaced, 1 + Math.min(above[j], row[j - 1]));
+                if (i > 1
+                        && j > 1
+                        && from.charAt(i - 1) == to.charAt(j - 2)
+                        && from.charAt(i - 2) == to.charAt(j - 1)) {
+                    row[j] = Math.min(row[j], 1 + rows[(i - 2) % 3][j - 2]);
+                }
+            }
+        }
+        return rows[from.length() % 3][to.length()];
     }
 
     /** The letters and digits, in lower case. */

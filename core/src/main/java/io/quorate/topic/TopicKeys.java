@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.topic;
 
-import io.quorate.internal.BrokerKeys;
+import io.quorate.internal.NearestName;
 import java.lang.reflect.Field;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -24,8 +24,8 @@ final class TopicKeys {
     /** Finds the config that was probably meant. */
     static Optional<String> nearest(String key) {
         return ALL.stream()
-                .filter(known -> !known.equals(key) && BrokerKeys.distance(key, known) <= NEAR)
-                .min(Comparator.comparingInt(known -> BrokerKeys.distance(key, known)));
+                .filter(known -> !known.equals(key) && NearestName.distance(key, known) <= NEAR)
+                .min(Comparator.comparingInt(known -> NearestName.distance(key, known)));
     }
 
     private static String value(Field field) {

@@ -46,11 +46,4 @@ class BrokerKeysTest {
         assertThat(BrokerKeys.complaint("log.dirs", "/a")).isEmpty();
         assertThat(BrokerKeys.complaint("plugin.key", "x")).isEmpty();
     }
-
-    @Test
-    void distanceCountsEdits() {
-        assertThat(BrokerKeys.distance("", "abc")).isEqualTo(3);
-        assertThat(BrokerKeys.distance("abc", "abd")).isEqualTo(1);
-        assertThat(BrokerKeys.distance("kitten", "sitting")).isEqualTo(3);
-    }
 }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.spring;
 
-import io.quorate.internal.BrokerKeys;
+import io.quorate.internal.NearestName;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
@@ -57,8 +57,8 @@ final class UnknownPropertyAnalyzer extends AbstractFailureAnalyzer<UnboundConfi
                 String before = right + ".";
                 String after = index + 1 < name.getNumberOfElements() ? "." + name.subName(index + 1) : "";
                 return members.keySet().stream()
-                        .filter(member -> BrokerKeys.distance(plain(member), element) <= 1 + element.length() / 4)
-                        .min(Comparator.comparingInt(member -> BrokerKeys.distance(plain(member), element)))
+                        .filter(member -> NearestName.distance(plain(member), element) <= 1 + element.length() / 4)
+                        .min(Comparator.comparingInt(member -> NearestName.distance(plain(member), element)))
                         .map(member -> "Did you mean " + before + member + after + "?")
                         .orElse("Valid properties under " + right + ": " + String.join(", ", members.keySet()) + ".");
             }
