@@ -7,7 +7,6 @@ import io.quorate.cluster.Gap;
 import io.quorate.internal.InternalTopics;
 import io.quorate.internal.Rejections;
 import io.quorate.internal.admin.AdminErrors;
-import io.quorate.topic.Risk;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -78,10 +77,9 @@ final class ConfigPlanner {
         ElrImpact.objection(seen.state(), resource, basis.writes().keySet()).ifPresent(refusals::add);
         if (Resources.isBrokers(resource)) {
             seen.brokers().forEach(this::judgeBroker);
-            effects.addAll(TopicEffects.ofBrokerChange(seen, basis));
-            effects.stream()
-                    .filter(effect -> effect.risks().containsKey(Risk.DATA_LOSS))
-                    .forEach(this::protectInternal);
+            TopicEffects topics = TopicEffects.ofBrokerChange(seen, basis);
+            effects.addAll(topics.effects());
+            refusals.addAll(topics.refusals());
         } else if (Resources.isTopic(resource)) {
             effects.addAll(TopicEffects.ofTopicChange(seen, basis));
         } else {
@@ -97,15 +95,6 @@ final class ConfigPlanner {
         basis.irreversible()
                 .forEach(key -> notes.add(
                         "the current value of " + key + " cannot be read, so the change cannot be rolled back"));
-    }
-
-    private void protectInternal(ConfigPlan.Effect effect) {
-        InternalTopics.objection(
-                        effect.subject().replaceFirst("^topic ", ""),
-                        effect.key(),
-                        effect.after().map(ConfigValue::value))
-                .ifPresent(reason -> refusals.add(effect.subject() + " inherits " + effect.key() + ": " + reason
-                        + "; set that on the topic first"));
     }
 
     private void remark(String key, Optional<String> wanted) {

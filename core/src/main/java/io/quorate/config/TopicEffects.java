@@ -8,7 +8,9 @@ import io.quorate.cluster.Gap;
 import io.quorate.cluster.Partition;
 import io.quorate.cluster.Topic;
 import io.quorate.internal.InheritedConfigs;
+import io.quorate.internal.InternalTopics;
 import io.quorate.topic.ConfigRisk;
+import io.quorate.topic.Risk;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -35,11 +37,21 @@ final class TopicEffects {
             .build();
 
     private final Set<ConfigPlan.Effect> effects = new LinkedHashSet<>();
+    private final Set<String> refusals = new LinkedHashSet<>();
 
     private TopicEffects() {}
 
     /** What topics inherit from one broker. A missing key is unknown. */
     private record Defaults(Map<String, ConfigValue> before, Map<String, ConfigValue> after) {}
+
+    Collection<ConfigPlan.Effect> effects() {
+        return effects;
+    }
+
+    /** Why no consent is enough: one of Kafka's internal topics would inherit a value that loses its state. */
+    Collection<String> refusals() {
+        return refusals;
+    }
 
     /** The topic configs that follow these broker configs. */
     static Set<String> inheritedKeys(Collection<String> brokerKeys) {
@@ -48,10 +60,10 @@ final class TopicEffects {
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
-    static Collection<ConfigPlan.Effect> ofBrokerChange(SeenConfigs seen, PlanBasis basis) {
+    static TopicEffects ofBrokerChange(SeenConfigs seen, PlanBasis basis) {
         Set<String> keys = inheritedKeys(basis.writes().keySet());
         if (keys.isEmpty()) {
-            return List.of();
+            return new TopicEffects();
         }
         UnaryOperator<BrokerValues> edit = broker -> broker.with(Resources.level(seen.resource()), basis.shown());
         Function<BrokerValues, Defaults> of =
@@ -80,7 +92,7 @@ final class TopicEffects {
                     .forEach(defaults -> keys.forEach(key ->
                             all.inherit("hidden or unreadable topics", UNSEEN, Optional.empty(), defaults, key)));
         }
-        return all.effects;
+        return all;
     }
 
     /** Why there may be more topics. */
@@ -104,7 +116,16 @@ final class TopicEffects {
                 .orElseGet(() -> inherited.containsKey(key)
                         ? Map.of(key, Objects.requireNonNull(inherited.get(key)))
                         : Map.of());
-        add(subject, topic, key, effective.apply(defaults.before()), effective.apply(defaults.after()));
+        ConfigPlan.Effect effect =
+                add(subject, topic, key, effective.apply(defaults.before()), effective.apply(defaults.after()));
+        if (effect.risks().containsKey(Risk.DATA_LOSS)) {
+            InternalTopics.objection(topic.name(), key, to.map(ConfigValue::value))
+                    .ifPresent(reason -> refusals.add(
+                            own.isPresent()
+                                    ? subject + " inherits " + key + ": " + reason + "; set that on the topic first"
+                                    : subject + " may inherit " + key + ": " + reason
+                                            + "; plan again with DESCRIBE_CONFIGS on the topic"));
+        }
     }
 
     static Collection<ConfigPlan.Effect> ofTopicChange(SeenConfigs seen, PlanBasis basis) {
@@ -139,14 +160,16 @@ final class TopicEffects {
         return all.effects;
     }
 
-    private void add(
+    private ConfigPlan.Effect add(
             String subject, Topic topic, String key, Map<String, ConfigValue> before, Map<String, ConfigValue> after) {
-        effects.add(new ConfigPlan.Effect(
+        ConfigPlan.Effect effect = new ConfigPlan.Effect(
                 subject,
                 key,
                 Optional.ofNullable(before.get(key)),
                 Optional.ofNullable(after.get(key)),
-                ConfigRisk.between(topic, key, texts(before), texts(after))));
+                ConfigRisk.between(topic, key, texts(before), texts(after)));
+        effects.add(effect);
+        return effect;
     }
 
     private static Map<String, ConfigValue> merged(Map<String, ConfigValue> inherited, Map<String, ConfigValue> own) {

@@ -179,6 +179,24 @@ class ConfigPlannerTest {
     }
 
     @Test
+    void noConsentEndangersAnInternalTopicWhoseConfigsAreUnreadable() {
+        scene.withTopic("__share_group_state", Map.of(), 1)
+                .withTopic("__consumer_offsets", Map.of(), 1)
+                .withTopic("orders", Map.of(), 1)
+                .topicConfigs
+                .clear();
+
+        assertThat(scene.objection(scene.plan(ONE_DAY), Risk.DATA_LOSS))
+                .isEqualTo(
+                        "topic __share_group_state (its configs could not be read) may inherit retention.ms: it is one of"
+                                + " Kafka's internal topics, and loses state unless it has retention.ms=-1; plan again with"
+                                + " DESCRIBE_CONFIGS on the topic");
+        assertThat(scene.plan(CLUSTER.set("log.retention.ms", "-1")).refusals()).isEmpty();
+        scene.withTopic("__share_group_state", Map.of("retention.ms", "-1"), 1);
+        assertThat(scene.objection(scene.plan(ONE_DAY), Risk.DATA_LOSS)).isEmpty();
+    }
+
+    @Test
     void aRemovalFromATopicIsJudgedByTheDefaultsOfItsBrokers() {
         scene.withTopic("orders", Map.of(), 1).described =
                 new Config(List.of(entry("retention.ms", "999999999", DYNAMIC_TOPIC_CONFIG)));
