@@ -4,9 +4,11 @@ package io.quorate.config;
 import io.quorate.cluster.Broker;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Gap;
+import io.quorate.error.ClusterReadException;
 import io.quorate.internal.ClientFeature;
 import io.quorate.internal.admin.AdminCalls;
-import io.quorate.internal.admin.ReadFailedException;
+import io.quorate.internal.admin.AdminErrors;
+import io.quorate.internal.admin.MissingTopics;
 import io.quorate.observe.ClusterObserver;
 import io.quorate.observe.Section;
 import java.util.ArrayList;
@@ -40,9 +42,14 @@ final class ConfigReads {
     }
 
     private Config config(ConfigResource resource) {
-        return ReadFailedException.orThrow(
-                what(resource),
-                () -> calls.configs().describeWithSynonyms(resource).get());
+        try {
+            return calls.configs().describeWithSynonyms(resource).get();
+        } catch (KafkaException e) {
+            Gap gap = AdminErrors.gap(what(resource), e);
+            boolean noTopic = Resources.isTopic(resource) && gap.kind() == Gap.Kind.VANISHED;
+            throw new ClusterReadException(
+                    noTopic ? new MissingTopics(calls).gap(gap.subject(), resource.name()) : gap, e);
+        }
     }
 
     private static String what(ConfigResource resource) {
@@ -53,10 +60,12 @@ final class ConfigReads {
     private static void requireRunning(ConfigResource resource, ClusterState state) {
         int nodeId = Integer.parseInt(resource.name());
         if (!state.onlineBrokers().contains(nodeId)) {
-            throw new ReadFailedException(
-                    what(resource),
-                    "broker " + nodeId + " is down or does not exist; the running brokers are "
-                            + new TreeSet<>(state.onlineBrokers()),
+            throw new ClusterReadException(
+                    new Gap(
+                            what(resource),
+                            Gap.Kind.UNREACHABLE,
+                            "broker " + nodeId + " is down or does not exist; the running brokers are "
+                                    + new TreeSet<>(state.onlineBrokers())),
                     null);
         }
     }
@@ -75,9 +84,13 @@ final class ConfigReads {
         if (resource.equals(Resources.CLUSTER)) {
             List<Gap> gaps = readBrokers(state.onlineBrokers(), brokers);
             if (brokers.isEmpty()) {
-                throw new ReadFailedException(
-                        "the configs of any broker",
-                        gaps.stream().map(Gap::describe).collect(Collectors.joining("; ")),
+                throw new ClusterReadException(
+                        new Gap(
+                                "the configs of any broker",
+                                gaps.isEmpty()
+                                        ? Gap.Kind.UNREACHABLE
+                                        : gaps.get(0).kind(),
+                                gaps.stream().map(Gap::describe).collect(Collectors.joining("; "))),
                         null);
             }
             for (Broker broker : state.brokers().orElse(List.of())) {

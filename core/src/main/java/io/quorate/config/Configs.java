@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.config;
 
-import io.quorate.error.KafkaOperationException;
+import io.quorate.error.ClusterReadException;
 import io.quorate.internal.ClientFeature;
 import io.quorate.internal.Durations;
 import io.quorate.internal.admin.AdminCalls;
@@ -33,7 +33,8 @@ import org.apache.kafka.common.config.ConfigResource;
  *
  * <p>Reading needs {@code DESCRIBE_CONFIGS} and changing {@code ALTER_CONFIGS}: on the topic or group, otherwise on the cluster. Changes
  * need Kafka 2.3, loggers 2.4, client metrics 3.7, and groups 4.0 on both sides. Every method that calls the cluster throws {@link
- * io.quorate.error.OperationInterruptedException} if the thread is interrupted. Thread-safe.
+ * io.quorate.error.OperationInterruptedException} if the thread is interrupted. A read that needs the list of brokers throws
+ * {@link io.quorate.observe.ClusterObservationException} if none responds. Thread-safe.
  */
 public final class Configs {
     private final AdminCalls calls;
@@ -123,7 +124,7 @@ public final class Configs {
      * Lists the subscriptions to client metrics. Changes nothing.
      *
      * @return their names, sorted
-     * @throws KafkaOperationException if they could not be read
+     * @throws ClusterReadException if they could not be read
      */
     public List<String> listClientMetrics() {
         return ReadFailedException.orThrow(
@@ -137,7 +138,7 @@ public final class Configs {
      *
      * @param resource for example {@link #broker(int)}
      * @return the configs; of {@link #cluster()} only those that are set
-     * @throws KafkaOperationException if they could not be read, or the broker is not running
+     * @throws ClusterReadException if they could not be read, the topic does not exist, or the broker is not running
      */
     public ConfigDescription observe(ConfigResource resource) {
         return new ConfigDescription(resource, reads.describe(Resources.checked(resource)));
@@ -148,7 +149,7 @@ public final class Configs {
      *
      * @param change what to set and remove
      * @return the effective values before and after, the risks, and why the change is refused if it is
-     * @throws KafkaOperationException if the resource's configs could not be read, or the broker is not running
+     * @throws ClusterReadException if the resource's configs could not be read, the topic does not exist, or the broker is not running
      */
     public ConfigPlan plan(ConfigUpdate change) {
         return plan(reads.forPlan(change), change);
@@ -164,7 +165,7 @@ public final class Configs {
      *
      * @param applied the plan to undo
      * @return a plan, which is refused if an earlier value was sensitive, or somebody has set another value since
-     * @throws KafkaOperationException as {@link #plan} does
+     * @throws ClusterReadException as {@link #plan} does
      */
     public ConfigPlan planUndo(ConfigPlan applied) {
         ConfigUpdate back = applied.basis().undo();

@@ -126,11 +126,23 @@ public final class ConsumerGroups {
      *
      * @param groupId its id
      * @return its state; a row for each partition with commit, log end, lag and owner; and what could not be read. A group
-     *     that does not exist is reported in the text too, so a tool that must fail then checks {@link #observe(String)}
+     *     that does not exist is reported in the text too; {@link #describeTableOrThrow} fails instead
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
     public String describeTable(String groupId) {
         return oneGroup().table(groupId);
+    }
+
+    /**
+     * Like {@link #describeTable}, for a tool that must fail on a mistyped group id.
+     *
+     * @param groupId its id
+     * @return the table, followed by the details that could not be read, such as the log end of an offline partition
+     * @throws io.quorate.error.ClusterReadException if the group does not exist, or it or its committed offsets could not be read
+     * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
+     */
+    public String describeTableOrThrow(String groupId) {
+        return oneGroup().tableOrThrow(groupId);
     }
 
     private OneGroup oneGroup() {

@@ -3,6 +3,7 @@ package io.quorate.group;
 
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
+import io.quorate.error.ClusterReadException;
 import io.quorate.internal.TextTable;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.time.Time;
@@ -48,7 +49,19 @@ final class OneGroup {
     }
 
     String table(String groupId) {
+        return table(read(groupId));
+    }
+
+    String tableOrThrow(String groupId) {
         Observed<ConsumerGroup> seen = read(groupId);
+        Observed<?> needed = seen.value().isPresent() ? seen.value().get().partitions() : seen;
+        if (needed.value().isEmpty()) {
+            throw new ClusterReadException(needed.gaps().get(0), null);
+        }
+        return table(seen);
+    }
+
+    private String table(Observed<ConsumerGroup> seen) {
         Set<Gap> gaps = new LinkedHashSet<>(seen.gaps());
         return seen.value().map(group -> table(group, gaps)).orElse("")
                 + gaps.stream()

@@ -7,6 +7,7 @@ import io.quorate.cluster.Topic;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.ClientSettings;
+import io.quorate.internal.admin.MissingTopics;
 import io.quorate.internal.admin.Reply;
 import io.quorate.internal.poll.Poller;
 import io.quorate.time.Time;
@@ -51,6 +52,11 @@ record Cluster(AdminCalls calls, ClientSettings settings, BooleanSupplier closed
 
     static boolean isMissing(KafkaException error) {
         return AdminErrors.classify(error) == AdminErrors.Kind.NOT_FOUND;
+    }
+
+    /** For the first request about a topic, whose name may be mistyped. */
+    static Gap gap(String topic, KafkaException error, MissingTopics missing) {
+        return isMissing(error) ? missing.gap(Gap.topicSubject(topic), topic) : gap(topic, error);
     }
 
     static Gap gap(String topic, KafkaException error) {

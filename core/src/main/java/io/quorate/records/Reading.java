@@ -7,6 +7,7 @@ import io.quorate.cluster.Gap;
 import io.quorate.cluster.Topic;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.LeaderCalls;
+import io.quorate.internal.admin.MissingTopics;
 import io.quorate.internal.admin.OffsetQuery;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -58,7 +59,10 @@ final class Reading<K, V> {
         try {
             seen = cluster.topic(selection.topic).get();
         } catch (KafkaException e) {
-            gap(Cluster.gap(selection.topic, AdminErrors.withMissingTopicAcl(e, AclOperation.READ, selection.topic)));
+            gap(Cluster.gap(
+                    selection.topic,
+                    AdminErrors.withMissingTopicAcl(e, AclOperation.READ, selection.topic),
+                    new MissingTopics(cluster.calls())));
             stop();
             return;
         }

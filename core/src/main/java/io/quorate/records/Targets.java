@@ -4,6 +4,7 @@ package io.quorate.records;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Topic;
 import io.quorate.internal.admin.AdminErrors;
+import io.quorate.internal.admin.MissingTopics;
 import io.quorate.internal.admin.Reply;
 import java.util.HashMap;
 import java.util.Map;
@@ -18,11 +19,14 @@ final class Targets {
     private static final String CLEANUP_POLICY = "cleanup.policy";
 
     private final Cluster cluster;
+    private final MissingTopics missing;
     private final Map<String, Reply<Topic>> topics = new HashMap<>();
+    private final Map<String, Gap> failures = new HashMap<>();
     private final Map<String, Boolean> compacted = new HashMap<>();
 
     Targets(Cluster cluster) {
         this.cluster = cluster;
+        this.missing = new MissingTopics(cluster.calls());
     }
 
     /** Why nothing may be written to a topic. */
@@ -33,7 +37,10 @@ final class Targets {
         }
         Reply<Topic> topic = topic(name);
         return topic.error()
-                .map(error -> Cluster.gap(name, AdminErrors.withMissingTopicAcl(error, AclOperation.WRITE, name)))
+                .map(error -> failures.computeIfAbsent(
+                        name,
+                        any -> Cluster.gap(
+                                name, AdminErrors.withMissingTopicAcl(error, AclOperation.WRITE, name), missing)))
                 .or(() -> topic.get().isInternal() ? internal(name) : Optional.empty());
     }
 

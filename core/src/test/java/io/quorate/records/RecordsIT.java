@@ -234,13 +234,14 @@ class RecordsIT {
         kafka.create("kept", Map.of(), 1);
         StringSerializer text = new StringSerializer();
 
-        assertThatThrownBy(() -> all(RecordQuery.text("kpet"))).hasMessageContaining("does not exist");
+        assertThatThrownBy(() -> all(RecordQuery.text("kpet")))
+                .hasMessageContaining("does not exist; did you mean kept?");
         assertThat(records.send(
                                 List.of(new ProducerRecord<>("kept", "a"), new ProducerRecord<>("kpet", "b")),
                                 text,
                                 text)
                         .describe())
-                .contains("Wrote 0 of 2", "not sent because of record 1", "does not exist");
+                .contains("Wrote 0 of 2", "not sent because of record 1", "does not exist; did you mean kept?");
         assertThat(records.send(List.of(new ProducerRecord<>("kept", 1, "k", "a")), text, text)
                         .describe())
                 .contains("partition 1 does not exist");

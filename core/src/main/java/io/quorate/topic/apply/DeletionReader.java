@@ -10,6 +10,7 @@ import io.quorate.internal.ByPartition;
 import io.quorate.internal.RecordTime;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.LeaderCalls;
+import io.quorate.internal.admin.MissingTopics;
 import io.quorate.internal.admin.OffsetQuery;
 import io.quorate.topic.apply.RecordDeletionPlan.Cut;
 import java.time.Instant;
@@ -40,8 +41,9 @@ final class DeletionReader {
     DeletionReader(AdminCalls calls, Set<String> names) {
         this.calls = calls;
         this.state = new TopicLookup(calls).observer(names, false).observe();
+        MissingTopics missing = new MissingTopics(calls);
         for (String name : new TreeSet<>(names)) {
-            DeletionRules.objection(state, name)
+            DeletionRules.objection(state, name, missing::describe)
                     .ifPresentOrElse(
                             problems::add, () -> topics.add(state.topic(name).orElseThrow()));
         }

@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 
@@ -26,7 +27,7 @@ final class DeletionRules {
     private DeletionRules() {}
 
     /** Why no records may be deleted from a topic. Configs that cannot be read are left to the brokers, which check them too. */
-    static Optional<String> objection(ClusterState state, String topic) {
+    static Optional<String> objection(ClusterState state, String topic, UnaryOperator<String> describeMissing) {
         if (InternalTopics.contains(topic)) {
             return Optional.of("topic " + topic + " is one of Kafka's internal topics");
         }
@@ -36,7 +37,7 @@ final class DeletionRules {
                             state.topics().value().isEmpty() || gap.subject().equals(Gap.topicSubject(topic)))
                     .map(Gap::describe)
                     .findFirst()
-                    .orElse("topic " + topic + " does not exist; check the name and the cluster"));
+                    .orElseGet(() -> "topic " + topic + " " + describeMissing.apply(topic)));
         }
         return Optional.ofNullable(state.topicConfigs().orElse(Map.of()).get(topic))
                 .flatMap(configs -> configs.value("cleanup.policy"))
