@@ -7,23 +7,31 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.Quorate;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Topic;
+import io.quorate.config.ConfigUpdate;
+import io.quorate.config.Configs;
+import io.quorate.error.ClusterReadException;
 import io.quorate.observe.Live;
 import io.quorate.testkit.cluster.NodeSpec;
 import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.testkit.junit.KafkaTest;
 import io.quorate.testkit.junit.KafkaTopic;
 import io.quorate.time.Time;
+import io.quorate.topic.Mode;
 import io.quorate.topic.Risk;
 import io.quorate.topic.TopicConsent;
+import io.quorate.topic.TopicPolicies;
 import io.quorate.topic.apply.PartitionCondition;
 import io.quorate.topic.apply.RecordDeletion;
 import io.quorate.topic.apply.RecordDeletionPlan;
 import io.quorate.topic.apply.TopicOperationException;
 import io.quorate.topic.apply.TopicOperations;
+import io.quorate.topic.yaml.TopicPolicyFile;
+import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -32,11 +40,15 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.regex.Pattern;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.CreateTopicsOptions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
@@ -80,6 +92,78 @@ class KafkaToolsIT {
                 .hasMessageStartingWith("Did not create topic no spaces");
         assertThatThrownBy(() -> topics.create(new NewTopic("wide", 1, (short) 9)))
                 .hasMessageContaining("InvalidReplicationFactor");
+    }
+
+    @Test
+    void aMistypedTopicGetsTheNearestName(TestCluster cluster) {
+        Quorate quorate = Quorate.using(cluster.admin());
+        TopicOperations topics = quorate.topicOperations();
+        Topic meant = topics.create("invoices");
+        String typo = "invoises";
+
+        for (Runnable call : List.<Runnable>of(
+                () -> topics.describeTable(typo),
+                () -> topics.configs(typo),
+                () -> topics.latestOffsets(typo),
+                () -> topics.addPartitions(typo, 1, 2),
+                () -> topics.setConfigs(typo, Map.of("retention.ms", "1000")),
+                () -> topics.removeConfigs(typo, Set.of("min.insync.replicas")),
+                () -> topics.delete(typo, meant.id()))) {
+            assertThatThrownBy(call::run)
+                    .isInstanceOf(TopicOperationException.class)
+                    .hasMessageEndingWith("topic invoises: it does not exist. Did you mean invoices?");
+        }
+        assertThat(quorate.recordDeletion().plan(typo, Instant.EPOCH).problems())
+                .containsExactly("topic invoises does not exist; did you mean invoices?");
+        assertThatThrownBy(() -> quorate.configs()
+                        .plan(ConfigUpdate.of(Configs.topic(typo)).set("retention.ms", "1000")))
+                .isInstanceOfSatisfying(
+                        ClusterReadException.class,
+                        e -> assertThat(e.gap().kind()).isEqualTo(Gap.Kind.VANISHED))
+                .hasMessage("Could not read the configs of topic invoises: it does not exist; did you mean invoices?");
+
+        Admin unlisting = replacing(cluster, "listTopics", arguments -> {
+            throw new TimeoutException("no listing");
+        });
+        assertThatThrownBy(() -> Quorate.using(unlisting).configs().observe(Configs.topic(typo)))
+                .hasMessageEndingWith("topic invoises: it does not exist; check the name and the cluster");
+    }
+
+    @Test
+    void afterATimeoutOnlyTheRequestedTopicCountsAsCreated(TestCluster cluster) {
+        TopicOperations colleague = Quorate.using(cluster.admin()).topicOperations();
+        Quorate quorate = Quorate.using(replacing(cluster, "createTopics", arguments -> {
+            String name = ((NewTopic) ((Collection<?>) arguments[0]).iterator().next()).name();
+            if (((CreateTopicsOptions) arguments[1]).shouldValidateOnly()
+                    || !colleague.createIfMissing(retaining(name, "1000"))) {
+                return cluster.admin()
+                        .createTopics(List.of(retaining(name, "1000")), (CreateTopicsOptions) arguments[1]);
+            }
+            throw new TimeoutException("no response");
+        }));
+        TopicOperations topics = quorate.topicOperations();
+
+        assertThat(topics.create(retaining("late.same", "1000")).name()).isEqualTo("late.same");
+        assertThatThrownBy(() -> topics.create(retaining("late.other", "2000")))
+                .hasMessageContaining("another client may have created it: expected retention.ms=2000, found 1000");
+        assertThat(topics.createIfMissing(retaining("late.accepted", "2000"))).isFalse();
+        TopicPolicies declared = TopicPolicyFile.parse(
+                "topics: {late.declared: {partitions: 1, replicationFactor: 1, retention: 2s}}", "topics.yaml");
+        assertThat(quorate.topics().apply(declared, Mode.CREATE_MISSING).describe())
+                .contains("another client created a different topic");
+    }
+
+    private static NewTopic retaining(String name, String millis) {
+        return new NewTopic(name, 1, (short) 1).configs(Map.of("retention.ms", millis));
+    }
+
+    private static Admin replacing(TestCluster cluster, String call, Function<Object[], Object> replacement) {
+        return (Admin) Proxy.newProxyInstance(
+                Admin.class.getClassLoader(),
+                new Class<?>[] {Admin.class},
+                (proxy, method, arguments) -> method.getName().equals(call)
+                        ? replacement.apply(arguments)
+                        : method.invoke(cluster.admin(), arguments));
     }
 
     @Test
@@ -149,8 +233,13 @@ class KafkaToolsIT {
             assertThat(ours).hasSize(3).last().asString().startsWith(topic + " 0 4 10 6 consumer-");
             assertThat(KafkaTools.run(cluster, GROUPS, "--describe", "--group", topic))
                     .contains("GROUP " + ours.get(1), topic + " " + ours.get(2));
+            assertThat(KafkaTools.lines(groups.describeTableOrThrow(topic))).endsWith(ours.get(1), ours.get(2));
         }
         assertThat(groups.observe("typo").gaps()).extracting(Gap::kind).containsExactly(Gap.Kind.VANISHED);
+        assertThat(groups.describeTable("typo")).startsWith("Could not read group typo: not found");
+        assertThatThrownBy(() -> groups.describeTableOrThrow("typo"))
+                .isInstanceOf(ClusterReadException.class)
+                .hasMessage("Could not read group typo: it does not exist; check the name and the cluster");
     }
 
     @Test

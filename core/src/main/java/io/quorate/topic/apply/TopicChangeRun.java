@@ -30,6 +30,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.Uuid;
 import org.slf4j.Logger;
@@ -301,8 +302,14 @@ final class TopicChangeRun {
             ConfigSet configs = state.topicConfigs().orElse(Map.of()).get(step.topic());
             return configs != null && TopicWrites.isApplied(TopicWrites.operations(alteration), configs);
         }
-        int partitions =
-                step instanceof TopicStep.GrowPartitions growth ? growth.to() : ((TopicStep.Create) step).partitions();
+        if (step instanceof TopicStep.Create creation) {
+            // What cannot be read is no reason to fail: the report after the run says that it was not verified.
+            NewTopic wanted = new NewTopic(step.topic(), creation.partitions(), (short) creation.replicationFactor())
+                    .configs(creation.configs());
+            return state.topic(step.topic()).isPresent()
+                    && CreatedTopic.compare(wanted, state).differences().isEmpty();
+        }
+        int partitions = ((TopicStep.GrowPartitions) step).to();
         return state.topic(step.topic())
                 .filter(topic -> topic.partitionCount() == partitions)
                 .isPresent();

@@ -16,6 +16,7 @@ import io.quorate.internal.text.Text;
 import io.quorate.observe.ClusterObservationException;
 import io.quorate.time.Time;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -39,23 +40,53 @@ final class TopicEdits {
         this.lookup = new TopicLookup(calls);
     }
 
-    /** Returns nothing if the topic exists. */
-    Optional<Topic> create(NewTopic topic) {
+    Topic create(NewTopic topic) {
+        send(topic).ifPresent(exists -> {
+            throw exists;
+        });
+        return readBack(topic.name());
+    }
+
+    boolean createIfMissing(NewTopic topic) {
+        if (send(topic).isPresent()) {
+            return false;
+        }
+        readBack(topic.name());
+        return true;
+    }
+
+    /** Returns an error if a topic of that name exists, and is not known to be the result of this call. Throws any other. */
+    private Optional<TopicOperationException> send(NewTopic topic) {
         String name = topic.name();
         refuseInternal("create", name, "the brokers create it with the settings that they need");
         // Without this, a topic that was there all along would look like the result of a write that timed out.
         if (lookup.read(name, "create topic " + name).topic(name).isPresent()) {
-            return Optional.empty();
+            return Optional.of(exists(name));
         }
+        List<String> doubts = new ArrayList<>();
         try {
             AdminCalls.writeAndRecheck(
-                    () -> AdminErrors.throwFirst(calls.topics().create(List.of(topic), WriteMode.APPLY)),
-                    () -> lookup.find(name)
-                            .map(now -> fits(now, topic) ? Recheck.APPLIED : Recheck.UNKNOWN)
-                            .orElse(Recheck.NOT_APPLIED));
+                    () -> AdminErrors.throwFirst(calls.topics().create(List.of(topic), WriteMode.APPLY)), () -> {
+                        ClusterState now = lookup.withTargets(lookup.read(name));
+                        if (now.topic(name).isEmpty()) {
+                            return Recheck.NOT_APPLIED;
+                        }
+                        CreatedTopic found = CreatedTopic.compare(topic, now);
+                        doubts.addAll(found.differences());
+                        doubts.addAll(found.unverified());
+                        return doubts.isEmpty() ? Recheck.APPLIED : Recheck.UNKNOWN;
+                    });
+            return Optional.empty();
         } catch (KafkaException e) {
+            if (!doubts.isEmpty()) {
+                return Optional.of(new TopicOperationException(
+                        "Topic " + name
+                                + " exists after a request to create it failed, but another client may have created it: "
+                                + String.join("; ", doubts) + ". Check the topic before you use it.",
+                        e));
+            }
             return switch (AdminErrors.classify(e)) {
-                case ALREADY_DONE -> Optional.empty();
+                case ALREADY_DONE -> Optional.of(exists(name));
                 case OUTCOME_UNKNOWN ->
                     throw new TopicOperationException(
                             "Topic " + name + " may or may not have been created: " + AdminErrors.reason(e)
@@ -64,14 +95,13 @@ final class TopicEdits {
                 default -> throw TopicLookup.failed("create topic " + name, e);
             };
         }
-        return Optional.of(readBack(name));
     }
 
-    private static boolean fits(Topic seen, NewTopic wanted) {
-        int partitions = wanted.replicasAssignments() == null
-                ? wanted.numPartitions()
-                : wanted.replicasAssignments().size();
-        return partitions < 0 || partitions == seen.partitionCount();
+    private static TopicOperationException exists(String name) {
+        return new TopicOperationException(
+                "Did not create topic " + name
+                        + ": it already exists. Use createIfMissing to accept an existing topic.",
+                null);
     }
 
     private Topic readBack(String name) {
@@ -155,11 +185,22 @@ final class TopicEdits {
                 .collect(Collectors.toSet());
         ClusterState before = lookup.observer(Set.of(topic), false).observe();
         ElrImpact.objection(before, resource, keys).ifPresent(reason -> {
-            throw new TopicOperationException("Did not change configs of topic " + topic + ": " + reason + ".", null);
+            throw before.topics().isComplete() && before.topic(topic).isEmpty()
+                    ? lookup.absent("change configs of", topic)
+                    : new TopicOperationException(
+                            "Did not change configs of topic " + topic + ": " + reason + ".", null);
         });
         write(
                 "change configs of topic " + topic,
-                () -> AdminErrors.throwFirst(calls.configs().alter(Map.of(resource, operations), WriteMode.APPLY)),
+                () -> {
+                    Map<ConfigResource, KafkaException> failures =
+                            calls.configs().alter(Map.of(resource, operations), WriteMode.APPLY);
+                    if (failures.values().stream()
+                            .anyMatch(error -> AdminErrors.classify(error) == AdminErrors.Kind.NOT_FOUND)) {
+                        throw lookup.absent("change configs of", topic, failures.get(resource));
+                    }
+                    AdminErrors.throwFirst(failures);
+                },
                 () -> {
                     ClusterState now = lookup.observer(Set.of(topic), false).observe();
                     ConfigSet configs = now.topicConfigs().orElse(Map.of()).get(topic);
@@ -178,7 +219,7 @@ final class TopicEdits {
     private Topic existing(String action, String topic) {
         return lookup.read(topic, action + " topic " + topic)
                 .topic(topic)
-                .orElseThrow(() -> TopicLookup.absent(action, topic));
+                .orElseThrow(() -> lookup.absent(action, topic));
     }
 
     private static void write(String what, Runnable write, Supplier<Recheck> recheck) {

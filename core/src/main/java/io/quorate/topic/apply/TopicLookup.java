@@ -8,6 +8,7 @@ import io.quorate.cluster.Topic;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.LeaderCalls;
+import io.quorate.internal.admin.MissingTopics;
 import io.quorate.internal.admin.OffsetQuery;
 import io.quorate.observe.ClusterObserver;
 import io.quorate.observe.Section;
@@ -22,6 +23,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
 
 /** The reads of {@link TopicOperations}, and its errors. */
 final class TopicLookup {
@@ -86,9 +88,18 @@ final class TopicLookup {
         }
     }
 
-    static TopicOperationException absent(String what, String topic) {
+    TopicOperationException absent(String what, String topic) {
+        return absent(what, topic, null);
+    }
+
+    TopicOperationException absent(String what, String topic, @Nullable KafkaException cause) {
         return new TopicOperationException(
-                "Did not " + what + " topic " + topic + ": it does not exist. Check the name and the cluster.", null);
+                "Did not " + what + " topic " + topic + ": it does not exist. "
+                        + new MissingTopics(calls)
+                                .nearest(topic)
+                                .map(name -> "Did you mean " + name + "?")
+                                .orElse("Check the name and the cluster."),
+                cause);
     }
 
     ClusterObserver observer(Set<String> names, boolean all) {

@@ -119,7 +119,7 @@ public final class TopicOperations {
      */
     public String describeTable(String topic) {
         ClusterState state = lookup.withTargets(lookup.read(topic));
-        return TopicSurvey.table(state, state.topic(topic).orElseThrow(() -> TopicLookup.absent("describe", topic)));
+        return TopicSurvey.table(state, state.topic(topic).orElseThrow(() -> lookup.absent("describe", topic)));
     }
 
     /**
@@ -138,27 +138,26 @@ public final class TopicOperations {
      * Creates a topic exactly as given, and waits up to the call timeout until each partition has a leader. Needs
      * CREATE and DESCRIBE on it.
      *
+     * <p>If the request times out, a topic of that name counts as created only if it has the given counts or assignment,
+     * and the given configs. Comparing configs needs DESCRIBE_CONFIGS on it.
+     *
      * @param topic its name, its counts or its replica assignment, and its configs
      * @return the topic, read back from the cluster
      * @throws TopicOperationException if it exists, the brokers reject it, or it could not be read back
      */
     public Topic create(NewTopic topic) {
-        return edits.create(topic)
-                .orElseThrow(() -> new TopicOperationException(
-                        "Did not create topic " + topic.name()
-                                + ": it already exists. Use createIfMissing to accept an existing topic.",
-                        null));
+        return edits.create(topic);
     }
 
     /**
      * Like {@link #create(NewTopic)}, but leaves an existing topic as it is, whatever its settings.
      *
      * @param topic its name, its counts or its replica assignment, and its configs
-     * @return whether it was created
+     * @return whether it was created; after a timeout, {@code false} also if the topic could not be compared
      * @throws TopicOperationException if the brokers reject it, or it could not be read back
      */
     public boolean createIfMissing(NewTopic topic) {
-        return edits.create(topic).isPresent();
+        return edits.createIfMissing(topic);
     }
 
     /**
@@ -175,7 +174,7 @@ public final class TopicOperations {
         TopicLookup.complete(state.topicConfigs().gaps(), "read the configs of topic " + topic);
         return Optional.ofNullable(state.topicConfigs().orElse(Map.of()).get(topic))
                 .map(ShownConfigs::of)
-                .orElseThrow(() -> TopicLookup.absent("read the configs of", topic));
+                .orElseThrow(() -> lookup.absent("read the configs of", topic));
     }
 
     /**

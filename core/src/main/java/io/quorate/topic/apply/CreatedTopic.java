@@ -1,0 +1,84 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.topic.apply;
+
+import io.quorate.cluster.ClusterState;
+import io.quorate.cluster.ConfigSet;
+import io.quorate.cluster.ConfigValue;
+import io.quorate.cluster.Gap;
+import io.quorate.cluster.Topic;
+import io.quorate.internal.text.Text;
+import io.quorate.topic.ConfigRisk;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.NewTopic;
+
+/**
+ * A topic that was found after a request to create it had no clear outcome, compared with that request. What the request left to the
+ * brokers is not compared.
+ *
+ * @param differences the signs that another client created it
+ * @param unverified what the request gave, and could not be read
+ */
+record CreatedTopic(List<String> differences, List<String> unverified) {
+    /** The state must have the topic. */
+    static CreatedTopic compare(NewTopic wanted, ClusterState state) {
+        Topic found = state.topic(wanted.name()).orElseThrow();
+        List<String> differences = new ArrayList<>();
+        List<String> unverified = new ArrayList<>();
+        Map<Integer, List<Integer>> assignment = wanted.replicasAssignments();
+        int partitions = assignment == null ? wanted.numPartitions() : assignment.size();
+        if (partitions >= 0 && partitions != found.partitionCount()) {
+            differences.add("expected " + Text.count(partitions, "partition") + ", found " + found.partitionCount());
+        } else if (assignment != null || wanted.replicationFactor() > 0) {
+            found.replicaGap()
+                    .ifPresentOrElse(gap -> unverified.add("could not read " + gap.describe()), () -> IntStream.range(
+                                    0, found.partitionCount())
+                            .mapToObj(index -> replicas(wanted, index, found.targetReplicas(index)))
+                            .flatMap(Optional::stream)
+                            .findFirst()
+                            .ifPresent(differences::add));
+        }
+        Map<String, String> given = new TreeMap<>(Objects.requireNonNullElse(wanted.configs(), Map.of()));
+        ConfigSet configs = state.topicConfigs().orElse(Map.of()).get(wanted.name());
+        if (configs != null) {
+            given.forEach(
+                    (key, value) -> config(key, String.valueOf(value), configs).ifPresent(differences::add));
+        } else if (!given.isEmpty()) {
+            unverified.add("could not read "
+                    + state.topicConfigs().gaps().stream()
+                            .map(Gap::describe)
+                            .findFirst()
+                            .orElse("its configs"));
+        }
+        return new CreatedTopic(List.copyOf(differences), List.copyOf(unverified));
+    }
+
+    private static Optional<String> replicas(NewTopic wanted, int partition, List<Integer> found) {
+        if (wanted.replicasAssignments() == null) {
+            return found.size() == wanted.replicationFactor()
+                    ? Optional.empty()
+                    : Optional.of(
+                            "expected replication factor " + wanted.replicationFactor() + ", found " + found.size());
+        }
+        List<Integer> expected = wanted.replicasAssignments().get(partition);
+        return found.equals(expected)
+                ? Optional.empty()
+                : Optional.of("expected replicas " + expected + " for partition " + partition + ", found " + found);
+    }
+
+    /** An inherited value is a difference even if it is the same: the request would have set it on the topic. */
+    private static Optional<String> config(String key, String wanted, ConfigSet configs) {
+        ConfigValue found = configs.values().get(key);
+        if (found == null || found.source() != ConfigValue.Source.DYNAMIC_TOPIC) {
+            return Optional.of("expected " + key + " to be set on the topic, but it is not");
+        }
+        return found.isHidden() || ConfigRisk.isSame(key, wanted, found.value())
+                ? Optional.empty()
+                : Optional.of("expected " + key + "=" + wanted + ", found " + found.value());
+    }
+}
