@@ -11,7 +11,7 @@ import io.quorate.architecture.ClientLinks;
 import io.quorate.architecture.Floors;
 import io.quorate.architecture.ProductAlone;
 
-@AnalyzeClasses(packages = "io.quorate", importOptions = ProductAlone.class)
+@AnalyzeClasses(packages = "io.quorate.examples", importOptions = ProductAlone.class)
 class ArchitectureTest {
     @ArchTest
     static final ArchTests FLOORS = ArchTests.in(Floors.class);
