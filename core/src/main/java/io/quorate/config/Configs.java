@@ -6,7 +6,7 @@ import io.quorate.internal.ClientFeature;
 import io.quorate.internal.Durations;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.ConfigCalls;
-import io.quorate.internal.admin.ReadFailedException;
+import io.quorate.internal.admin.RequiredReads;
 import io.quorate.internal.admin.WriteMode;
 import io.quorate.result.OperationResult;
 import io.quorate.time.Time;
@@ -127,7 +127,7 @@ public final class Configs {
      * @throws ClusterReadException if they could not be read
      */
     public List<String> listClientMetrics() {
-        return ReadFailedException.orThrow(
+        return RequiredReads.orThrow(
                 "the subscriptions to client metrics", () -> calls.configs().metricsSubscriptions().get().stream()
                         .sorted()
                         .toList());

@@ -9,10 +9,9 @@ import io.quorate.access.AclText;
 import io.quorate.access.Caller;
 import io.quorate.cluster.ClusterFeatures;
 import io.quorate.cluster.Observed;
-import io.quorate.error.KafkaOperationException;
 import io.quorate.internal.Durations;
 import io.quorate.internal.admin.AdminCalls;
-import io.quorate.internal.admin.ReadFailedException;
+import io.quorate.internal.admin.RequiredReads;
 import io.quorate.observe.ClusterObserver;
 import io.quorate.observe.Section;
 import io.quorate.result.OperationResult;
@@ -106,13 +105,13 @@ public final class AccessOperations {
      * @param filter selects the ACLs; with {@code PatternType.MATCH}, all that apply to a name, also by prefix or
      *     wildcard
      * @return the ACLs, sorted by their text
-     * @throws KafkaOperationException if they could not be read, for example without an authorizer
+     * @throws io.quorate.error.ClusterReadException if they could not be read, for example without an authorizer
      */
     public List<AclBinding> listAcls(AclBindingFilter filter) {
         if (filter.isUnknown()) {
             throw new IllegalArgumentException("The filter has an UNKNOWN part: " + filter);
         }
-        return ReadFailedException.orThrow("ACLs", () -> calls.access().acls(filter).get().stream()
+        return RequiredReads.orThrow("ACLs", () -> calls.access().acls(filter).get().stream()
                 .sorted(Comparator.comparing(AclText::of))
                 .toList());
     }
@@ -200,10 +199,10 @@ public final class AccessOperations {
      * Lists the SCRAM users. Changes nothing.
      *
      * @return by name, the mechanisms and their iterations
-     * @throws KafkaOperationException if they could not be read
+     * @throws io.quorate.error.ClusterReadException if they could not be read
      */
     public SortedMap<String, List<ScramCredentialInfo>> listUsers() {
-        return ReadFailedException.orThrow("SCRAM users", passwords()::users);
+        return RequiredReads.orThrow("SCRAM users", passwords()::users);
     }
 
     /**

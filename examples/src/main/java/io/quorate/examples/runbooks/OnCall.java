@@ -63,7 +63,7 @@ final class OnCall implements Callable<Integer> {
             System.out.println(quorate.health().describe().stripTrailing());
             System.out.println(quorate.topicOperations().describeTable(topic).stripTrailing());
             if (group != null) {
-                System.out.println(quorate.groups().describeTable(group).stripTrailing());
+                System.out.println(quorate.groups().describeTableOrThrow(group).stripTrailing());
             }
 
             Records records = quorate.records();

@@ -114,8 +114,7 @@ class LostBootstrapTest {
     }
 
     private TestNode node(int id, String release) {
-        return new Node(
-                id, KafkaRelease.of(release), directory.resolve(id + ".log"), directory.resolve("data-" + id));
+        return new Node(id, KafkaRelease.of(release), directory.resolve(id + ".log"), directory.resolve("data-" + id));
     }
 
     private record Node(int nodeId, KafkaRelease release, Path logFile, Path dataDirectory) implements TestNode {

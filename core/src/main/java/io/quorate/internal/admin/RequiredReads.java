@@ -6,8 +6,8 @@ import java.util.function.Supplier;
 import org.apache.kafka.common.KafkaException;
 
 /** For reads whose caller cannot continue without the value. */
-public final class ReadFailedException {
-    private ReadFailedException() {}
+public final class RequiredReads {
+    private RequiredReads() {}
 
     /** Returns what a read returns, and translates its error into a {@link ClusterReadException}. */
     public static <V> V orThrow(String what, Supplier<V> read) {
