@@ -2,18 +2,15 @@
 package io.quorate.testkit.fault;
 
 import io.quorate.testkit.cluster.TestCluster;
+import io.quorate.testkit.fault.internal.Answers;
 import io.quorate.testkit.time.Time;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.IntSupplier;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ConsumerGroupDescription;
-import org.apache.kafka.clients.admin.ListTopicsOptions;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.Node;
@@ -114,20 +111,26 @@ final class Roles {
 
     static <T> T get(String what, Duration atMost, KafkaFuture<T> answer) {
         try {
-            return answer.get(atMost.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (ExecutionException e) {
-            throw new FaultException("The " + what + " could not be found: " + e.getCause(), e.getCause());
-        } catch (TimeoutException e) {
-            throw new FaultException("The " + what + " was not found within " + atMost.toSeconds() + " s", e);
+            return new Answers(atMost, FaultException::new).get(what, answer);
         } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new FaultException("Interrupted while looking for the " + what, e);
+            throw interrupted(what, e);
         }
     }
 
     static Map<String, TopicDescription> topics(Admin admin, Duration atMost) {
-        ListTopicsOptions all = new ListTopicsOptions().listInternal(true);
-        Set<String> names = get("topics", atMost, admin.listTopics(all).names());
-        return get("topics", atMost, admin.describeTopics(names).allTopicNames());
+        Map<String, TopicDescription> topics = new HashMap<>();
+        try {
+            new Answers(atMost, FaultException::new)
+                    .topics(admin)
+                    .forEach((name, answer) -> topics.put(name, get("topic " + name, atMost, answer)));
+        } catch (InterruptedException e) {
+            throw interrupted("topics", e);
+        }
+        return topics;
+    }
+
+    private static FaultException interrupted(String what, InterruptedException e) {
+        Thread.currentThread().interrupt();
+        return new FaultException("Interrupted while looking for the " + what, e);
     }
 }
