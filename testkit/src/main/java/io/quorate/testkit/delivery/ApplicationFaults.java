@@ -7,12 +7,15 @@ import io.quorate.testkit.load.WorkloadException;
 import io.quorate.testkit.load.internal.history.OutcomeLog.Outcome;
 import io.quorate.testkit.time.Time;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.ToLongFunction;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
@@ -41,8 +44,8 @@ final class ApplicationFaults {
     String restart() throws InterruptedException {
         requireHooks();
         Set<String> members = run.footprint().members();
-        whileStopped(restartable, () -> {
-            CheckRun.Condition continues = outputContinues();
+        whileStopped(() -> {
+            Waiter.Condition continues = outputContinues();
             run.sleep(run.faultDuration());
             // If another instance has taken over, a member has left.
             if (continues.holds()
@@ -53,28 +56,46 @@ final class ApplicationFaults {
                         null);
             }
         });
-        // Each application is stopped as soon as it delivers again, which is in the middle of a batch.
-        Map<CheckRun.Subject, Long> delivered = new HashMap<>();
-        Map<CheckRun.Subject, Integer> restarts = new HashMap<>();
-        restartable.forEach(subject -> delivered.put(subject, subject.ledger().delivered()));
-        boolean restarted = run.await(run.timeout(), () -> {
-            for (CheckRun.Subject subject : restartable) {
-                if (subject.ledger().delivered() > delivered.getOrDefault(subject, Long.MAX_VALUE)) {
-                    whileStopped(List.of(subject), () -> {});
-                    delivered.put(subject, subject.ledger().delivered());
-                    if (restarts.merge(subject, 1, Integer::sum) == RESTARTS_WITH_BACKLOG) {
-                        delivered.remove(subject);
-                    }
+        return "stopped the application for " + Texts.seconds(run.faultDuration())
+                + restartWithBacklog(
+                        run,
+                        run.timeout(),
+                        restartable,
+                        subject -> subject.ledger().delivered(),
+                        subject -> {
+                            subject.check().stopApplication();
+                            subject.check().startApplication();
+                        });
+    }
+
+    /**
+     * Restarts each application as soon as it delivers again, which is in the middle of a batch, and returns the end of a sentence that
+     * says how often. One that does not deliver in time is left to the check of its recovery.
+     */
+    static <T> String restartWithBacklog(
+            Waiter waiter, Duration timeout, List<T> applications, ToLongFunction<T> delivered, Consumer<T> restart)
+            throws InterruptedException {
+        long[] before = applications.stream().mapToLong(delivered).toArray();
+        int[] restarts = new int[before.length];
+        boolean all = waiter.await(timeout, () -> {
+            for (int i = 0; i < before.length; i++) {
+                T application = applications.get(i);
+                if (restarts[i] < RESTARTS_WITH_BACKLOG && delivered.applyAsLong(application) > before[i]) {
+                    restart.accept(application);
+                    before[i] = delivered.applyAsLong(application);
+                    restarts[i]++;
                 }
             }
-            return delivered.isEmpty();
+            return Arrays.stream(restarts).allMatch(count -> count == RESTARTS_WITH_BACKLOG);
         });
-        return "stopped the application for " + Texts.seconds(run.faultDuration())
-                + (restarted ? ", and twice more while it caught up" : "");
+        if (all) {
+            return ", and twice more while it caught up";
+        }
+        return Arrays.stream(restarts).allMatch(count -> count > 0) ? ", and once more while it caught up" : "";
     }
 
     /** Holds once items of every key that are put in from now on have been delivered, for example by a second instance. */
-    private CheckRun.Condition outputContinues() {
+    private Waiter.Condition outputContinues() {
         long since = Time.system().nanos();
         return () -> restartable.stream()
                 .allMatch(subject -> subject.ledger().stalledKeys(since).isEmpty());
@@ -105,16 +126,20 @@ final class ApplicationFaults {
             throw new NotApplicable("no consumer group has committed offsets");
         }
         run.awaitOutput();
-        whileStopped(restartable, () -> {
+        Map<String, Map<TopicPartition, OffsetAndMetadata>> last = new HashMap<>();
+        whileStopped(() -> {
             // Groups that keep their members belong to something else.
-            CheckRun.Condition continues = outputContinues();
+            Waiter.Condition continues = outputContinues();
             run.await(
                     run.timeout(),
                     () -> !run.footprint().activeGroups().keySet().containsAll(before.keySet()) || continues.holds());
             before.keySet().removeAll(run.footprint().activeGroups().keySet());
             for (var group : before.entrySet()) {
-                Footprint.get(admin.alterConsumerGroupOffsets(group.getKey(), group.getValue())
-                        .all());
+                last.put(group.getKey(), committed(group.getKey()));
+                Footprint.get(
+                        "offset reset of group " + group.getKey(),
+                        admin.alterConsumerGroupOffsets(group.getKey(), group.getValue())
+                                .all());
             }
         });
         if (before.isEmpty()) {
@@ -122,12 +147,33 @@ final class ApplicationFaults {
         }
         // The replay belongs to this fault, also if the application flushes it late.
         run.awaitOutput();
-        return "took back the last commits of " + Texts.list(before.keySet());
+        return takenBack(before, last);
+    }
+
+    /** A group that commits rarely, or reads an idle topic, has the same offsets as before. */
+    static String takenBack(
+            Map<String, Map<TopicPartition, OffsetAndMetadata>> before,
+            Map<String, Map<TopicPartition, OffsetAndMetadata>> last) {
+        List<String> rewound = before.entrySet().stream()
+                .filter(group -> last.getOrDefault(group.getKey(), Map.of()).entrySet().stream()
+                        .anyMatch(now -> {
+                            OffsetAndMetadata earlier = group.getValue().get(now.getKey());
+                            return earlier != null
+                                    && earlier.offset() < now.getValue().offset();
+                        }))
+                .map(Map.Entry::getKey)
+                .toList();
+        return rewound.isEmpty()
+                ? "restarted the application, but found no new commit of " + Texts.list(before.keySet())
+                        + " to take back"
+                : "took back the last commits of " + Texts.list(rewound);
     }
 
     private Map<TopicPartition, OffsetAndMetadata> committed(String group) throws InterruptedException {
         Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>();
-        Footprint.get(admin.listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata())
+        Footprint.get(
+                        "offsets of group " + group,
+                        admin.listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata())
                 .forEach((partition, committed) -> {
                     if (committed != null) {
                         offsets.put(partition, committed);
@@ -151,12 +197,12 @@ final class ApplicationFaults {
         return "aborted the transactions of some items";
     }
 
-    private void whileStopped(List<CheckRun.Subject> subjects, CheckRun.Step step) throws InterruptedException {
-        subjects.forEach(subject -> subject.check().stopApplication());
+    private void whileStopped(CheckRun.Step step) throws InterruptedException {
+        restartable.forEach(subject -> subject.check().stopApplication());
         try {
             step.run();
         } finally {
-            subjects.forEach(subject -> subject.check().startApplication());
+            restartable.forEach(subject -> subject.check().startApplication());
         }
     }
 

@@ -9,7 +9,6 @@ import io.quorate.testkit.fault.Fault;
 import io.quorate.testkit.fault.RollingRestart;
 import io.quorate.testkit.fault.Target;
 import io.quorate.testkit.internal.Texts;
-import io.quorate.testkit.load.WorkloadException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -22,12 +21,11 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.ExecutionException;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
-import org.apache.kafka.clients.admin.DescribeClusterOptions;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 
 /** The built-in faults that act on brokers. Each returns what it did, and leaves nothing to undo. */
@@ -35,17 +33,16 @@ final class BrokerFaults {
     /** Shorter than the testkit's session timeout, so that the frozen followers stay in the ISR. */
     private static final Duration UNREPLICATED = Duration.ofSeconds(1);
 
-    private static final Duration FENCING = Duration.ofSeconds(30);
-    private static final String MIN_ISR = "min.insync.replicas";
-
     private final CheckRun run;
     private final TestCluster cluster;
     private final Random random;
+    private final Outage outage;
 
     BrokerFaults(CheckRun run, TestCluster cluster, Random random) {
         this.run = run;
         this.cluster = cluster;
         this.random = random;
+        this.outage = new Outage(run, run.footprint());
     }
 
     String killLeaders() throws InterruptedException {
@@ -62,15 +59,17 @@ final class BrokerFaults {
             int leader = busiest(written, partition -> List.of(partition.leader()));
             written.removeIf(partition -> partition.leader() != leader);
             written.forEach(partition -> covered.add(partition.name().topic()));
-            killAheadOfFollowers(leader, written);
+            List<TopicPartition> stuck = killAheadOfFollowers(leader, written);
             done.add("broker " + leader + ", the leader of "
-                    + Texts.list(written.stream().map(Partition::name).toList()));
+                    + Texts.list(names(written))
+                    + (stuck.isEmpty() ? "" : " (no failover seen for " + Texts.list(stuck) + ")"));
             run.awaitCluster();
         }
         return "killed " + String.join("; ", done);
     }
 
-    private void killAheadOfFollowers(int leader, List<Partition> led) throws InterruptedException {
+    /** Returns the partitions that were not seen with another leader. */
+    private List<TopicPartition> killAheadOfFollowers(int leader, List<Partition> led) throws InterruptedException {
         List<Fault> frozen = led.stream()
                 .flatMap(partition -> partition.replicas().stream())
                 .filter(replica -> replica != leader)
@@ -79,8 +78,11 @@ final class BrokerFaults {
                 .toList();
         run.sleep(UNREPLICATED);
         Fault killed = run.faults().kill(Target.node(leader));
+        Waiter.Condition hadInput = run.inputFromNow();
         frozen.forEach(Fault::undo);
-        keepDown(killed, Duration.ZERO);
+        List<TopicPartition> stuck = awaitFenced(leader) ? outage.withoutFailover(leader, led) : names(led);
+        undoAfter(killed, Duration.ZERO, hadInput);
+        return stuck;
     }
 
     String killGroupCoordinators() throws InterruptedException {
@@ -92,7 +94,12 @@ final class BrokerFaults {
 
     String killTransactionCoordinators() throws InterruptedException {
         requireOwnNodes();
-        return killEach(Footprint.leaders(run.written(), Footprint.TRANSACTIONS), "no transaction was started");
+        List<Partition> written = run.written();
+        return killEach(
+                run.footprint().usesTransactions(written)
+                        ? Footprint.leaders(written, Footprint.TRANSACTIONS)
+                        : Set.of(),
+                "no transaction was started");
     }
 
     /** A role that moves to a broker which is still to be killed is hit twice; none is missed. */
@@ -100,11 +107,16 @@ final class BrokerFaults {
         if (brokers.isEmpty()) {
             throw new NotApplicable(ifNone);
         }
+        boolean fenced = true;
         for (int broker : brokers) {
-            keepDown(run.faults().kill(Target.node(broker)), Duration.ZERO);
+            Fault killed = run.faults().kill(Target.node(broker));
+            Waiter.Condition hadInput = run.inputFromNow();
+            fenced &= awaitFenced(broker);
+            undoAfter(killed, Duration.ZERO, hadInput);
             run.awaitCluster();
         }
-        return "killed " + (brokers.size() == 1 ? "broker " : "brokers ") + Texts.list(brokers);
+        return "killed " + (brokers.size() == 1 ? "broker " : "brokers ") + Texts.list(brokers)
+                + (fenced ? "" : " (too few nodes for a failover)");
     }
 
     String freeze() throws InterruptedException {
@@ -115,49 +127,79 @@ final class BrokerFaults {
         } catch (UnsupportedOperationException e) {
             throw new NotApplicable("the nodes of this cluster cannot be paused");
         }
-        run.sleep(run.faultDuration());
-        frozen.undo();
+        undoAfter(frozen, run.faultDuration(), run.inputFromNow());
         return "froze broker " + leader + " for " + Texts.seconds(run.faultDuration());
     }
 
     String belowMinIsr() throws InterruptedException {
         requireOwnNodes();
         List<Partition> written = run.beingWritten();
-        int broker = busiest(written, Partition::replicas);
-        Map<ConfigResource, Collection<AlterConfigOp>> raise = new HashMap<>();
-        for (Partition partition : written) {
-            raise.put(
-                    new ConfigResource(
-                            ConfigResource.Type.TOPIC, partition.name().topic()),
-                    minIsr(AlterConfigOp.OpType.SET, "" + partition.replicas().size()));
+        List<Partition> candidates = written.stream()
+                .filter(partition -> !removable(partition).isEmpty())
+                .toList();
+        if (candidates.isEmpty()) {
+            throw new NotApplicable(
+                    "killing a replica would stop the controller quorum, so no ISR could shrink; use three nodes");
         }
+        int broker = busiest(candidates, this::removable);
+        List<Partition> hosted = candidates.stream()
+                .filter(partition -> removable(partition).contains(broker))
+                .toList();
+        Map<ConfigResource, Collection<AlterConfigOp>> raise = new HashMap<>();
+        hosted.stream()
+                .collect(Collectors.toMap(
+                        partition -> partition.name().topic(),
+                        partition -> partition.replicas().size(),
+                        Math::max))
+                .forEach((topic, replicas) ->
+                        raise.put(Footprint.resource(topic), minIsr(AlterConfigOp.OpType.SET, "" + replicas)));
         Map<ConfigResource, Collection<AlterConfigOp>> restore = new HashMap<>();
-        Footprint.get(cluster.admin().describeConfigs(raise.keySet()).all()).forEach((topic, config) -> {
-            ConfigEntry entry = Objects.requireNonNull(config.get(MIN_ISR));
-            boolean own = entry.source() == ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG;
-            restore.put(topic, minIsr(own ? AlterConfigOp.OpType.SET : AlterConfigOp.OpType.DELETE, entry.value()));
-        });
+        Footprint.get(
+                        "topic configs",
+                        cluster.admin().describeConfigs(raise.keySet()).all())
+                .forEach((topic, config) -> {
+                    ConfigEntry entry = Objects.requireNonNull(config.get(Footprint.MIN_ISR));
+                    boolean own = entry.source() == ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG;
+                    restore.put(
+                            topic, minIsr(own ? AlterConfigOp.OpType.SET : AlterConfigOp.OpType.DELETE, entry.value()));
+                });
         if (!cluster.node(broker).release().isAtLeast(2, 3)) {
             throw new NotApplicable("changing a single topic config needs Kafka 2.3");
         }
         try {
-            Footprint.get(cluster.admin().incrementalAlterConfigs(raise).all());
-            keepDown(run.faults().kill(Target.node(broker)), run.faultDuration());
+            Footprint.get(
+                    "change of min ISR",
+                    cluster.admin().incrementalAlterConfigs(raise).all());
+            Fault killed = run.faults().kill(Target.node(broker));
+            if (canBeFenced(broker)) {
+                outage.awaitFenced(broker);
+                outage.awaitBelowMinIsr(broker, hosted);
+            }
+            undoAfter(killed, run.faultDuration(), run.inputFromNow());
         } finally {
             run.faults().undo();
-            Footprint.get(cluster.admin().incrementalAlterConfigs(restore).all());
+            Footprint.get(
+                    "reset of min ISR",
+                    cluster.admin().incrementalAlterConfigs(restore).all());
         }
         return "killed broker " + broker + ", which left "
-                + Texts.list(raise.keySet().stream()
-                        .map(ConfigResource::name)
-                        .sorted()
-                        .toList())
-                + " below min ISR for at least " + Texts.seconds(run.faultDuration())
+                + Outage.belowMinIsr(hosted) + " for at least " + Texts.seconds(run.faultDuration())
                 + " (a send fails only if its delivery.timeout.ms is shorter than the outage)";
     }
 
+    /** The replicas whose loss takes a partition below min ISR or offline. Only the controller can shrink an ISR. */
+    private List<Integer> removable(Partition partition) {
+        return partition.replicas().stream()
+                .filter(replica -> !partition.isReplicated() || canBeFenced(replica))
+                .toList();
+    }
+
+    private static List<TopicPartition> names(List<Partition> partitions) {
+        return partitions.stream().map(Partition::name).toList();
+    }
+
     private static List<AlterConfigOp> minIsr(AlterConfigOp.OpType type, String value) {
-        return List.of(new AlterConfigOp(new ConfigEntry(MIN_ISR, value), type));
+        return List.of(new AlterConfigOp(new ConfigEntry(Footprint.MIN_ISR, value), type));
     }
 
     String roll() {
@@ -166,20 +208,22 @@ final class BrokerFaults {
         return "restarted " + Texts.count(nodes, "node");
     }
 
-    /** Starts a killed broker again after others have taken over; if it came back sooner, it would continue to lead. */
-    private void keepDown(Fault killed, Duration afterFencing) throws InterruptedException {
-        if (canBeFenced(killed.nodeId())) {
-            if (!run.await(FENCING, () -> isFenced(killed.nodeId()))) {
-                throw new WorkloadException(
-                        "Broker " + killed.nodeId() + " was killed, but not fenced within " + Texts.seconds(FENCING)
-                                + ", so no failover was tested. Lower the brokers' session timeout.",
-                        null);
-            }
-            run.sleep(afterFencing);
-        } else {
+    /**
+     * Waits until a killed broker is fenced; if it came back sooner, it would continue to lead. In a cluster that is too small for that,
+     * waits for the duration of a fault and returns false.
+     */
+    private boolean awaitFenced(int killed) throws InterruptedException {
+        if (!canBeFenced(killed)) {
             run.sleep(run.faultDuration());
+            return false;
         }
-        killed.undo();
+        outage.awaitFenced(killed);
+        return true;
+    }
+
+    private void undoAfter(Fault fault, Duration duration, Waiter.Condition hadInput) throws InterruptedException {
+        outage.hold(duration, hadInput, run.timeout());
+        fault.undo();
     }
 
     private boolean canBeFenced(int nodeId) {
@@ -191,15 +235,6 @@ final class BrokerFaults {
                                         .filter(node -> node.roles().contains(Role.CONTROLLER))
                                         .count()
                                 >= 2);
-    }
-
-    private boolean isFenced(int nodeId) throws InterruptedException {
-        try {
-            return cluster.admin().describeCluster(new DescribeClusterOptions().timeoutMs(2_000)).nodes().get().stream()
-                    .noneMatch(node -> node.id() == nodeId);
-        } catch (ExecutionException e) {
-            return false;
-        }
     }
 
     /** The broker with a role in the most topics, then with the most records; the seed decides among equals. */

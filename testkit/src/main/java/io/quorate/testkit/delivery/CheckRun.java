@@ -22,7 +22,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** One run: start the traffic, inject each fault and wait for the output to resume, let the output settle, and report. */
-final class CheckRun {
+final class CheckRun implements Waiter {
     private static final Logger LOGGER = LoggerFactory.getLogger(CheckRun.class);
     private static final Duration POLL = Duration.ofMillis(50);
     private static final Duration FAILING_INPUT = Duration.ofSeconds(10);
@@ -38,10 +38,6 @@ final class CheckRun {
         void run() throws InterruptedException;
     }
 
-    interface Condition {
-        boolean holds() throws InterruptedException;
-    }
-
     private interface Injection {
         String inject() throws InterruptedException;
     }
@@ -49,7 +45,7 @@ final class CheckRun {
     private record Planned(String name, Injection injection) {}
 
     /** The run cannot continue, and what was recorded so far is reported. */
-    private static final class Incomplete extends RuntimeException {
+    static final class Incomplete extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
         Incomplete(String reason) {
@@ -305,8 +301,14 @@ final class CheckRun {
         return written;
     }
 
-    /** Polls until a condition holds, and returns whether it did in time. */
-    boolean await(Duration atMost, Condition condition) throws InterruptedException {
+    /** Holds once every application has had an input call in progress, from now on. */
+    Condition inputFromNow() {
+        long since = time.nanos();
+        return () -> subjects.stream().allMatch(subject -> subject.ledger().attempts(since, time.nanos()) > 0);
+    }
+
+    @Override
+    public boolean await(Duration atMost, Condition condition) throws InterruptedException {
         long began = time.nanos();
         while (true) {
             subjects.forEach(subject -> subject.traffic().throwIfBroken());
@@ -320,7 +322,8 @@ final class CheckRun {
         }
     }
 
-    void sleep(Duration duration) throws InterruptedException {
+    @Override
+    public void sleep(Duration duration) throws InterruptedException {
         time.sleep(duration);
     }
 

@@ -355,7 +355,8 @@ public final class DeliveryCheck {
      *
      * @return the report, on which to assert the guarantee that the application promises
      * @throws IllegalStateException if the description is incomplete
-     * @throws WorkloadException if items do not go through the application and the cluster before any fault, or a hook fails
+     * @throws WorkloadException if items do not go through the application and the cluster before any fault, a hook fails, or the
+     *     cluster does not show the effect of a fault
      * @throws AssertionError if the application does not recover from a fault, or no traffic crossed one
      */
     public DeliveryReport run() {

@@ -4,8 +4,8 @@ package io.quorate.testkit.delivery;
 /** The built-in faults of a {@link DeliveryCheck}. This is a catalogue: later releases may add constants. */
 public enum DeliveryFault {
     /**
-     * Kills a leader of each topic that is being written. Its followers are frozen for a second before, so that it dies with records
-     * that they have not replicated.
+     * Kills a leader of each topic that is being written. Its followers are frozen for a second before, so that it is likely to die
+     * with records that they have not replicated. The report says if no other broker was seen to take over.
      */
     KILL_LEADER,
     /** Kills the coordinator of each active consumer group. */
@@ -16,7 +16,8 @@ public enum DeliveryFault {
     FREEZE_BROKER,
     /**
      * Raises {@code min.insync.replicas} of the topics that are being written to their replication factor, and kills a broker, so that
-     * writes with {@code acks=all} are rejected. The setting is restored afterwards.
+     * writes with {@code acks=all} are rejected. The check fails unless the cluster then shows each affected ISR below that value. A
+     * partition with one replica goes offline instead. The setting is restored afterwards.
      */
     BELOW_MIN_ISR,
     /** Restarts all nodes, one at a time. */

@@ -1,20 +1,26 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.testkit.delivery;
 
+import io.quorate.testkit.fault.internal.Answers;
 import io.quorate.testkit.load.WorkloadException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.ExecutionException;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConsumerGroupDescription;
-import org.apache.kafka.clients.admin.ListTopicsOptions;
+import org.apache.kafka.clients.admin.DescribeClusterOptions;
+import org.apache.kafka.clients.admin.DescribeConfigsOptions;
+import org.apache.kafka.clients.admin.DescribeTopicsOptions;
 import org.apache.kafka.clients.admin.MemberDescription;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.TopicDescription;
@@ -22,18 +28,30 @@ import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 
 /** Finds the partitions, groups and transactions that an application uses, from what changes in the cluster. */
-final class Footprint {
+final class Footprint implements Outage.View {
     static final String OFFSETS = "__consumer_offsets";
     static final String TRANSACTIONS = "__transaction_state";
+    static final String MIN_ISR = "min.insync.replicas";
+
+    /** Longer than the admin client retries by default, so that a failure has Kafka's reason. */
+    private static final Answers ANSWERS = new Answers(Duration.ofSeconds(90), WorkloadException::new);
+
+    /** For requests that are repeated while a broker is down. */
+    private static final int ATTEMPT_MS = 5_000;
 
     /** A partition, with its end offset or with the number of offsets that it has gained. */
     record Partition(TopicPartition name, int leader, List<Integer> replicas, long offsets) {
         boolean isInternal() {
             return name.topic().startsWith("__");
+        }
+
+        boolean isReplicated() {
+            return replicas.size() > 1;
         }
     }
 
@@ -45,39 +63,21 @@ final class Footprint {
 
     /** The end offsets of all partitions that have a leader. */
     List<Partition> sample() throws InterruptedException {
-        Set<String> topics =
-                get(admin.listTopics(new ListTopicsOptions().listInternal(true)).names());
         Map<TopicPartition, TopicPartitionInfo> partitions = new HashMap<>();
-        for (KafkaFuture<TopicDescription> future :
-                admin.describeTopics(topics).topicNameValues().values()) {
-            try {
-                TopicDescription topic = future.get();
-                topic.partitions().stream()
-                        .filter(info -> info.leader() != null && !info.leader().isEmpty())
-                        .forEach(info -> partitions.put(new TopicPartition(topic.name(), info.partition()), info));
-            } catch (ExecutionException e) {
-                // A topic that has just been created is not yet known to every broker.
-                if (!(e.getCause() instanceof UnknownTopicOrPartitionException)) {
-                    throw failure(e);
-                }
-            }
+        for (var topic : ANSWERS.topics(admin).entrySet()) {
+            ifKnown("topic " + topic.getKey(), topic.getValue()).stream()
+                    .flatMap(description -> description.partitions().stream())
+                    .filter(info -> leader(info) >= 0)
+                    .forEach(info -> partitions.put(new TopicPartition(topic.getKey(), info.partition()), info));
         }
         var ends = admin.listOffsets(
                 partitions.keySet().stream().collect(Collectors.toMap(name -> name, name -> OffsetSpec.latest())));
         List<Partition> sample = new ArrayList<>();
         for (Map.Entry<TopicPartition, TopicPartitionInfo> entry : partitions.entrySet()) {
             TopicPartitionInfo info = entry.getValue();
-            try {
-                sample.add(new Partition(
-                        entry.getKey(),
-                        info.leader().id(),
-                        info.replicas().stream().map(Node::id).toList(),
-                        ends.partitionResult(entry.getKey()).get().offset()));
-            } catch (ExecutionException e) {
-                if (!(e.getCause() instanceof UnknownTopicOrPartitionException)) {
-                    throw failure(e);
-                }
-            }
+            ifKnown("end offset of " + entry.getKey(), ends.partitionResult(entry.getKey()))
+                    .ifPresent(end -> sample.add(
+                            new Partition(entry.getKey(), leader(info), ids(info.replicas()), end.offset())));
         }
         sample.sort(Comparator.comparing(partition -> partition.name().toString()));
         return sample;
@@ -111,10 +111,11 @@ final class Footprint {
 
     @SuppressWarnings({"deprecation", "removal"}) // listGroups needs kafka-clients 4.0
     private Collection<ConsumerGroupDescription> describeGroups() throws InterruptedException {
-        List<String> groups = get(admin.listConsumerGroups().valid()).stream()
+        List<String> groups = get("consumer groups", admin.listConsumerGroups().valid()).stream()
                 .map(listing -> listing.groupId())
                 .toList();
-        return get(admin.describeConsumerGroups(groups).all()).values();
+        return get("consumer groups", admin.describeConsumerGroups(groups).all())
+                .values();
     }
 
     /** Whether a producer other than the check's own has written to the transaction log. */
@@ -123,14 +124,51 @@ final class Footprint {
             return false;
         }
         try {
-            return admin.listTransactions().all().get().stream()
+            return get("transactions", admin.listTransactions().all()).stream()
                     .anyMatch(listing -> !listing.transactionalId().startsWith(TopicSource.TRANSACTIONAL_ID_PREFIX));
-        } catch (ExecutionException e) {
+        } catch (WorkloadException e) {
             if (e.getCause() instanceof UnsupportedVersionException) {
                 return true;
             }
-            throw failure(e);
+            throw e;
         }
+    }
+
+    @Override
+    public boolean isFenced(int broker) throws InterruptedException {
+        try {
+            var cluster = admin.describeCluster(new DescribeClusterOptions().timeoutMs(2_000));
+            return !ids(get("brokers", cluster.nodes())).contains(broker);
+        } catch (WorkloadException e) {
+            return false;
+        }
+    }
+
+    @Override
+    public Map<TopicPartition, Outage.Replication> replication(List<String> topics) throws InterruptedException {
+        var described = admin.describeTopics(topics, new DescribeTopicsOptions().timeoutMs(ATTEMPT_MS));
+        var configs = admin.describeConfigs(
+                topics.stream().map(Footprint::resource).toList(), new DescribeConfigsOptions().timeoutMs(ATTEMPT_MS));
+        Map<TopicPartition, Outage.Replication> partitions = new HashMap<>();
+        try {
+            for (TopicDescription topic :
+                    get("topics", described.allTopicNames()).values()) {
+                Config config = Objects.requireNonNull(
+                        get("topic configs", configs.all()).get(resource(topic.name())));
+                int minIsr = Integer.parseInt(config.get(MIN_ISR).value());
+                topic.partitions()
+                        .forEach(info -> partitions.put(
+                                new TopicPartition(topic.name(), info.partition()),
+                                new Outage.Replication(leader(info), ids(info.isr()), minIsr)));
+            }
+            return partitions;
+        } catch (WorkloadException e) {
+            return Map.of();
+        }
+    }
+
+    static ConfigResource resource(String topic) {
+        return new ConfigResource(ConfigResource.Type.TOPIC, topic);
     }
 
     static Set<Integer> leaders(Collection<Partition> partitions, String topic) {
@@ -140,16 +178,29 @@ final class Footprint {
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
-    /** The Admin client has retried and timed out by the time that its future fails. */
-    static <T> T get(KafkaFuture<T> future) throws InterruptedException {
-        try {
-            return future.get();
-        } catch (ExecutionException e) {
-            throw failure(e);
-        }
+    private static int leader(TopicPartitionInfo info) {
+        return info.leader() == null || info.leader().isEmpty()
+                ? -1
+                : info.leader().id();
     }
 
-    private static WorkloadException failure(ExecutionException e) {
-        return new WorkloadException("An Admin request of the delivery check failed: " + e.getCause(), e.getCause());
+    private static List<Integer> ids(Collection<Node> nodes) {
+        return nodes.stream().map(Node::id).toList();
+    }
+
+    static <T> T get(String what, KafkaFuture<T> answer) throws InterruptedException {
+        return ANSWERS.get(what, answer);
+    }
+
+    /** A topic that has just been created is not yet known to every broker. */
+    private static <T> Optional<T> ifKnown(String what, KafkaFuture<T> answer) throws InterruptedException {
+        try {
+            return Optional.of(get(what, answer));
+        } catch (WorkloadException e) {
+            if (e.getCause() instanceof UnknownTopicOrPartitionException) {
+                return Optional.empty();
+            }
+            throw e;
+        }
     }
 }

@@ -109,6 +109,9 @@ class DeliveryCheckIT {
         report(reports, "commit-last").assertAtLeastOnce().assertOrderedByKey();
         report(reports, "insert").assertAtLeastOnce();
         assertThat(report(reports, "awaited").unknown()).isPositive();
+        assertThat(report(reports, "awaited").describe())
+                .containsPattern(
+                        "BELOW_MIN_ISR: killed broker \\d, which left acks-1-0, .* below min ISR for at least 4 s");
 
         // The applications' own data agrees.
         assertThat(report(reports, "commit-first").lost())
