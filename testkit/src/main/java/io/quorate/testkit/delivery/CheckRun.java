@@ -2,6 +2,7 @@
 package io.quorate.testkit.delivery;
 
 import io.quorate.testkit.cluster.TestCluster;
+import io.quorate.testkit.cluster.TestClusterException;
 import io.quorate.testkit.delivery.Footprint.Partition;
 import io.quorate.testkit.fault.Fault;
 import io.quorate.testkit.fault.Faults;
@@ -15,9 +16,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.common.errors.ClusterAuthorizationException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,6 +31,9 @@ final class CheckRun implements Waiter {
     private static final Duration POLL = Duration.ofMillis(50);
     private static final Duration FAILING_INPUT = Duration.ofSeconds(10);
     private static final Duration LATE_DUPLICATES = Duration.ofSeconds(2);
+
+    /** How long an ACL that the test has just created may take to reach the brokers. */
+    private static final Duration NEW_ACL = Duration.ofSeconds(5);
 
     record Subject(DeliveryCheck check, Traffic traffic) {
         Ledger ledger() {
@@ -86,6 +93,7 @@ final class CheckRun implements Waiter {
     }
 
     private List<DeliveryReport> reports(List<DeliveryCheck> checks) throws InterruptedException {
+        requireAccess(this, cluster::nodes);
         awaitCluster();
         atStart = footprint.sample();
         checks.forEach(check -> subjects.add(new Subject(check, check.startTraffic())));
@@ -109,6 +117,25 @@ final class CheckRun implements Waiter {
             reports.add(report);
         }
         return reports;
+    }
+
+    /** Otherwise a missing permission looks like a cluster that does not recover. Other errors may pass, and are left to that wait. */
+    static void requireAccess(Waiter waiter, Runnable describeCluster) throws InterruptedException {
+        boolean allowed = waiter.await(NEW_ACL, () -> {
+            try {
+                describeCluster.run();
+            } catch (TestClusterException e) {
+                return Stream.<Throwable>iterate(e, Objects::nonNull, Throwable::getCause)
+                        .noneMatch(ClusterAuthorizationException.class::isInstance);
+            }
+            return true;
+        });
+        if (!allowed) {
+            throw new WorkloadException(
+                    "The delivery check is not authorized to describe the cluster. Pass TestCluster.connect the settings"
+                            + " of a principal with Describe on the cluster; the application can keep its own.",
+                    null);
+        }
     }
 
     private void warmUp() throws InterruptedException {
