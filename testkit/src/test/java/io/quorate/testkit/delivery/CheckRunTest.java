@@ -12,7 +12,7 @@ import org.apache.kafka.common.errors.TimeoutException;
 import org.junit.jupiter.api.Test;
 
 class CheckRunTest {
-    private static final RuntimeException DENIED = new ClusterAuthorizationException("Cluster authorization failed.");
+    private final RuntimeException denied = new ClusterAuthorizationException("Cluster authorization failed.");
 
     private final SimulatedWaiter waiter = new SimulatedWaiter();
 
@@ -26,7 +26,7 @@ class CheckRunTest {
 
     @Test
     void aPrincipalThatMayNotDescribeTheClusterFailsEarly() {
-        assertThatThrownBy(() -> requireAccess(DENIED, Long.MAX_VALUE))
+        assertThatThrownBy(() -> requireAccess(denied, Long.MAX_VALUE))
                 .isInstanceOf(WorkloadException.class)
                 .hasMessageContaining("a principal with Describe on the cluster");
         assertThat(waiter.seconds).isEqualTo(5);
@@ -34,7 +34,7 @@ class CheckRunTest {
 
     @Test
     void aNewAclOrAnotherErrorIsNoMissingPermission() throws Exception {
-        requireAccess(DENIED, 2);
+        requireAccess(denied, 2);
         requireAccess(new TimeoutException("no answer"), Long.MAX_VALUE);
 
         assertThat(waiter.seconds).isEqualTo(2);
