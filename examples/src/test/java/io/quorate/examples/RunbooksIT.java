@@ -146,6 +146,7 @@ class RunbooksIT {
 
         assertThat(run(0, command)).contains("billing", "offset 1, key 2", "Will copy 2 ", "Nothing was changed");
         run(1, command.replace("--topic payments", "--topic paymints") + " --yes");
+        run(1, command.replace("--group billing", "--group biling") + " --yes");
         assertThat(offset(payments, OffsetSpec.latest())).isZero();
         assertThat(admin.listTopics().names().get()).doesNotContain("paymints");
 

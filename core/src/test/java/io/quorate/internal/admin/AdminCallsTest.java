@@ -8,47 +8,31 @@ import io.quorate.cluster.Gap;
 import io.quorate.error.OperationInterruptedException;
 import io.quorate.observe.ClusterObservationException;
 import io.quorate.observe.ClusterObserver;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.ClusterAuthorizationException;
 import org.apache.kafka.common.errors.ThrottlingQuotaExceededException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.internals.KafkaFutureImpl;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Scripted calls: the client never gets a response. */
 class AdminCallsTest {
     private final List<List<String>> sent = new ArrayList<>();
-    private ServerSocket socket;
-    private AdminCalls calls;
 
-    @BeforeEach
-    void connect() throws IOException {
-        socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-        calls = new AdminCalls(
-                Admin.create(Map.of("bootstrap.servers", "localhost:" + socket.getLocalPort())),
-                Duration.ofSeconds(10));
-    }
+    @RegisterExtension
+    final SilentBroker silent = new SilentBroker();
 
-    @AfterEach
-    void close() throws IOException {
-        calls.admin().close(Duration.ZERO);
-        socket.close();
-    }
+    private final AdminCalls calls = silent.calls();
 
     /** Key "b" fails with these errors in turn. */
     private Call<String, String> failing(Throwable... errors) {

@@ -4,16 +4,11 @@ package io.quorate.internal.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.time.ManualTime;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiFunction;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
 import org.apache.kafka.clients.admin.Config;
@@ -22,9 +17,8 @@ import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.ClusterAuthorizationException;
 import org.apache.kafka.common.errors.TimeoutException;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Scripted reads: the client is never asked. */
 class VisibleConfigWritesTest {
@@ -33,22 +27,11 @@ class VisibleConfigWritesTest {
     private static final Config NOTHING = new Config(List.of());
 
     private final ManualTime time = ManualTime.startingAt(Instant.EPOCH);
-    private ServerSocket socket;
-    private AdminCalls calls;
 
-    @BeforeEach
-    void connect() throws IOException {
-        socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-        calls = new AdminCalls(
-                Admin.create(Map.of("bootstrap.servers", "localhost:" + socket.getLocalPort())),
-                Duration.ofSeconds(10));
-    }
+    @RegisterExtension
+    final SilentBroker silent = new SilentBroker();
 
-    @AfterEach
-    void close() throws IOException {
-        calls.admin().close(Duration.ZERO);
-        socket.close();
-    }
+    private final AdminCalls calls = silent.calls();
 
     @Test
     void aLagWithinTheLimitIsNoWarning() {
