@@ -51,8 +51,11 @@
     <quorate.it.forks>2</quorate.it.forks>
     <!-- A module picks the order in which its longest classes come early, so that none runs alone at the end. -->
     <quorate.it.order>reversealphabetical</quorate.it.order>
-    <!-- The JUnit tag expression that selects integration tests; the slow profile negates it. -->
+    <!-- The first test tier; the profiles "ci" and "full" select the other two. Tags are JUnit tag expressions. -->
+    <quorate.unit.tags>!sweep</quorate.unit.tags>
     <quorate.it.tags>smoke</quorate.it.tags>
+    <quorate.tries.percent>10</quorate.tries.percent>
+    <jacoco.skip>true</jacoco.skip>
     <!-- The highest JIT tier of unit tests. The optimizing compiler (4) pays off only in a module with long simulations. -->
     <quorate.unit.jit>1</quorate.unit.jit>
     <quorate.boot.skip>true</quorate.boot.skip>
@@ -432,6 +435,7 @@
           <version>3.5.4</version>
           <configuration>
             <forkCount>2</forkCount>
+            <groups>${quorate.unit.tags}</groups>
             <argLine>@{argLine} -XX:TieredStopAtLevel=${quorate.unit.jit} -XX:+UseSerialGC</argLine>
             <includes>
               <include>**/*Test.java</include>
@@ -440,6 +444,7 @@
             <trimStackTrace>false</trimStackTrace>
             <systemPropertyVariables>
               <jqwik.database>target/jqwik-database-${surefire.forkNumber}</jqwik.database>
+              <quorate.tries.percent>${quorate.tries.percent}</quorate.tries.percent>
               <org.slf4j.simpleLogger.defaultLogLevel>error</org.slf4j.simpleLogger.defaultLogLevel>
             </systemPropertyVariables>
           </configuration>
@@ -778,24 +783,22 @@
 
   <profiles>
     <profile>
-      <!-- Without tests there is no coverage to check. -->
-      <id>without-tests</id>
-      <activation>
-        <property>
-          <name>skipTests</name>
-        </property>
-      </activation>
+      <!-- The second tier: all unit tests with coverage, and the integration tests that have no tag of a tier. -->
+      <id>ci</id>
       <properties>
-        <jacoco.skip>true</jacoco.skip>
+        <quorate.unit.tags>any() | none()</quorate.unit.tags>
+        <quorate.it.tags>!smoke &amp; !full</quorate.it.tags>
+        <quorate.tries.percent>100</quorate.tries.percent>
+        <quorate.boot.skip>${skipITs}</quorate.boot.skip>
+        <jacoco.skip>false</jacoco.skip>
       </properties>
     </profile>
     <profile>
-      <!-- Exactly the tests that a plain "mvn verify" leaves out. -->
-      <id>slow</id>
+      <!-- The third tier: exactly the tests that the other two leave out. -->
+      <id>full</id>
       <properties>
-        <quorate.it.tags>!smoke</quorate.it.tags>
+        <quorate.it.tags>full</quorate.it.tags>
         <quorate.boot.skip>${skipITs}</quorate.boot.skip>
-        <jacoco.skip>true</jacoco.skip>
       </properties>
       <build>
         <plugins>
@@ -808,6 +811,19 @@
           </plugin>
         </plugins>
       </build>
+    </profile>
+    <profile>
+      <!-- A unit test that is selected by name runs whatever its tier, with all its tries. -->
+      <id>named-unit-tests</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
+      <properties>
+        <quorate.unit.tags>any() | none()</quorate.unit.tags>
+        <quorate.tries.percent>100</quorate.tries.percent>
+      </properties>
     </profile>
     <profile>
       <!-- An integration test that is selected by name runs whatever its tier. -->

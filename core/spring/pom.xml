@@ -263,4 +263,13 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <id>full</id>
+      <properties>
+        <quorate.boot.lines>oldest-line.properties</quorate.boot.lines>
+      </properties>
+    </profile>
+  </profiles>
 </project>

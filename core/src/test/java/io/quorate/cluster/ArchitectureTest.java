@@ -2,6 +2,7 @@
 package io.quorate.cluster;
 
 import com.tngtech.archunit.junit.AnalyzeClasses;
+import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.junit.ArchTests;
 import io.quorate.architecture.ClientLinks;
@@ -9,6 +10,7 @@ import io.quorate.architecture.Floors;
 import io.quorate.architecture.ProductAlone;
 
 @AnalyzeClasses(packages = "io.quorate", importOptions = ProductAlone.class)
+@ArchTag("sweep")
 class ArchitectureTest {
     @ArchTest
     static final ArchTests FLOORS = ArchTests.in(Floors.class);

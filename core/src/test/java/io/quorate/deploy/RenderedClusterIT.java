@@ -24,7 +24,6 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.config.types.Password;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -51,7 +50,6 @@ class RenderedClusterIT {
     }
 
     @Test
-    @Tag("smoke")
     void securedNodesOfTheCurrentReleaseFormTheDeclaredCluster() throws Exception {
         nodesFromRenderedFilesFormTheDeclaredCluster(Layout.SCRAM_OVER_TLS, CURRENT);
     }

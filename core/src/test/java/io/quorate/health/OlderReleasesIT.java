@@ -26,10 +26,12 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** What clusters of older releases tell is enough for a verdict and a backup, and what they cannot tell is said. */
+@Tag("full")
 class OlderReleasesIT {
 
     private static final TopicPartition KEPT_0 = new TopicPartition("kept", 0);

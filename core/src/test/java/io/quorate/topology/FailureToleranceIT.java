@@ -33,6 +33,7 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -41,6 +42,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * What {@link FailureTolerance} predicts is what happens when nodes are killed: each row of each layout, the worst choice of
  * nodes for it.
  */
+@Tag("full")
 class FailureToleranceIT {
     private static final String TOPIC = "orders";
     private static final int PARTITIONS = 6;

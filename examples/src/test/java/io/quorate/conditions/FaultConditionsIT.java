@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 
 /** The columns about failed brokers, outdated plans and interrupted runs. */
@@ -21,12 +22,19 @@ class FaultConditionsIT {
     }
 
     @TestFactory
+    List<DynamicTest> operationsKeepTheFourRulesBesideADeadBroker() {
+        return MATRIX.tests(Environment.Kind.PLAINTEXT, Matrix.essential(FaultColumns.all()));
+    }
+
+    @TestFactory
+    @Tag("full")
     Stream<DynamicTest> operationsKeepTheFourRules() {
-        return Stream.of(PlanColumns.all(), FaultColumns.all())
+        return Stream.of(PlanColumns.all(), Matrix.others(FaultColumns.all()))
                 .flatMap(columns -> MATRIX.tests(Environment.Kind.PLAINTEXT, columns).stream());
     }
 
     @TestFactory
+    @Tag("full")
     Stream<DynamicTest> anOfflinePartitionAtMostDoublesTheRequests() {
         return Stream.of(MATRIX.test(
                         "offline / requests",

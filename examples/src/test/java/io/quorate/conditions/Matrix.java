@@ -29,6 +29,8 @@ final class Matrix implements AutoCloseable {
             .flatMap(List::stream)
             .toList();
 
+    private static final List<String> ESSENTIAL = List.of("least-privilege", "denied", "dead");
+
     private Environment environment;
 
     static List<Operation> rows() {
@@ -62,6 +64,16 @@ final class Matrix implements AutoCloseable {
             environment = new Environment(kind);
         }
         return environment;
+    }
+
+    /** Returns the columns that CI runs on every change. */
+    static List<Condition> essential(List<Condition> columns) {
+        return columns.stream().filter(column -> ESSENTIAL.contains(column.id)).toList();
+    }
+
+    /** Returns the columns that only the full tier runs. */
+    static List<Condition> others(List<Condition> columns) {
+        return columns.stream().filter(column -> !ESSENTIAL.contains(column.id)).toList();
     }
 
     List<DynamicTest> tests(Environment.Kind kind, List<Condition> columns) {

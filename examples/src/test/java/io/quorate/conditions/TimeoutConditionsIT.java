@@ -4,9 +4,11 @@ package io.quorate.conditions;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 
 /** The column with the most runs has a cluster of its own. */
+@Tag("full")
 class TimeoutConditionsIT {
     private static final Matrix MATRIX = new Matrix();
 

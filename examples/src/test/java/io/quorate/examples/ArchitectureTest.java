@@ -4,6 +4,7 @@ package io.quorate.examples;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
 import com.tngtech.archunit.junit.AnalyzeClasses;
+import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.junit.ArchTests;
 import com.tngtech.archunit.lang.ArchRule;
@@ -12,6 +13,7 @@ import io.quorate.architecture.Floors;
 import io.quorate.architecture.ProductAlone;
 
 @AnalyzeClasses(packages = "io.quorate.examples", importOptions = ProductAlone.class)
+@ArchTag("sweep")
 class ArchitectureTest {
     @ArchTest
     static final ArchTests FLOORS = ArchTests.in(Floors.class);

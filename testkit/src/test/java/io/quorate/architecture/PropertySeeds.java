@@ -9,15 +9,20 @@ import net.jqwik.api.lifecycle.PropertyLifecycleContext;
 
 /**
  * Fixes the seed of every jqwik property that has none of its own, in all modules; jqwik has no setting for that. {@code
- * -Dquorate.seed=random} explores fresh seeds, and {@code -Dquorate.seed=NUMBER} repeats the one that a failure reported.
+ * -Dquorate.seed=random} explores fresh seeds, and {@code -Dquorate.seed=NUMBER} repeats the one that a failure reported. {@code
+ * -Dquorate.tries.percent} scales the number of tries.
  */
 public final class PropertySeeds implements AroundPropertyHook {
+    private static final int JQWIK_DEFAULT_TRIES = 1000;
+
     @Override
     public PropertyExecutionResult aroundProperty(PropertyLifecycleContext context, PropertyExecutor property) {
         String seed = System.getProperty("quorate.seed", "1");
         if (!seed.equals("random") && context.attributes().seed().isEmpty()) {
             context.attributes().setSeed(seed);
         }
+        int tries = context.attributes().tries().orElse(JQWIK_DEFAULT_TRIES);
+        context.attributes().setTries(Math.max(1, tries * Integer.getInteger("quorate.tries.percent", 100) / 100));
         return property.execute();
     }
 

@@ -27,6 +27,7 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -36,6 +37,7 @@ import org.junit.jupiter.api.Timeout;
         racks = {"a", "b", "c"},
         links = true)
 @Timeout(180)
+@Tag("full")
 class CookbookIT {
     @Test
     void acknowledgedRecordsSurviveTheLossOfALeader(Faults faults, Workload workload) {

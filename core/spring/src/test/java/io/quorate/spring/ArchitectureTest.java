@@ -2,12 +2,14 @@
 package io.quorate.spring;
 
 import com.tngtech.archunit.junit.AnalyzeClasses;
+import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.junit.ArchTests;
 import io.quorate.architecture.Floors;
 import io.quorate.architecture.ProductAlone;
 
 @AnalyzeClasses(packages = "io.quorate.spring", importOptions = ProductAlone.class)
+@ArchTag("sweep")
 class ArchitectureTest {
     @ArchTest
     static final ArchTests FLOORS = ArchTests.in(Floors.class);

@@ -23,12 +23,10 @@ import java.util.function.Supplier;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Three combined nodes, of which one is killed and returns, and then all are gone and return. */
-@Tag("smoke")
 class HealthMonitorIT {
     @RegisterExtension
     static final TestClusterExtension KAFKA =

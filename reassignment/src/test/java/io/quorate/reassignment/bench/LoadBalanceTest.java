@@ -12,11 +12,13 @@ import io.quorate.reassignment.plan.ReassignmentPlan;
 import io.quorate.reassignment.plan.ReassignmentPlanner;
 import io.quorate.reassignment.plan.ReplicaMap;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The balance that the load benchmark measures, on other seeds and without its largest shape. */
+@Tag("sweep")
 class LoadBalanceTest {
     private static final List<Shape> SHAPES =
             List.of(Shape.THREE_TO_FOUR, Shape.SIX_TO_NINE, Shape.TWELVE_TO_FIFTEEN, Shape.UNEQUAL);

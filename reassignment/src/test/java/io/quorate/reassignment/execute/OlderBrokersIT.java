@@ -31,12 +31,14 @@ import org.apache.kafka.clients.admin.UpdateFeaturesOptions;
 import org.apache.kafka.common.config.ConfigResource;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Brokers of 3.9: no guard of the replication factor (KIP-860, 4.1), no cordon (KIP-1066, 4.3), and the old rule of completion. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("full")
 class OlderBrokersIT extends LiveReassignments {
     private static final String RELEASE = Brokers.releaseOr("3.9.2");
 

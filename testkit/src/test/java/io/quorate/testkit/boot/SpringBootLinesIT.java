@@ -11,6 +11,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,6 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * that each brings. The brokers of spring-kafka-test are on the class path, too.
  */
 @Timeout(300)
+@Tag("full")
 class SpringBootLinesIT {
     /** What the testkit brings to its users, by its place in a local repository. */
     private static final Pattern OF_TESTKIT = Pattern.compile(

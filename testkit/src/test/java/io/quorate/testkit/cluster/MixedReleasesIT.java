@@ -15,10 +15,12 @@ import java.util.Map;
 import java.util.Objects;
 import org.apache.kafka.clients.admin.FinalizedVersionRange;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Alone
+@Tag("full")
 class MixedReleasesIT {
     private static final KafkaDistribution NEW = KafkaDistribution.of("4.3.1");
     private static final short METADATA_VERSION_OF_3_9 = 21;

@@ -13,8 +13,10 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("full")
 class OlderJavaIT {
     @Test
     void aReleaseWithoutSaslOnANewJavaRunsOnAnOlderOne() throws Exception {

@@ -8,11 +8,13 @@ import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.testkit.cluster.Timeouts;
 import java.util.List;
 import org.apache.kafka.common.config.ConfigResource;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Failover works with both sets of timeouts. {@link FailOverBenchmark} measures how long it takes. */
 @Alone
+@Tag("full")
 class FailOverIT {
     @ParameterizedTest
     @CsvSource({"FAST, 2000", "KAFKA_DEFAULTS, 9000"})

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.Producer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.Timeout;
  * that knows ZooKeeper. What the fault itself is, a signal or a proxy, is the same to all of them ({@link FaultsIT}).
  */
 @Timeout(400)
+@Tag("full")
 class FaultsOfOtherReleasesIT {
     private static final Duration WHOLE = Duration.ofSeconds(90);
 

@@ -11,12 +11,14 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.Producer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Faults of processes and of links are the same to brokers that have no quorum: their session at ZooKeeper is what ends. */
 @Timeout(180)
 @Alone
+@Tag("full")
 class FaultsWithZooKeeperIT {
     private static final Duration WHOLE = Duration.ofSeconds(60);
 

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.ElectionType;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.Timeout;
         nodes = 3,
         properties = {"replica.fetch.min.bytes=10000000", "replica.fetch.wait.max.ms=500"})
 @Timeout(300)
+@Tag("full")
 class AcksIT {
     private static final int MOST_TRIES = 5;
     private static final int LEADER = 2;

@@ -18,10 +18,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BiFunction;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Every call of every kind of run fails in turn. */
+@Tag("sweep")
 class FailedCallTest {
     /** These need no ACL, or serve an optional check that ends in a warning. */
     private static final Set<String> NEVER_FATAL =

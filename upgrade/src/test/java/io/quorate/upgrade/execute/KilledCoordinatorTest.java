@@ -15,11 +15,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The coordinator's process ends at every record of its journal in turn, and another one takes over. */
+@Tag("sweep")
 class KilledCoordinatorTest {
     private static final int MOST_RECORDS = 500;
 

@@ -23,11 +23,13 @@ import io.quorate.upgrade.version.KafkaVersion;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Wrong clients, old plans, bad settings and crashes on the way to KRaft. */
+@Tag("sweep")
 class MigrationMistakesTest {
     private final MigrationOperator operator = new MigrationOperator();
     private final SimulatedCluster cluster = operator.cluster;

@@ -16,11 +16,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** A migration on a simulated cluster, which notices what would cost a real one its topics or leaders. */
+@Tag("sweep")
 class MigrationRunTest {
     private static final int MOST_RECORDS = 500;
     private static final Map<Mode, Outcome> ENDS =

@@ -40,9 +40,11 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What real nodes say of their software, and the plan that follows. */
+@Tag("full")
 class UpgradeObserverIT {
     private static final KafkaVersion TARGET = KafkaVersion.of("4.3.1");
 

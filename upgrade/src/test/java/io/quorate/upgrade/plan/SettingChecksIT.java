@@ -30,10 +30,12 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.DelegationTokenDisabledException;
 import org.apache.kafka.common.errors.InvalidTimestampException;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Settings that mean something else in the newest release than in 3.9: what the plan says, and that it comes true if it is ignored. */
+@Tag("full")
 class SettingChecksIT {
     private static final KafkaVersion TARGET = KafkaVersion.of(KafkaDistribution.CURRENT);
 

@@ -35,10 +35,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What others do to a cluster meanwhile. One broker and no topic: what is looked at here are controllers and registrations. */
+@Tag("full")
 class HandsBehindTheBackIT {
     private static final KafkaVersion TARGET = KafkaVersion.of("3.9.2");
 

@@ -36,6 +36,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -43,6 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
  * What finalized levels do to binaries. The fewest nodes that there can be, and nobody writes: what is looked at here is the
  * metadata log, and nobody is there whom an interruption could hurt.
  */
+@Tag("full")
 class MetadataLevelsIT {
     private static final String ELR = "eligible.leader.replicas.version";
 

@@ -19,10 +19,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A released version was killed after it had restarted two nodes of three. */
+@Tag("full")
 class ReleasedRunIT {
     private static final Duration ENOUGH = Duration.ofMinutes(3);
 

@@ -23,9 +23,11 @@ import org.apache.kafka.clients.admin.CreateTopicsResult;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** To dual write under load, back, and then to the end. {@link ProvenMigration} goes further, with three controllers. */
+@Tag("full")
 class ZooKeeperMigrationIT {
     private static final TopicPartition AHEAD = new TopicPartition("made-by-the-quorum", 0);
 

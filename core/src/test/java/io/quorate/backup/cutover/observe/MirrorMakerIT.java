@@ -52,11 +52,13 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.quota.ClientQuotaAlteration;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** From one broker to three by mirroring, under load, with MirrorMaker 2 itself. */
+@Tag("full")
 class MirrorMakerIT {
     @RegisterExtension
     static final TestClusterExtension SOURCE =
