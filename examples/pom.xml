@@ -98,6 +98,19 @@
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>org.apache.kafka</groupId>
+      <artifactId>kafka-streams</artifactId>
+      <version>${kafka.version}</version>
+      <scope>test</scope>
+      <exclusions>
+        <!-- 70 MB, and the tests keep their state in memory. -->
+        <exclusion>
+          <groupId>org.rocksdb</groupId>
+          <artifactId>rocksdbjni</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
     <!-- The starter and plain spring-kafka are rows of the conditions matrix. -->
     <dependency>
       <groupId>io.quorate</groupId>
@@ -189,6 +202,8 @@
               <ignoredUnusedDeclaredDependencies combine.children="append">
                 <!-- what the starter expects of an application -->
                 <dependency>org.springframework.boot:*</dependency>
+                <!-- runs in ClusterInUse -->
+                <dependency>org.apache.kafka:kafka-streams</dependency>
               </ignoredUnusedDeclaredDependencies>
             </configuration>
           </execution>

@@ -198,7 +198,7 @@
       <version>${kafka.version}</version>
       <scope>test</scope>
       <exclusions>
-        <!-- 70 MB, and the topology of the tests keeps no state. -->
+        <!-- 70 MB, and the tests keep their state in memory. -->
         <exclusion>
           <groupId>org.rocksdb</groupId>
           <artifactId>rocksdbjni</artifactId>
@@ -251,6 +251,7 @@
             <configuration>
               <includes>
                 <include>io/quorate/architecture/**</include>
+                <include>io/quorate/fixture/**</include>
                 <include>META-INF/services/net.jqwik.*</include>
                 <!-- resolves what other modules' tests run as child processes -->
                 <include>io/quorate/testkit/distribution/Artifacts.class</include>
