@@ -396,7 +396,6 @@
             <showWarnings>true</showWarnings>
             <compilerArgs>
               <arg>-Xlint:all,-processing,-options</arg>
-              <arg>-Werror</arg>
               <arg>-XDcompilePolicy=simple</arg>
               <arg>--should-stop=ifError=FLOW</arg>
               <arg>${quorate.compiler.plugin}</arg>
@@ -429,6 +428,7 @@
                 <multiReleaseOutput>true</multiReleaseOutput>
                 <proc>none</proc>
                 <showWarnings>false</showWarnings>
+                <failOnWarning>false</failOnWarning>
                 <compilerArgs combine.self="override"/>
                 <annotationProcessorPaths combine.self="override"/>
               </configuration>
@@ -903,6 +903,8 @@
       <id>lint</id>
       <properties>
         <quorate.compiler.plugin>-Xplugin:ErrorProne -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -Xep:InlineMeSuggester:OFF -Xep:NoCanIgnoreReturnValueOnClasses:OFF -XepExcludedPaths:.*/generated-.*</quorate.compiler.plugin>
+        <!-- Only here, so that the new warning of a later compiler stops no user. -->
+        <maven.compiler.failOnWarning>true</maven.compiler.failOnWarning>
         <maven.javadoc.skip>false</maven.javadoc.skip>
         <spotless.check.skip>false</spotless.check.skip>
         <checkstyle.skip>false</checkstyle.skip>

@@ -68,7 +68,6 @@ public final class AclText {
                 : Optional.empty();
     }
 
-    /** A type as people call it. */
     /** For example {@code prefixed topic shop.}. */
     static String describe(ResourcePattern pattern) {
         return pattern.patternType().name().toLowerCase(Locale.ROOT) + " " + word(pattern.resourceType()) + " "
