@@ -47,11 +47,11 @@ import org.jspecify.annotations.Nullable;
  * The entry point for working with one Kafka cluster.
  *
  * <pre>{@code
- * Quorate quorate = Quorate.using(admin);
- *
- * System.out.println(quorate.health().describe());               // is it healthy, and if not, what to do
- * quorate.backup().writeTo(Path.of("cluster.json"));             // topics, offsets, access rules
- * quorate.topics().apply(policies, Mode.CREATE_MISSING).throwIfFailed();
+ * try (Quorate quorate = Quorate.connect("kafka-1:9092")) {
+ *     System.out.println(quorate.health().describe());   // is it healthy, and if not, what to do
+ *     quorate.backup().writeTo(Path.of("cluster.json")); // topics, offsets, access rules
+ *     quorate.topics().apply(policies, Mode.CREATE_MISSING).requireSuccess();
+ * }
  * }</pre>
  *
  * <p>{@link #observe}, {@link #health}, {@link #topology} and {@link #backup} read the cluster and return what they found.

@@ -28,7 +28,7 @@ import org.apache.kafka.common.config.ConfigResource;
  *
  * ConfigPlan plan = configs.plan(ConfigUpdate.of(Configs.cluster()).set("log.retention.ms", "86400000"));
  * System.out.println(plan.describe()); // nothing has been changed yet
- * configs.apply(plan, Risk.DATA_LOSS).throwIfFailed();
+ * configs.apply(plan, Risk.DATA_LOSS).requireSuccess();
  * }</pre>
  *
  * <p>Reading needs {@code DESCRIBE_CONFIGS} and changing {@code ALTER_CONFIGS}: on the topic or group, otherwise on the cluster. Changes

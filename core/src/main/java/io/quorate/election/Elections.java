@@ -29,11 +29,11 @@ import org.apache.kafka.common.TopicPartition;
  * Elects the leaders of partitions, like {@code kafka-leader-election.sh}.
  *
  * <pre>{@code
- * quorate.elections().electPreferred().throwIfFailed();
+ * quorate.elections().electPreferred().requireSuccess();
  *
  * ElectionPlan plan = quorate.elections().planUnclean(Set.of(new TopicPartition("orders", 0)));
  * System.out.println(plan.describe()); // which broker to start instead, and which replica would lead
- * quorate.elections().apply(plan, Set.of(new TopicConsent("orders", Risk.DATA_LOSS))).throwIfFailed();
+ * quorate.elections().apply(plan, Set.of(new TopicConsent("orders", Risk.DATA_LOSS))).requireSuccess();
  * }</pre>
  *
  * <p>Needs Kafka 2.4, {@code ALTER} on the cluster and {@code DESCRIBE} on the topics. Every method that reads the cluster throws {@link

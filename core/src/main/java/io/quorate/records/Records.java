@@ -30,8 +30,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>{@code
  * records.last(RecordQuery.text("orders"), 10).records().forEach(System.out::println);
- * records.send("orders", "4711", "paid").throwIfFailed();
- * records.copy(RecordQuery.bytes("orders.DLT"), "orders").throwIfFailed();
+ * records.send("orders", "4711", "paid").requireSuccess();
+ * records.copy(RecordQuery.bytes("orders.DLT"), "orders").requireSuccess();
  * }</pre>
  *
  * <p>Nothing here joins a group, commits an offset or creates a topic. Reading needs READ on the topic, and writing WRITE.

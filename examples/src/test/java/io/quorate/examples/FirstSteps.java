@@ -35,7 +35,7 @@ class FirstSteps {
         Quorate quorate = Quorate.using(cluster.admin());
 
         System.out.println(quorate.topics().observe(policies).describe()); // orders does not exist
-        quorate.topics().apply(policies, Mode.CREATE_MISSING).throwIfFailed();
+        quorate.topics().apply(policies, Mode.CREATE_MISSING).requireSuccess();
     }
 
     @Test

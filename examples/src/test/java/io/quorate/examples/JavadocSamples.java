@@ -65,7 +65,7 @@ final class JavadocSamples {
         TopicReconciler topics = quorate.topics();
         TopicChanges changes = topics.plan(policies, Mode.CREATE_MISSING);
         System.out.println(changes.describe()); // nothing has been changed yet
-        topics.applyPlan(changes).throwIfFailed();
+        topics.applyPlan(changes).requireSuccess();
         // TopicReconciler end
 
         // TopicReport begin
@@ -157,16 +157,17 @@ final class JavadocSamples {
                 .journal(FileJournal.in(Path.of("reassignments"))) // after a crash, start the same plan again
                 .build();
         try (ReassignmentExecution run = executor.start(plan)) {
-            System.out.println(run.await(Duration.ofHours(6)).throwIfFailed().describe());
+            run.await(Duration.ofHours(6)).requireSuccess();
         }
         // ReassignmentExecutor end
 
         // DurabilityExecutor begin
         DurabilityExecutor durability = DurabilityExecutor.builder(quorate)
                 .throttle(DataRate.ofMegabytesPerSecond(50))
+                .journal(FileJournal.in(Path.of("reassignments")))
                 .build();
         try (DurabilityExecution run = durability.start(steps)) {
-            System.out.println(run.await(Duration.ofHours(6)).throwIfFailed().describe());
+            run.await(Duration.ofHours(6)).requireSuccess();
         }
         // DurabilityExecutor end
     }
@@ -176,7 +177,7 @@ final class JavadocSamples {
         RollingUpgradeCoordinator coordinator = RollingUpgradeCoordinator.builder(quorate, nodes, journal)
                 .listener(event -> System.out.println(event.describe()))
                 .build();
-        coordinator.start(plan).await(Duration.ofHours(2)).throwIfFailed();
+        coordinator.start(plan).await(Duration.ofHours(2)).requireSuccess();
         // RollingUpgradeCoordinator end
     }
 }

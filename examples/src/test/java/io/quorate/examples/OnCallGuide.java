@@ -12,13 +12,14 @@ import io.quorate.group.ResetTarget;
 import io.quorate.reassignment.Reassignments;
 import io.quorate.reassignment.durability.DurabilityPlan;
 import io.quorate.reassignment.durability.DurabilityPolicy;
-import io.quorate.reassignment.execute.ReassignmentExecutor;
+import io.quorate.reassignment.journal.FileJournal;
 import io.quorate.reassignment.plan.ReassignmentGoal;
 import io.quorate.reassignment.plan.ReassignmentPlan;
 import io.quorate.reassignment.throttle.DataRate;
 import io.quorate.records.RecordQuery;
 import io.quorate.topic.Risk;
 import io.quorate.topic.TopicConsent;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
@@ -36,34 +37,34 @@ final class OnCallGuide {
         System.out.println(plan.describe());
         var result = quorate.elections().apply(plan, Set.of(new TopicConsent("audit", Risk.DATA_LOSS)));
         System.out.println(result.describe());
-        result.throwIfFailed();
+        result.requireSuccess();
     }
 
     static void lowerMinIsr(Quorate quorate) {
         Configs configs = quorate.configs();
         ConfigPlan plan = configs.plan(ConfigUpdate.of(Configs.topic("orders")).set("min.insync.replicas", "1"));
         System.out.println(plan.describe());
-        configs.apply(plan, Risk.DURABILITY).throwIfFailed();
+        configs.apply(plan, Risk.DURABILITY).requireSuccess();
     }
 
     static void removeTheBroker(Quorate quorate) {
-        Reassignments moves = Reassignments.of(quorate).throttle(DataRate.ofMegabytesPerSecond(50));
+        Reassignments moves = Reassignments.of(quorate)
+                .throttle(DataRate.ofMegabytesPerSecond(50))
+                .journal(FileJournal.in(Path.of("target/reassignment-journal")));
         ReassignmentPlan plan = moves.plan(ReassignmentGoal.decommission(4));
         System.out.println(plan.describe());
-        try (var run = moves.start(plan)) {
-            run.await(Duration.ofHours(12)).throwIfFailed();
-        }
-        ReassignmentExecutor.builder(quorate).build().unregister(4);
+        moves.start(plan).await(Duration.ofHours(12)).requireSuccess();
+        moves.unregister(4);
     }
 
     static void replaceTheVoter(Quorate quorate) {
-        Reassignments moves = Reassignments.of(quorate).throttle(DataRate.ofMegabytesPerSecond(50));
+        Reassignments moves = Reassignments.of(quorate)
+                .throttle(DataRate.ofMegabytesPerSecond(50))
+                .journal(FileJournal.in(Path.of("target/reassignment-journal")));
         DurabilityPlan plan =
                 moves.plan(DurabilityPolicy.builder().retire(Set.of(4)).build());
         System.out.println(plan.describe());
-        try (var run = moves.start(plan)) {
-            run.await(Duration.ofHours(12)).throwIfFailed();
-        }
+        moves.start(plan).await(Duration.ofHours(12)).requireSuccess();
     }
 
     static void showTheRecord(Quorate quorate) {
@@ -78,6 +79,6 @@ final class OnCallGuide {
                 .build();
         ResetPlan plan = quorate.groupChanges().plan(skip);
         System.out.println(plan.describe());
-        quorate.groupChanges().apply(plan).throwIfFailed();
+        quorate.groupChanges().apply(plan).requireSuccess();
     }
 }

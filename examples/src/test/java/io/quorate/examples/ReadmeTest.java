@@ -105,7 +105,7 @@ class ReadmeTest {
                         .results()
                         .map(block -> "{" + block.group(1).replaceAll("\\s", "") + "}"))
                 .hasSize(7)
-                .allMatch(source.replaceAll("\\s", "")::contains);
+                .allMatch(source.replaceAll("\\s|target/", "")::contains);
     }
 
     /** The part of {@link ReadmeExample} between two comments. */

@@ -39,7 +39,7 @@ import java.util.function.Consumer;
  *         .throttle(DataRate.ofMegabytesPerSecond(50))
  *         .journal(FileJournal.in(Path.of("reassignments")));
  *
- * moves.start(moves.plan(ReassignmentGoal.addBrokers(4))).await(Duration.ofHours(6)).throwIfFailed();
+ * moves.start(moves.plan(ReassignmentGoal.addBrokers(4))).await(Duration.ofHours(6)).requireSuccess();
  * }</pre>
  *
  * <p>Each setting returns a new instance, and applies to both kinds of plan. For timeouts and other settings, use {@link

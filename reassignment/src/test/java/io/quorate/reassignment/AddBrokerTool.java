@@ -9,17 +9,15 @@ import io.quorate.reassignment.plan.ReassignmentPlan;
 import io.quorate.reassignment.throttle.DataRate;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Map;
 import java.util.Scanner;
-import org.apache.kafka.clients.admin.Admin;
 
 /** The tool that docs/reassignment.md shows. */
 // docs begin
 public final class AddBrokerTool {
     public static void main(String[] args) {
         Scanner answers = new Scanner(System.in, "UTF-8");
-        try (Admin admin = Admin.create(Map.of("bootstrap.servers", args[0]))) {
-            Reassignments moves = Reassignments.of(Quorate.using(admin))
+        try (Quorate quorate = Quorate.connect(args[0])) {
+            Reassignments moves = Reassignments.of(quorate)
                     .throttle(DataRate.ofMegabytesPerSecond(50))
                     .journal(FileJournal.in(Path.of("reassignment-journal")))
                     .listener(event -> System.out.println(event.describe()));
@@ -37,7 +35,7 @@ public final class AddBrokerTool {
                 cancel.setDaemon(true);
                 cancel.start();
                 System.out.println("Press Enter to cancel and roll back");
-                System.out.println(run.await(Duration.ofDays(1)).throwIfFailed().describe());
+                run.await(Duration.ofDays(1)).requireSuccess(); // also throws if you cancelled
             }
         }
     }

@@ -32,13 +32,13 @@ import org.apache.kafka.clients.admin.Admin;
  * Runs rolling upgrades and rolling restarts of a cluster, without an outage.
  *
  * <pre>{@code
- * Upgrades upgrades = Upgrades.of(Quorate.using(admin), nodes, FileUpgradeJournal.in(Path.of("/var/lib/quorate")));
+ * Upgrades upgrades = Upgrades.of(quorate, nodes, FileUpgradeJournal.in(Path.of("/var/lib/quorate")));
  *
  * UpgradePlan plan = upgrades.plan(KafkaVersion.of("4.4.0"));
  * System.out.println(plan.describe());                           // nothing has been changed yet
  *
- * upgrades.start(plan).await(Duration.ofHours(2)).throwIfFailed();               // every node runs the new release; can be rolled back
- * upgrades.finalizeUpgrade(plan).await(Duration.ofHours(1)).throwIfFailed();     // feature levels; cannot be rolled back
+ * upgrades.start(plan).await(Duration.ofHours(2)).requireSuccess();               // every node runs the new release; can be rolled back
+ * upgrades.finalizeUpgrade(plan).await(Duration.ofHours(1)).requireSuccess();     // feature levels; cannot be rolled back
  * }</pre>
  *
  * <p>If the process dies, run the program again with the same journal: it continues from the state of the cluster. A call whose part is

@@ -39,9 +39,9 @@ import org.apache.kafka.common.acl.AclBindingFilter;
  *
  * <pre>{@code
  * AccessOperations access = quorate.access().as(Caller.of("User:admin"));
- * access.setPassword("shop", ScramMechanism.SCRAM_SHA_512, password).throwIfFailed();
+ * access.setPassword("shop", ScramMechanism.SCRAM_SHA_512, password).requireSuccess();
  * AccessChanges plan = access.planAdd(AccessGrant.toUser("shop").role(AccessRole.READ_TOPICS, "orders").build().acls());
- * access.apply(plan).throwIfFailed();
+ * access.apply(plan).requireSuccess();
  * }</pre>
  *
  * <p>Reading needs {@code DESCRIBE} on the cluster, changing {@code ALTER}. Without {@code DESCRIBE_CONFIGS} on the

@@ -45,7 +45,7 @@ import org.slf4j.LoggerFactory;
  * AccessReconciler access = AccessReconciler.using(admin).as(Caller.of("User:deployer"));
  * AccessChanges changes = access.plan(policy, Mode.CREATE_MISSING, Set.of());
  * System.out.println(changes.describe()); // nothing has been changed yet
- * access.applyPlan(changes).throwIfFailed();
+ * access.applyPlan(changes).requireSuccess();
  * }</pre>
  *
  * <p>What is not declared stays, unless the declaration owns it and you consent. Rights are given before others are taken. A step is

@@ -41,7 +41,7 @@ import org.apache.kafka.clients.admin.Admin;
  * ClusterRestore restore = ClusterRestore.using(admin);
  * RestorePlan plan = restore.plan(ClusterBackup.readFrom(file), RestoreOptions.defaults());
  * LOGGER.info(plan.describe());
- * restore.apply(plan).throwIfFailed();
+ * restore.apply(plan).requireSuccess();
  * }</pre>
  *
  * <p>A restore creates and sets what is missing. It deletes nothing, and a second one repeats nothing. It refuses config

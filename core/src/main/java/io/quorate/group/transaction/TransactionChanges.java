@@ -28,7 +28,7 @@ import org.apache.kafka.common.KafkaException;
  * TransactionChanges transactions = TransactionChanges.using(admin);
  * TransactionPlan plan = transactions.plan(open);
  * LOGGER.info(plan.describe());
- * transactions.apply(plan).throwIfFailed();
+ * transactions.apply(plan).requireSuccess();
  * }</pre>
  *
  * <p>Needs Kafka 3.0, and {@code CLUSTER_ACTION} on the cluster for what hangs, {@code WRITE} on the transactional id for others.

@@ -28,7 +28,7 @@ import java.util.stream.Stream;
  * PolicyReconciler reconciler = quorate.policy();
  * PolicyChanges changes = reconciler.plan(ClusterPolicyFile.read(files), Mode.CREATE_MISSING, PolicyConsents.none());
  * System.out.println(changes.describe()); // nothing has been changed yet
- * reconciler.applyPlan(changes).throwIfFailed();
+ * reconciler.applyPlan(changes).requireSuccess();
  * }</pre>
  *
  * <p>It is a {@link TopicReconciler} and an {@link AccessReconciler} in one. Thread-safe.

@@ -30,7 +30,7 @@ import org.apache.kafka.common.TopicPartition;
  * <pre>{@code
  * RecordDeletionPlan plan = quorate.recordDeletion().plan("orders", midnight).movingGroups();
  * System.out.println(plan.describe());
- * quorate.recordDeletion().apply(plan, new TopicConsent("orders", Risk.DATA_LOSS)).throwIfFailed();
+ * quorate.recordDeletion().apply(plan, new TopicConsent("orders", Risk.DATA_LOSS)).requireSuccess();
  * }</pre>
  *
  * <p>Needs DELETE on the topics, and DESCRIBE on the groups to name them. Moving a group needs READ on it and on the topics. If no broker

@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
  * TopicReconciler topics = quorate.topics();
  * TopicChanges changes = topics.plan(policies, Mode.CREATE_MISSING);
  * System.out.println(changes.describe()); // nothing has been changed yet
- * topics.applyPlan(changes).throwIfFailed();
+ * topics.applyPlan(changes).requireSuccess();
  * }</pre>
  *
  * <ol>

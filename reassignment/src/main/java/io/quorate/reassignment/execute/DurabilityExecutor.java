@@ -30,9 +30,10 @@ import org.apache.kafka.clients.admin.Admin;
  * <pre>{@code
  * DurabilityExecutor durability = DurabilityExecutor.builder(quorate)
  *         .throttle(DataRate.ofMegabytesPerSecond(50))
+ *         .journal(FileJournal.in(Path.of("reassignments")))
  *         .build();
  * try (DurabilityExecution run = durability.start(steps)) {
- *     System.out.println(run.await(Duration.ofHours(6)).throwIfFailed().describe());
+ *     run.await(Duration.ofHours(6)).requireSuccess();
  * }
  * }</pre>
  *

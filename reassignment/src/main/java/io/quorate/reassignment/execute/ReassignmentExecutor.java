@@ -52,7 +52,7 @@ import org.apache.kafka.common.KafkaException;
  *         .journal(FileJournal.in(Path.of("reassignments"))) // after a crash, start the same plan again
  *         .build();
  * try (ReassignmentExecution run = executor.start(plan)) {
- *     System.out.println(run.await(Duration.ofHours(6)).throwIfFailed().describe());
+ *     run.await(Duration.ofHours(6)).requireSuccess();
  * }
  * }</pre>
  *

@@ -40,10 +40,10 @@ import org.apache.kafka.common.config.ConfigResource;
  *
  * <pre>{@code
  * ThrottleJanitor janitor = ThrottleJanitor.using(admin);
- * janitor.restore(journal).values().forEach(ThrottleStatus::throwIfFailed); // what our own runs owe
+ * janitor.restore(journal).values().forEach(ThrottleStatus::requireSuccess); // what our own runs owe
  * ThrottleReport report = janitor.observe();
  * LOGGER.info("Left behind:\n{}", report.describe());
- * janitor.sweep(report.left()).throwIfFailed(); // or a part of it
+ * janitor.sweep(report.left()).requireSuccess(); // or a part of it
  * }</pre>
  *
  * <p>Thread-safe.

@@ -36,7 +36,7 @@ import org.apache.kafka.clients.admin.Admin;
  * RollingUpgradeCoordinator coordinator = RollingUpgradeCoordinator.builder(quorate, nodes, journal)
  *         .listener(event -> System.out.println(event.describe()))
  *         .build();
- * coordinator.start(plan).await(Duration.ofHours(2)).throwIfFailed();
+ * coordinator.start(plan).await(Duration.ofHours(2)).requireSuccess();
  * }</pre>
  *
  * <ol>

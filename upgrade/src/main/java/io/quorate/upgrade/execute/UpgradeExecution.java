@@ -81,7 +81,7 @@ public final class UpgradeExecution implements AutoCloseable {
      * Waits for the run to end.
      *
      * @param timeout the maximum time to wait
-     * @return the result, which may be a failure: check it, for example with {@link UpgradeResult#throwIfFailed()}
+     * @return the result, which may be a failure: check it, for example with {@link UpgradeResult#requireSuccess()}
      * @throws StillRunningException if the timeout expires; the run continues
      * @throws OperationInterruptedException if the calling thread is interrupted; the run continues
      */

@@ -154,7 +154,7 @@ public final class ZooKeeperMigration {
      *
      * <pre>{@code
      * migration.upgradeAndFinalize(KafkaVersion.of("4.4.0"), way -> true, Duration.ofHours(6))
-     *         .forEach(UpgradeResult::throwIfFailed);
+     *         .forEach(UpgradeResult::requireSuccess);
      * }</pre>
      *
      * @param target the release to upgrade to

@@ -51,7 +51,7 @@ record MoveToTls(Map<Integer, NodeRole> roles, BiFunction<Integer, String, Strin
     }
 
     static void run(Upgrades upgrades, UpgradeRequest.Builder step) {
-        upgrades.start(upgrades.plan(step.build())).await(Duration.ofHours(2)).throwIfFailed();
+        upgrades.start(upgrades.plan(step.build())).await(Duration.ofHours(2)).requireSuccess();
     }
 
     private UpgradeRequest.Builder listeners(String... names) {

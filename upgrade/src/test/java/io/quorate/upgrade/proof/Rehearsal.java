@@ -45,9 +45,9 @@ final class Rehearsal {
             UpgradePlan plan = upgrades.plan(KafkaVersion.of(release));
             System.out.println(plan.describe());
 
-            upgrades.start(plan).await(Duration.ofMinutes(10)).throwIfFailed();
+            upgrades.start(plan).await(Duration.ofMinutes(10)).requireSuccess();
             if (!plan.finalization().isEmpty()) {
-                upgrades.finalizeUpgrade(plan).await(Duration.ofMinutes(5)).throwIfFailed();
+                upgrades.finalizeUpgrade(plan).await(Duration.ofMinutes(5)).requireSuccess();
             }
             load.stop(Duration.ofMinutes(2)).throwIfNotClean(); // no record lost, duplicated or reordered
         }
