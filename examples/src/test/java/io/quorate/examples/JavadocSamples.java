@@ -164,7 +164,7 @@ final class JavadocSamples {
         // DurabilityExecutor begin
         DurabilityExecutor durability = DurabilityExecutor.builder(quorate)
                 .throttle(DataRate.ofMegabytesPerSecond(50))
-                .journal(FileJournal.in(Path.of("reassignments")))
+                .replicas(moves -> moves.journal(FileJournal.in(Path.of("reassignments"))))
                 .build();
         try (DurabilityExecution run = durability.start(steps)) {
             run.await(Duration.ofHours(6)).requireSuccess();

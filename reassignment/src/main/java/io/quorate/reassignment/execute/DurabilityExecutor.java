@@ -30,7 +30,7 @@ import org.apache.kafka.clients.admin.Admin;
  * <pre>{@code
  * DurabilityExecutor durability = DurabilityExecutor.builder(quorate)
  *         .throttle(DataRate.ofMegabytesPerSecond(50))
- *         .journal(FileJournal.in(Path.of("reassignments")))
+ *         .replicas(moves -> moves.journal(FileJournal.in(Path.of("reassignments"))))
  *         .build();
  * try (DurabilityExecution run = durability.start(steps)) {
  *     run.await(Duration.ofHours(6)).requireSuccess();
