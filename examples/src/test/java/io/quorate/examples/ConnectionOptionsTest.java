@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.apache.kafka.clients.admin.Admin;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
@@ -42,7 +43,7 @@ class ConnectionOptionsTest {
         command.parseArgs("tool", "--bootstrap-server", ADDRESS);
         assertThat(Connection.diagnose(command)).isEmpty();
 
-        tool.connection.open().close(Duration.ZERO);
+        tool.connection.connect().close();
 
         assertThat(Connection.diagnose(command).orElseThrow().describe()).contains("PORT_CLOSED", ADDRESS);
     }
@@ -54,10 +55,10 @@ class ConnectionOptionsTest {
                 "security.protocol=SASL_PLAINTEXT\nsasl.mechanism=PLAIN\n"
                         + "sasl.jaas.config=Module required password=two Hunter2;");
 
-        assertThatThrownBy(parse("--bootstrap-server", ADDRESS, "--command-config", file.toString())::open)
+        assertThatThrownBy(parse("--bootstrap-server", ADDRESS, "--command-config", file.toString())::connect)
                 .hasMessageContaining("sasl.jaas.config is not valid")
                 .hasMessageNotContaining("Hunter2");
-        assertThatThrownBy(parse("--bootstrap-server", "shop:Hunter2@" + ADDRESS)::open)
+        assertThatThrownBy(parse("--bootstrap-server", "shop:Hunter2@" + ADDRESS)::connect)
                 .hasMessageContaining("HOST:PORT")
                 .hasMessageNotContaining("Hunter2");
     }
@@ -77,8 +78,8 @@ class ConnectionOptionsTest {
             Path file = Files.writeString(directory.resolve("client.conf"), content);
             Connection connection = parse("--bootstrap-server", ADDRESS, "--command-config", file.toString());
 
-            connection.open().close(Duration.ZERO);
-            connection.openForChanges().close(Duration.ZERO);
+            connection.connect().close();
+            Admin.create(connection.settings()).close(Duration.ZERO);
         }
     }
 

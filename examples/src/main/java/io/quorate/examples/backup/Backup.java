@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.examples.backup;
 
+import io.quorate.Quorate;
 import io.quorate.backup.ClusterBackup;
 import io.quorate.cluster.Gap;
 import io.quorate.examples.connection.Connection;
@@ -9,7 +10,6 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Callable;
-import org.apache.kafka.clients.admin.Admin;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -51,8 +51,8 @@ public final class Backup implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         Path file = Objects.requireNonNull(out);
-        try (Admin admin = connection.open()) {
-            ClusterBackup backup = visibility.quorate(admin).build().backup();
+        try (Quorate quorate = connection.connect(visibility.connector())) {
+            ClusterBackup backup = quorate.backup();
             backup.writeTo(file);
             System.out.printf(
                     "Saved cluster %s to %s (topics: %d, groups: %d).%n",

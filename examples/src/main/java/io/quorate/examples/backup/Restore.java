@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.examples.backup;
 
+import io.quorate.Quorate;
 import io.quorate.backup.BackupException;
 import io.quorate.backup.ClusterBackup;
 import io.quorate.backup.execute.ClusterRestore;
@@ -19,7 +20,6 @@ import java.util.EnumSet;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Callable;
-import org.apache.kafka.clients.admin.Admin;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -88,12 +88,8 @@ public final class Restore implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         ClusterBackup backup = read(Objects.requireNonNull(file));
-        try (Admin admin = connection.openForChanges()) {
-            ClusterRestore restore = visibility
-                    .quorate(admin)
-                    .callTimeout(Duration.ofSeconds(30))
-                    .build()
-                    .restore();
+        try (Quorate quorate = connection.connect(visibility.connector().callTimeout(Duration.ofSeconds(30)))) {
+            ClusterRestore restore = quorate.restore();
             RestorePlan plan = restore.plan(backup, options());
             System.out.print(plan.describe());
             boolean whole = plan.steps(RestoreStep.Outcome.REFUSED).isEmpty()

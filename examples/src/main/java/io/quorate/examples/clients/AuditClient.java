@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.examples.clients;
 
+import io.quorate.Quorate;
 import io.quorate.client.AuditReport;
 import io.quorate.client.ClientAudit;
 import io.quorate.client.ClientConfigFile;
@@ -21,7 +22,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Callable;
-import org.apache.kafka.clients.admin.Admin;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -138,8 +138,8 @@ public final class AuditClient implements Callable<Integer> {
     }
 
     private ClusterState observe() {
-        try (Admin admin = connection.open()) {
-            return visibility.quorate(admin).build().observe();
+        try (Quorate quorate = connection.connect(visibility.connector())) {
+            return quorate.observe();
         }
     }
 

@@ -1,14 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.examples.clients;
 
+import io.quorate.Quorate;
 import io.quorate.cluster.Gap;
 import io.quorate.examples.connection.Connection;
-import io.quorate.group.GroupChanges;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
-import org.apache.kafka.clients.admin.Admin;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -35,8 +34,8 @@ final class DeleteGroups implements Callable<Integer> {
             System.out.println("Would delete " + ids + ". Nothing was changed. Add --yes to delete them.");
             return 0;
         }
-        try (Admin admin = connection.openForChanges()) {
-            List<Gap> left = GroupChanges.using(admin).deleteGroups(ids);
+        try (Quorate quorate = connection.connect()) {
+            List<Gap> left = quorate.groupChanges().deleteGroups(ids);
             left.forEach(gap -> System.out.println("Not deleted: " + gap.describe()));
             System.out.println("Groups deleted: " + (ids.size() - left.size()));
             return left.isEmpty() ? 0 : 1;

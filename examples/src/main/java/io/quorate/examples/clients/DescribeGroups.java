@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.examples.clients;
 
+import io.quorate.Quorate;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.examples.connection.Connection;
@@ -12,7 +13,6 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
-import org.apache.kafka.clients.admin.Admin;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -32,8 +32,8 @@ final class DescribeGroups implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        try (Admin admin = connection.open()) {
-            ConsumerGroups groups = ConsumerGroups.builder(admin)
+        try (Quorate quorate = connection.connect()) {
+            ConsumerGroups groups = ConsumerGroups.builder(quorate.admin())
                     .groups(ids::contains)
                     .readCommitted(id -> readCommitted)
                     .everyType()

@@ -1,15 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.examples.clients;
 
+import io.quorate.Quorate;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.examples.connection.Connection;
-import io.quorate.group.ConsumerGroups;
 import io.quorate.group.ListedGroup;
 import io.quorate.internal.text.Text;
 import java.util.Map;
 import java.util.concurrent.Callable;
-import org.apache.kafka.clients.admin.Admin;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -21,9 +20,9 @@ final class ListGroups implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        try (Admin admin = connection.open()) {
+        try (Quorate quorate = connection.connect()) {
             Observed<Map<String, ListedGroup>> groups =
-                    ConsumerGroups.using(admin).list();
+                    quorate.groups().list();
             groups.orElse(Map.of())
                     .values()
                     .forEach(group -> System.out.printf(

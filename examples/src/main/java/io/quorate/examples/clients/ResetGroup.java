@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.examples.clients;
 
+import io.quorate.Quorate;
 import io.quorate.backup.BackupException;
 import io.quorate.backup.ClusterBackup;
 import io.quorate.backup.GroupBackup;
@@ -19,7 +20,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Callable;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -82,8 +82,8 @@ final class ResetGroup implements Callable<Integer> {
         if (create) {
             request.createGroup();
         }
-        try (Admin admin = connection.openForChanges()) {
-            GroupChanges changes = GroupChanges.using(admin);
+        try (Quorate quorate = connection.connect()) {
+            GroupChanges changes = quorate.groupChanges();
             ResetPlan plan = changes.plan(request.build());
             System.out.print(plan.describe());
             if (!plan.problems().isEmpty()) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.examples.clients;
 
+import io.quorate.Quorate;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.examples.connection.Connection;
@@ -13,7 +14,6 @@ import io.quorate.time.Time;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
-import org.apache.kafka.clients.admin.Admin;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -37,8 +37,8 @@ final class ShowTransactions implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        try (Admin admin = yes ? connection.openForChanges() : connection.open()) {
-            Observed<List<OpenTransaction>> seen = OpenTransactions.builder(admin)
+        try (Quorate quorate = connection.connect()) {
+            Observed<List<OpenTransaction>> seen = OpenTransactions.builder(quorate.admin())
                     .openFor(Duration.ofMinutes(Math.max(1, minutes)))
                     .build()
                     .observe();
@@ -53,7 +53,7 @@ final class ShowTransactions implements Callable<Integer> {
                         "No hanging transactions" + (seen.isComplete() ? "." : " found, but the check is incomplete."));
                 return seen.isComplete() ? 0 : 1;
             }
-            TransactionChanges changes = TransactionChanges.using(admin);
+            TransactionChanges changes = quorate.transactionChanges();
             TransactionPlan plan = changes.plan(hanging);
             System.out.print(plan.describe());
             if (!yes) {

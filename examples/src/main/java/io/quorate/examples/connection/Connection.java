@@ -2,14 +2,12 @@
 package io.quorate.examples.connection;
 
 import io.quorate.Quorate;
-import io.quorate.claim.Claims;
+import io.quorate.QuorateConnector;
 import io.quorate.client.AdminPreset;
 import io.quorate.client.ClientConfig;
 import io.quorate.internal.DataFile;
 import io.quorate.internal.TextFile;
-import io.quorate.internal.admin.AdminClients;
 import io.quorate.internal.admin.ClientSettings;
-import io.quorate.internal.admin.KafkaClients;
 import io.quorate.observe.ConnectionDiagnosis;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -21,8 +19,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.common.KafkaException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
@@ -79,39 +75,27 @@ public final class Connection {
     }
 
     /**
-     * Opens a client that looks, and gives up soon.
-     *
-     * @return the client; the caller closes it
-     */
-    public Admin open() {
-        return open(settings());
-    }
-
-    /**
-     * Opens a client that changes the cluster, and waits for what takes its time.
-     *
-     * @return the client; the caller closes it
-     */
-    public Admin openForChanges() {
-        return open(settings(AdminPreset.operations(servers(), CLIENT_ID)));
-    }
-
-    /** For commands that move replicas, so that they work on a cluster that uses claims. The caller closes them. */
-    public Claims claims(Admin admin) {
-        return Claims.using(admin, settings(), Duration.ofSeconds(10));
-    }
-
-    /**
      * Connects with the file's settings, so that records can be read and written, too.
      *
      * @return the entry to the cluster; the caller closes it
      */
     public Quorate connect() {
+        return connect(Quorate.connector());
+    }
+
+    /**
+     * Connects with options, such as another call timeout.
+     *
+     * @param connector the options
+     * @return the entry to the cluster; the caller closes it
+     */
+    public Quorate connect(QuorateConnector connector) {
         Map<String, String> settings = new HashMap<>(file());
+        settings.putIfAbsent("client.id", CLIENT_ID);
         settings.put(ClientSettings.BOOTSTRAP, servers());
         used = settings;
         try {
-            return Quorate.connect(settings);
+            return connector.connect(settings);
         } catch (IllegalArgumentException e) {
             throw bad(String.valueOf(e.getMessage()));
         }
@@ -177,15 +161,6 @@ public final class Connection {
             }
         }
         return file;
-    }
-
-    private Admin open(Map<String, Object> settings) {
-        used = settings;
-        try {
-            return KafkaClients.explained(settings, () -> Admin.create(AdminClients.leavingFrozenBrokers(settings)));
-        } catch (KafkaException e) {
-            throw bad(String.valueOf(e.getMessage()));
-        }
     }
 
     private ParameterException bad(String message) {

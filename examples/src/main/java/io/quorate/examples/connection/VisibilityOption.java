@@ -2,7 +2,7 @@
 package io.quorate.examples.connection;
 
 import io.quorate.Quorate;
-import org.apache.kafka.clients.admin.Admin;
+import io.quorate.QuorateConnector;
 import picocli.CommandLine.Option;
 
 /** The option of commands that rely on a complete topic list. */
@@ -21,13 +21,8 @@ public final class VisibilityOption {
         return assumed;
     }
 
-    /**
-     * Returns a builder that has the acknowledgement if it was given.
-     *
-     * @param admin the client
-     * @return the builder
-     */
-    public Quorate.Builder quorate(Admin admin) {
-        return assumed ? Quorate.builder(admin).assumeAllTopicsVisible() : Quorate.builder(admin);
+    /** {@return a connector that has the acknowledgement if it was given} */
+    public QuorateConnector connector() {
+        return assumed ? Quorate.connector().assumeAllTopicsVisible() : Quorate.connector();
     }
 }

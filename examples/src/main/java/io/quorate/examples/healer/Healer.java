@@ -45,14 +45,16 @@ public final class Healer {
 
     public static void main(String[] args) throws InterruptedException {
         Map<String, Object> settings = Map.of("bootstrap.servers", args[0]);
+        Duration grace = Duration.ofSeconds(Long.parseLong(args[1]));
+        DataRate throttle = DataRate.ofMegabytesPerSecond(Integer.parseInt(args[2]));
         try (Quorate quorate = Quorate.connect(settings)) {
             for (; ; Time.system().sleep(Duration.ofSeconds(2))) {
                 try (HeldClaim lead = quorate.claims().takeRole("healer", "replacing dead brokers")) {
                     System.out.println("Leading");
                     Reassignments moves = Reassignments.of(quorate.under(lead))
                             .journal(TopicJournal.builder(settings).build())
-                            .throttle(DataRate.ofMegabytesPerSecond(Integer.parseInt(args[2])));
-                    Healer healer = new Healer(Duration.ofSeconds(Long.parseLong(args[1])));
+                            .throttle(throttle);
+                    Healer healer = new Healer(grace);
                     for (; lead.isHeld(); Time.system().sleep(Duration.ofSeconds(2))) {
                         if (healer.resumes) {
                             moves.resume().ifPresent(Healer::finish); // what an earlier run left
@@ -72,6 +74,7 @@ public final class Healer {
 
     private static void finish(ReassignmentExecution run) {
         System.out.println("Running " + run.runId());
+        // Not requireSuccess(): a throttle left on the dead broker must not prevent unregistering it.
         run.completion().toCompletableFuture().join().throwIfFailed();
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.examples.offline;
 
+import io.quorate.Quorate;
 import io.quorate.examples.connection.Connection;
 import io.quorate.examples.connection.VisibilityOption;
 import io.quorate.reassignment.json.TrafficCsv;
@@ -11,7 +12,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.Callable;
-import org.apache.kafka.clients.admin.Admin;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -65,8 +65,8 @@ public final class SampleTraffic implements Callable<Integer> {
             throw new BadInput("--seconds " + seconds + ": must be 1 or more");
         }
         TrafficRates rates;
-        try (Admin admin = connection.open()) {
-            rates = TrafficSampler.of(visibility.quorate(admin).build()).sample(Duration.ofSeconds(seconds));
+        try (Quorate quorate = connection.connect(visibility.connector())) {
+            rates = TrafficSampler.of(quorate).sample(Duration.ofSeconds(seconds));
         }
         rates.limitations().forEach(limitation -> System.out.println("Limitation: " + limitation));
         if (rates.rates().isEmpty()) {

@@ -2,7 +2,6 @@
 package io.quorate.examples.onetothree;
 
 import io.quorate.Quorate;
-import io.quorate.backup.observe.ClusterExport;
 import io.quorate.cluster.ClusterState;
 import io.quorate.examples.connection.Looks;
 import io.quorate.examples.console.Checklist;
@@ -39,16 +38,16 @@ final class DurabilityJob {
     }
 
     void backUp(@Nullable Path chosen) throws IOException {
-        ClusterState state = ClusterObserver.using(admin).observe();
+        ClusterState state = quorate.observe();
         Path file = chosen != null
                 ? chosen
                 : Path.of(System.getProperty("java.io.tmpdir"), "quorate-backup-" + state.clusterId() + ".json");
-        ClusterExport.using(admin).observe().writeTo(file);
+        quorate.backup().writeTo(file);
         out.println("Backup without records (topics, configs, offsets, ACLs, quotas): " + file);
     }
 
     DurabilityPlan plan() {
-        return plan(ClusterObserver.using(admin).observe());
+        return plan(quorate.observe());
     }
 
     static DurabilityPlan plan(ClusterState state) {
@@ -61,7 +60,7 @@ final class DurabilityJob {
                 .build();
         try (DurabilityExecution run = executor.start(plan)) {
             DurabilityResult result = run.await(timeout);
-            // Not throwIfFailed(): a briefly fenced broker fails the run's checklist, which callers poll again.
+            // Not requireSuccess(): a briefly fenced broker fails the run's checklist, which callers poll again.
             if (result.failure().isPresent()) {
                 throw result.failure().get();
             }

@@ -59,19 +59,20 @@ final class EmbeddedCluster {
     /** Returns whether every line of the checklist is met. */
     boolean run() throws Exception {
         say("Starting a single-broker cluster");
-        try (TestCluster cluster = TestCluster.builder().nodes(1).start()) {
+        try (TestCluster cluster = TestCluster.builder().nodes(1).start();
+                Quorate quorate = Quorate.connect(cluster.clientConfig())) {
             createTopics(cluster);
             out.printf(
                     "Broker 1 on %s; %d topics of %d partitions, replication factor 1%n",
                     cluster.bootstrapServers(), TOPICS.size(), PARTITIONS);
             try (Workload workload = load(cluster)) {
-                return grow(cluster, workload);
+                return grow(cluster, quorate, workload);
             }
         }
     }
 
-    private boolean grow(TestCluster cluster, Workload workload) throws Exception {
-        DurabilityJob job = new DurabilityJob(out, Quorate.using(cluster.admin()));
+    private boolean grow(TestCluster cluster, Quorate quorate, Workload workload) throws Exception {
+        DurabilityJob job = new DurabilityJob(out, quorate);
         job.backUp(backup);
 
         say("Starting brokers 2 and 3");

@@ -2,12 +2,10 @@
 package io.quorate.examples.onetothree;
 
 import io.quorate.Quorate;
-import io.quorate.claim.Claims;
 import io.quorate.examples.connection.Connection;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.concurrent.Callable;
-import org.apache.kafka.clients.admin.Admin;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -60,11 +58,8 @@ public final class OneToThree implements Callable<Integer> {
             }
             return new EmbeddedCluster(System.out, backup).run() ? 0 : 1;
         }
-        try (Admin admin = connection.openForChanges();
-                Claims claims = connection.claims(admin)) {
-            return new ExistingCluster(System.out, Quorate.using(admin).withClaims(own -> claims), backup).run(yes)
-                    ? 0
-                    : 1;
+        try (Quorate quorate = connection.connect()) {
+            return new ExistingCluster(System.out, quorate, backup).run(yes) ? 0 : 1;
         }
     }
 

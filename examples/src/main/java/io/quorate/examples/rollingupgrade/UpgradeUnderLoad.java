@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.examples.rollingupgrade;
 
+import io.quorate.Quorate;
 import io.quorate.examples.console.Checklist;
 import io.quorate.examples.console.PhaseLines;
 import io.quorate.testkit.cluster.Layout;
@@ -80,20 +81,22 @@ final class UpgradeUnderLoad {
                     Recovery.of(cluster).await(PATIENCE);
                 }
                 TestClusterLifecycle lifecycle = new TestClusterLifecycle(cluster);
-                return (layout == Layout.ZOOKEEPER && to.major() >= 4)
-                        ? leaveZooKeeper(cluster, load, lifecycle, to)
-                        : upgrade(cluster, load, lifecycle, to);
+                try (Quorate quorate = Quorate.connect(cluster.clientConfig())) {
+                    return (layout == Layout.ZOOKEEPER && to.major() >= 4)
+                            ? leaveZooKeeper(cluster, quorate, load, lifecycle, to)
+                            : upgrade(cluster, quorate, load, lifecycle, to);
+                }
             }
         }
     }
 
     /** All of the way in one call: to the last release that knows ZooKeeper, to three controllers, to the target. */
     private boolean leaveZooKeeper(
-            TestCluster cluster, Workload load, TestClusterLifecycle lifecycle, KafkaVersion target)
+            TestCluster cluster, Quorate quorate, Workload load, TestClusterLifecycle lifecycle, KafkaVersion target)
             throws IOException {
         List<UpgradePlan> upgrades = new ArrayList<>();
         ZooKeeperMigration migration =
-                new TestClusterMigration(cluster, lifecycle, 3).using(coordinator(cluster, load, lifecycle));
+                new TestClusterMigration(cluster, lifecycle, 3).using(coordinator(cluster, quorate, load, lifecycle));
         results.addAll(migration.upgradeAndFinalize(
                 target,
                 way -> {
@@ -111,9 +114,9 @@ final class UpgradeUnderLoad {
         return met;
     }
 
-    private boolean upgrade(TestCluster cluster, Workload load, TestClusterLifecycle lifecycle, KafkaVersion target)
+    private boolean upgrade(TestCluster cluster, Quorate quorate, Workload load, TestClusterLifecycle lifecycle, KafkaVersion target)
             throws IOException {
-        UpgradeObserver observer = UpgradeObserver.builder(cluster.admin())
+        UpgradeObserver observer = UpgradeObserver.builder(quorate)
                 .lifecycle(lifecycle)
                 .target(target)
                 .build();
@@ -125,7 +128,7 @@ final class UpgradeUnderLoad {
             out.println("Refused: the plan cannot be executed.");
             return false;
         }
-        RollingUpgradeCoordinator coordinator = coordinator(cluster, load, lifecycle);
+        RollingUpgradeCoordinator coordinator = coordinator(cluster, quorate, load, lifecycle);
         say("Rolling the nodes");
         Outcome outcome = end(coordinator.start(plan));
         if (outcome == Outcome.ROLLED) {
@@ -145,10 +148,9 @@ final class UpgradeUnderLoad {
         }
     }
 
-    private RollingUpgradeCoordinator coordinator(TestCluster cluster, Workload load, TestClusterLifecycle lifecycle) {
+    private RollingUpgradeCoordinator coordinator(TestCluster cluster, Quorate quorate, Workload load, TestClusterLifecycle lifecycle) {
         return RollingUpgradeCoordinator.builder(
-                        cluster.admin(),
-                        lifecycle,
+                        quorate, lifecycle,
                         FileUpgradeJournal.in(cluster.directory().resolve("upgrade-journal")))
                 .canarySoak(Duration.ofSeconds(3))
                 .canary("upgrade-canary", cluster.clientConfig())

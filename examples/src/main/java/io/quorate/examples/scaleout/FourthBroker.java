@@ -9,9 +9,10 @@ import io.quorate.examples.console.ReassignmentBar;
 import io.quorate.observe.ClusterConditions;
 import io.quorate.observe.ClusterObserver;
 import io.quorate.observe.ClusterWatch;
+import io.quorate.reassignment.Reassignments;
 import io.quorate.reassignment.execute.ReassignmentExecution;
-import io.quorate.reassignment.execute.ReassignmentExecutor;
 import io.quorate.reassignment.execute.ReassignmentResult;
+import io.quorate.reassignment.journal.FileJournal;
 import io.quorate.reassignment.observe.TrafficSampler;
 import io.quorate.reassignment.plan.BrokerLoad;
 import io.quorate.reassignment.plan.ReassignmentGoal;
@@ -78,7 +79,8 @@ final class FourthBroker {
     /** Returns whether every line of the checklist is met. */
     boolean run() throws Exception {
         say("Starting three brokers");
-        try (TestCluster cluster = TestCluster.builder().nodes(3).start()) {
+        try (TestCluster cluster = TestCluster.builder().nodes(3).start();
+                Quorate quorate = Quorate.connect(cluster.clientConfig())) {
             createTopics(cluster);
             Filler.fill(cluster.clientConfig(), ARCHIVES, PARTITIONS, MEGABYTES_PER_ARCHIVE);
             out.printf(
@@ -87,12 +89,12 @@ final class FourthBroker {
                     cluster.bootstrapServers(), PARTITIONS, ARCHIVES.size(), MEGABYTES_PER_ARCHIVE, EMPTY.size());
             try (Workload hot = load(cluster, HOT, HOT_RECORD_BYTES);
                     Workload warm = load(cluster, WARM, WARM_RECORD_BYTES)) {
-                return grow(cluster, List.of(hot, warm));
+                return grow(cluster, quorate, List.of(hot, warm));
             }
         }
     }
 
-    private boolean grow(TestCluster cluster, List<Workload> workloads) throws IOException, InterruptedException {
+    private boolean grow(TestCluster cluster, Quorate quorate, List<Workload> workloads) throws IOException, InterruptedException {
         say("Starting broker 4");
         cluster.addNode(NodeSpec.combined(NEW_BROKER));
         ClusterObserver observer = ClusterObserver.using(cluster.admin());
@@ -105,7 +107,7 @@ final class FourthBroker {
 
         say("Sampling the traffic");
         TrafficMeter meter = new TrafficMeter(cluster);
-        TrafficRates rates = TrafficSampler.of(Quorate.using(cluster.admin())).sample(WINDOW);
+        TrafficRates rates = TrafficSampler.of(quorate).sample(WINDOW);
         List<BrokerTraffic> before = meter.read();
 
         say("Plan");
@@ -115,7 +117,7 @@ final class FourthBroker {
                         .traffic(rates)
                         .build());
         out.print(ReassignmentReport.of(plan).describe());
-        ReassignmentResult result = move(cluster, plan);
+        ReassignmentResult result = move(cluster, quorate, plan);
 
         say("Traffic from the brokers' own counters, including replication");
         List<BrokerTraffic> after = measure(cluster, workloads);
@@ -134,14 +136,14 @@ final class FourthBroker {
         return list.print(out);
     }
 
-    private ReassignmentResult move(TestCluster cluster, ReassignmentPlan plan) throws IOException {
+    private ReassignmentResult move(TestCluster cluster, Quorate quorate, ReassignmentPlan plan) throws IOException {
         say("Moving, with a throttle of " + throttle.describe());
-        ReassignmentExecutor executor = ReassignmentExecutor.builder(cluster.admin())
+        Reassignments moves = Reassignments.of(quorate)
                 .throttle(throttle)
-                .listener(new ReassignmentBar(out))
-                .build();
+                .journal(FileJournal.in(cluster.directory().resolve("reassignment-journal")))
+                .listener(new ReassignmentBar(out));
         ReassignmentResult result;
-        try (ReassignmentExecution run = executor.start(plan)) {
+        try (ReassignmentExecution run = moves.start(plan)) {
             result = run.await(PATIENCE);
         }
         out.println(result.describe());

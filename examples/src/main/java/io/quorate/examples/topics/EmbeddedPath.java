@@ -42,8 +42,9 @@ final class EmbeddedPath {
     }
 
     static int show(TopicPolicies policies) {
-        try (TestCluster cluster = TestCluster.builder().nodes(3).start()) {
-            TopicReconciler reconciler = TopicReconciler.using(cluster.admin());
+        try (TestCluster cluster = TestCluster.builder().nodes(3).start();
+                Quorate quorate = Quorate.connect(cluster.clientConfig())) {
+            TopicReconciler reconciler = quorate.topics();
             say("1. Validate: nothing is changed", reconciler.apply(policies, Mode.VALIDATE));
             ReconcileResult created = say("2. Create what is missing", reconciler.apply(policies, Mode.CREATE_MISSING));
             if (!created.isAsDeclared()) {
@@ -51,7 +52,7 @@ final class EmbeddedPath {
             }
             String topic = policies.topics().stream().findFirst().orElse("orders");
             Map<String, String> tampered = Map.of("segment.ms", "60000", "retention.ms", "99999999999");
-            Configs configs = Quorate.using(cluster.admin()).configs();
+            Configs configs = quorate.configs();
             ConfigUpdate update = ConfigUpdate.of(Configs.topic(topic));
             for (Map.Entry<String, String> entry : tampered.entrySet()) {
                 update = update.set(entry.getKey(), entry.getValue());

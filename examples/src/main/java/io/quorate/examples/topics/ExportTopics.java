@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.examples.topics;
 
+import io.quorate.Quorate;
 import io.quorate.access.ExistingAccess;
 import io.quorate.access.apply.AccessReconciler;
 import io.quorate.backup.ClusterBackup;
@@ -16,7 +17,6 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.Callable;
-import org.apache.kafka.clients.admin.Admin;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -79,10 +79,10 @@ public final class ExportTopics implements Callable<Integer> {
             ClusterBackup saved = ClusterBackup.readFrom(backup);
             return write(ExistingTopics.of(saved, owners), ExistingAccess.of(saved.access()));
         }
-        try (Admin admin = connection.open()) {
+        try (Quorate quorate = connection.connect(visibility.connector())) {
             return write(
-                    ExistingTopics.of(visibility.quorate(admin).build().observe(), owners),
-                    ExistingAccess.of(AccessReconciler.using(admin).observe().access()));
+                    ExistingTopics.of(quorate.observe(), owners),
+                    ExistingAccess.of(AccessReconciler.using(quorate.admin()).observe().access()));
         }
     }
 

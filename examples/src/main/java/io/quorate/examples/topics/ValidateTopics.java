@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.examples.topics;
 
+import io.quorate.Quorate;
 import io.quorate.access.Caller;
 import io.quorate.access.apply.AccessReconciler;
-import io.quorate.claim.Claims;
 import io.quorate.examples.connection.Connection;
 import io.quorate.examples.console.ReassignmentBar;
 import io.quorate.observe.ClusterObservationException;
@@ -133,9 +133,8 @@ public final class ValidateTopics implements Callable<Integer> {
             throw badArguments("--bootstrap-servers needs --policies");
         }
         ClusterPolicy declared = read();
-        try (Admin admin = isPlan ? connection.open() : connection.openForChanges();
-                Claims claims = connection.claims(admin)) {
-            PolicyReconciler reconciler = PolicyReconciler.of(topics(admin, claims), access(admin));
+        try (Quorate quorate = connection.connect()) {
+            PolicyReconciler reconciler = PolicyReconciler.of(topics(quorate), access(quorate.admin()));
             if (isPlan) {
                 PolicyReport report = reconciler.observe(declared);
                 return show(reconciler.check(report, chosen, taken), report.isAsDeclared());
@@ -169,9 +168,9 @@ public final class ValidateTopics implements Callable<Integer> {
                 : access.as(principal.equals("super-user") ? Caller.superUser() : Caller.of(principal));
     }
 
-    private TopicReconciler topics(Admin admin, Claims claims) {
-        TopicReconciler.Builder topics = TopicReconciler.builder(admin)
-                .claims(claims)
+    private TopicReconciler topics(Quorate quorate) {
+        TopicReconciler.Builder topics = TopicReconciler.builder(quorate.admin())
+                .claims(quorate.claims())
                 .reassignWithin(LONGEST_COPY)
                 .reassigner(TopicReplicas.with(executor -> {
                     executor.listener(new ReassignmentBar(System.err));

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.examples.upgradeplan;
 
+import io.quorate.Quorate;
 import io.quorate.cluster.Endpoint;
 import io.quorate.examples.connection.Connection;
 import io.quorate.examples.connection.VisibilityOption;
@@ -133,9 +134,9 @@ public final class UpgradePlanScenario implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         UpgradeRequest request = request();
-        try (Admin admin = connection.open()) {
+        try (Quorate quorate = connection.connect(visibility.connector())) {
             UpgradeObserver.Builder observer =
-                    UpgradeObserver.builder(visibility.quorate(admin).build());
+                    UpgradeObserver.builder(quorate);
             request.target().ifPresent(observer::target);
             controllers.forEach(text -> named(observer, text));
 
@@ -145,7 +146,7 @@ public final class UpgradePlanScenario implements Callable<Integer> {
             UpgradePlanReport told = UpgradePlanReport.of(plan);
             System.out.println(told.describe());
             if (plan.era() == Era.ZOOKEEPER && !plan.path().isOpen()) {
-                System.out.println(wayOut(admin, KafkaVersion.of(Objects.requireNonNull(to))));
+                System.out.println(wayOut(quorate.admin(), KafkaVersion.of(Objects.requireNonNull(to))));
             }
             if (report != null) {
                 Files.writeString(report, told.html());
