@@ -76,7 +76,7 @@ enum MatrixFault {
     }
 
     /** The findings that there must be. */
-    Set<String> findings(Layout layout) {
+    Set<String> findings(Layout layout, KafkaRelease release) {
         Set<String> gone = layout == Layout.COMBINED
                 ? Set.of("brokers-missing", "quorum-degraded", "partitions-under-replicated")
                 : Set.of("brokers-missing", "partitions-under-replicated");
@@ -91,19 +91,21 @@ enum MatrixFault {
             case REPLICAS_LOST -> Set.of("partitions-offline");
             case LOG_DIR_FAILED -> Set.of("log-dirs-failed", "partitions-under-replicated");
             case THROTTLE_LEFT -> Set.of("throttles-left-behind");
-            case MIN_ISR_RAISED -> Set.of("min-isr-without-spare");
+            case MIN_ISR_RAISED -> Set.of(release.isAtLeast(3, 7) ? "min-isr-without-spare" : "partitions-under-min-isr");
             case TOPIC_RECREATED -> Set.of();
         };
     }
 
     /** The verdict that there must be. */
-    HealthStatus status(Layout layout) {
+    HealthStatus status(Layout layout, KafkaRelease release) {
         return switch (this) {
             case BROKER_KILLED, BROKER_STOPPED, BROKER_PAUSED, BROKER_CUT_OFF ->
                 layout == Layout.COMBINED ? HealthStatus.CRITICAL : HealthStatus.DEGRADED;
             case LEADER_KILLED -> layout == Layout.ZOOKEEPER ? HealthStatus.DEGRADED : HealthStatus.CRITICAL;
             case ZOOKEEPER_KILLED -> HealthStatus.UNKNOWN;
-            case THROTTLE_LEFT, MIN_ISR_RAISED, TRANSACTION_HANGS -> HealthStatus.DEGRADED;
+            // Kafka caps min.insync.replicas at the number of replicas since 3.7.
+            case MIN_ISR_RAISED -> release.isAtLeast(3, 7) ? HealthStatus.DEGRADED : HealthStatus.CRITICAL;
+            case THROTTLE_LEFT, TRANSACTION_HANGS -> HealthStatus.DEGRADED;
             case TOPIC_RECREATED -> HealthStatus.HEALTHY;
             default -> HealthStatus.CRITICAL;
         };

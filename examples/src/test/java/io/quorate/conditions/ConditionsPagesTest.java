@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -44,14 +45,18 @@ class ConditionsPagesTest {
                         .collect(Collectors.joining());
     }
 
-    /** A line for each outcome other than success, with its operations. */
+    /** A table of the calls that do not simply succeed, folded under the number of each outcome. */
     private static String exceptions(Condition column) {
-        Map<String, String> byLabel = new TreeMap<>(Comparator.reverseOrder());
-        Matrix.current().forEach(row -> byLabel.merge(column.label(row), row.id, (one, other) -> one + ", " + other));
+        Map<String, List<Operation>> byLabel = new TreeMap<>(Comparator.reverseOrder());
+        byLabel.putAll(Matrix.current().stream().collect(Collectors.groupingBy(column::label)));
         byLabel.keySet().removeAll(List.of("ok", Condition.NOT_APPLICABLE));
-        return byLabel.entrySet().stream()
-                .map(entry -> "  - *" + entry.getKey() + "*: " + entry.getValue() + "\n")
-                .collect(Collectors.joining());
+        StringJoiner counts = new StringJoiner(", ");
+        StringBuilder table = new StringBuilder("  |Outcome|Operation|Call|\n  |---|---|---|\n");
+        byLabel.forEach((label, rows) -> {
+            counts.add(rows.size() + " " + label);
+            rows.forEach(row -> table.append("  |" + label + "|" + row.id + "|`" + row.api + "`|\n"));
+        });
+        return byLabel.isEmpty() ? "" : "  <details><summary>" + counts + "</summary>\n\n" + table + "\n  </details>\n";
     }
 
     private static String acls(Operation row) {

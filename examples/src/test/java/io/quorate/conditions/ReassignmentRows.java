@@ -71,7 +71,7 @@ final class ReassignmentRows {
                             assertThat(f.oracle.replicas(f.names.topic())).allMatch(replicas -> replicas.size() == 2);
                             f.assertRecordsIntact(1);
                         }),
-                new Operation("unregister", "ReassignmentExecutor.unregister(id)")
+                new Operation("unregister", "Reassignments.unregister(id)")
                         .needs(Acl.Scope.ALL_TOPICS, DESCRIBE)
                         .needs(Acl.Scope.CLUSTER, DESCRIBE, ALTER)
                         .with(Operation.Trait.SLOW, Operation.Trait.SELF_HOSTED)

@@ -32,10 +32,10 @@ class FirstSteps {
                         .replicationFactor(3)
                         .build())
                 .build();
-        Quorate quorate = Quorate.using(cluster.admin());
-
-        System.out.println(quorate.topics().observe(policies).describe()); // orders does not exist
-        quorate.topics().apply(policies, Mode.CREATE_MISSING).requireSuccess();
+        try (Quorate quorate = Quorate.connect(cluster.clientConfig())) {
+            System.out.println(quorate.topics().observe(policies).describe()); // orders does not exist
+            quorate.topics().apply(policies, Mode.CREATE_MISSING).requireSuccess();
+        }
     }
 
     @Test
@@ -50,10 +50,12 @@ class FirstSteps {
     void aFourthBrokerWouldGetReplicas(TestCluster cluster, @KafkaTopic(partitions = 8) String payments) {
         cluster.addNode(NodeSpec.broker(4));
 
-        Reassignments reassignments = Reassignments.of(Quorate.using(cluster.admin()));
-        ReassignmentPlan plan = reassignments.plan(ReassignmentGoal.addBrokers(4));
+        try (Quorate quorate = Quorate.connect(cluster.clientConfig())) {
+            Reassignments reassignments = Reassignments.of(quorate);
+            ReassignmentPlan plan = reassignments.plan(ReassignmentGoal.addBrokers(4));
 
-        System.out.println(plan.describe()); // reassignments.start(plan) would carry it out
-        assertFalse(plan.isEmpty());
+            System.out.println(plan.describe()); // reassignments.start(plan) would carry it out
+            assertFalse(plan.isEmpty());
+        }
     }
 }

@@ -15,6 +15,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -23,10 +24,16 @@ class ImportsTest {
     private static final Pattern BLOCK = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL);
     private static final Pattern IMPORT = Pattern.compile("import (io\\.quorate\\.[\\w.]+);");
     private static final Pattern TYPE = Pattern.compile("(?<![\\w.\"])[A-Z]\\w+");
+    private static final Set<String> OURS = new TreeSet<>();
+
+    @BeforeAll
+    static void findTypes() throws IOException {
+        OURS.addAll(publicTypes());
+    }
 
     static Stream<Path> pages() throws IOException {
         List<Path> pages = new ArrayList<>(List.of(Path.of("../README.md")));
-        try (Stream<Path> docs = Files.list(Path.of("../docs"))) {
+        try (Stream<Path> docs = Files.walk(Path.of("../docs"))) {
             docs.filter(page -> page.toString().endsWith(".md")).sorted().forEach(pages::add);
         }
         return pages.stream();
@@ -40,11 +47,10 @@ class ImportsTest {
                 .map(block -> block.group(1))
                 .collect(Collectors.joining());
         Set<String> imported = found(IMPORT.matcher(code), 1);
-        Set<String> ours = publicTypes();
         Set<String> used = found(TYPE.matcher(code.replaceAll("import .*|//.*|\"[^\"\n]*\"", "")), 0);
-        used.removeIf(type -> ours.stream().noneMatch(name -> name.endsWith("." + type)));
+        used.removeIf(type -> OURS.stream().noneMatch(name -> name.endsWith("." + type)));
 
-        assertThat(ours).as("imports that there are").containsAll(imported);
+        assertThat(OURS).as("imports that there are").containsAll(imported);
         assertThat(imported.stream().map(name -> name.substring(name.lastIndexOf('.') + 1)))
                 .as("imports of what samples use")
                 .containsAll(used);

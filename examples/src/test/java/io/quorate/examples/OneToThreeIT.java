@@ -3,7 +3,7 @@ package io.quorate.examples;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.reassignment.execute.DurabilityResult;
+import io.quorate.Quorate;
 import io.quorate.testkit.cluster.NodeSpec;
 import io.quorate.testkit.cluster.TestCluster;
 import java.io.BufferedReader;
@@ -19,7 +19,6 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 class OneToThreeIT {
@@ -84,7 +83,7 @@ class OneToThreeIT {
     }
 
     @Test
-    void asksBeforeItChangesAClusterAndDoesTheJobOnce(@TempDir Path journal) throws Exception {
+    void asksBeforeItChangesAClusterAndDoesTheJobOnce() throws Exception {
         try (TestCluster cluster = TestCluster.builder()
                 .nodes(1)
                 .property("broker.session.timeout.ms", "9000") // with 2 s, a busy machine moves leaders
@@ -105,8 +104,9 @@ class OneToThreeIT {
             assertThat(unanswered.out()).contains("Apply this plan? [y/N]", "Nothing was changed.");
             assertThat(unanswered.exitCode()).isEqualTo(1);
 
-            DurabilityResult result = ReadmeExample.makeDurable(servers, journal);
-            assertThat(result.isSuccess()).as(result.describe()).isTrue();
+            try (Quorate quorate = Quorate.connect(servers)) {
+                ReadmeExample.makeDurable(quorate);
+            }
 
             Examples.Ended again = Examples.run("one-to-three", "--bootstrap-servers", servers, "--yes");
             assertThat(again.out()).contains("Nothing to do", "Checklist").doesNotContain("[FAIL]");

@@ -1,58 +1,63 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.examples;
 
-import static io.quorate.reassignment.plan.ReassignmentGoal.addBrokers;
-
 import io.quorate.Quorate;
 import io.quorate.reassignment.Reassignments;
 import io.quorate.reassignment.durability.DurabilityPlan;
 import io.quorate.reassignment.durability.DurabilityPolicy;
-import io.quorate.reassignment.execute.DurabilityExecution;
-import io.quorate.reassignment.execute.DurabilityResult;
 import io.quorate.reassignment.journal.FileJournal;
 import io.quorate.reassignment.throttle.DataRate;
 import io.quorate.topic.Mode;
 import io.quorate.topic.TopicPolicies;
+import io.quorate.topic.TopicPolicy;
+import io.quorate.upgrade.Upgrades;
+import io.quorate.upgrade.journal.FileUpgradeJournal;
+import io.quorate.upgrade.lifecycle.BrokerLifecycle;
+import io.quorate.upgrade.lifecycle.CommandLifecycle;
+import io.quorate.upgrade.plan.UpgradePlan;
+import io.quorate.upgrade.version.KafkaVersion;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
-import org.apache.kafka.clients.admin.Admin;
 
-/** The code of the README's first screen; a test compares the two and runs it on real brokers. */
+/** The README's samples. {@link ReadmeTest} compares the two, and {@link OneToThreeIT} runs the main job. */
 final class ReadmeExample {
     private ReadmeExample() {}
 
-    static DurabilityResult makeDurable(String bootstrapServers, Path journal) {
+    static void makeDurable(Quorate quorate) {
         // README begin
-        try (Admin admin = Admin.create(Map.of("bootstrap.servers", bootstrapServers))) {
-            Reassignments reassignments = Reassignments.of(Quorate.using(admin)).journal(FileJournal.in(journal));
-            DurabilityPolicy policy = DurabilityPolicy.builder().build(); // RF 3, min.insync.replicas 2, 3 controllers
-            DurabilityPlan plan = reassignments.plan(policy);
-
-            System.out.println(plan.describe()); // the dry run: nothing has been changed yet
-
-            try (DurabilityExecution run = reassignments.start(plan)) {
-                DurabilityResult result = run.await(Duration.ofHours(1));
-                System.out.println(result.describe()); // what was read back from the cluster
-                result.requireSuccess(); // throws unless the whole checklist is met
-                return result;
-            }
-        }
+        Reassignments moves = Reassignments.of(quorate)
+                .throttle(DataRate.ofMegabytesPerSecond(50))
+                .journal(FileJournal.in(Path.of("target/journal"))); // lets the next run clean up after a kill
+        DurabilityPolicy policy = DurabilityPolicy.builder().build(); // 3 replicas, 2 in sync, 3 controllers
+        DurabilityPlan plan = moves.plan(policy);
+        System.out.println(plan.describe()); // nothing has been changed yet
+        moves.start(plan).await(Duration.ofHours(1)).requireSuccess();
         // README end
     }
 
-    static void everythingStartsHere(Admin admin, TopicPolicies policies) throws IOException {
+    static void everythingStartsHere() throws IOException {
         // README entry begin
-        Quorate quorate = Quorate.using(admin);
-        System.out.println(quorate.health().describe()); // healthy, or what is wrong and what to do
-        quorate.backup().writeTo(Path.of("cluster.json")); // topics, offsets, access rules
-        quorate.topics().apply(policies, Mode.CREATE_MISSING).throwIfFailed(); // creates missing topics
+        TopicPolicy orders = TopicPolicy.named("orders").partitions(12).build();
+        TopicPolicies policies = TopicPolicies.builder().topic(orders).build();
 
-        Reassignments moves = Reassignments.of(quorate)
-                .throttle(DataRate.ofMegabytesPerSecond(50))
-                .journal(FileJournal.in(Path.of("journal"))); // lets the next run clean up after a kill
-        moves.start(moves.plan(addBrokers(4))).await(Duration.ofHours(6)).requireSuccess(); // fills broker 4
+        try (Quorate quorate = Quorate.connect("kafka-1:9092,kafka-2:9092")) {
+            System.out.println(quorate.health().describe()); // healthy, or what is wrong and what to do
+            quorate.backup().writeTo(Path.of("cluster.json")); // topics, offsets, access rules
+            quorate.topics().apply(policies, Mode.CREATE_MISSING).requireSuccess();
+        }
         // README entry end
+    }
+
+    static void upgrade(Quorate quorate) {
+        // README upgrade begin
+        BrokerLifecycle nodes = CommandLifecycle.overSsh(Map.of(1, "kafka-1", 2, "kafka-2", 3, "kafka-3"));
+        Upgrades upgrades = Upgrades.of(quorate, nodes, FileUpgradeJournal.in(Path.of("upgrade-journal")));
+        UpgradePlan upgrade = upgrades.plan(KafkaVersion.of("4.4.0"));
+        System.out.println(upgrade.describe());
+        upgrades.start(upgrade).await(Duration.ofHours(2)).requireSuccess(); // can be rolled back
+        upgrades.finalizeUpgrade(upgrade).await(Duration.ofHours(1)).requireSuccess(); // is permanent
+        // README upgrade end
     }
 }

@@ -28,12 +28,12 @@ class ReadmeTest {
 
     @Test
     void showsTheJobThatIsRun() throws IOException {
-        assertThat(readme).contains(example("README"));
+        assertThat(readme).contains(example("README").replace("target/", ""));
     }
 
     @Test
-    void showsTheEntryAsItIsCompiled() throws IOException {
-        assertThat(readme).contains(example("README entry"));
+    void showsTheOtherToolsAsTheyAreCompiled() throws IOException {
+        assertThat(readme).contains(example("README entry"), example("README upgrade"));
     }
 
     @Test

@@ -202,7 +202,10 @@ public final class UpgradeRequest {
         /**
          * Sets the changes to every node's properties file. If not set, only the changes that the upgrade needs are made.
          *
-         * @param value the change
+         * <p>A second call replaces the first, unlike {@link #alsoFinalize}, which adds. To change several settings, put them in one
+         * change: {@code ConfigChange.of(Map.of("num.io.threads", "16", "num.network.threads", "6"), Set.of())}.
+         *
+         * @param value the change, which replaces an earlier one for every node
          * @return this builder
          */
         public Builder change(ConfigChange value) {
@@ -239,7 +242,7 @@ public final class UpgradeRequest {
         /**
          * Restarts and changes only these nodes. The safety checks still cover the whole cluster. The default is every node.
          *
-         * @param nodeIds the nodes; the plan is refused if the cluster lacks one of them
+         * @param nodeIds the nodes, which replace those of an earlier call; the plan is refused if the cluster lacks one of them
          * @return this builder
          * @throws IllegalArgumentException if there are none
          * @throws IllegalStateException if this is an upgrade, which must reach every node

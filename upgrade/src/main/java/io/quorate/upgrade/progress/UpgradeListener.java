@@ -5,10 +5,10 @@ package io.quorate.upgrade.progress;
 @FunctionalInterface
 public interface UpgradeListener {
     /**
-     * Something happened. Called in order; of a wave of several nodes from several threads, but never from two at the same
-     * time. An exception is logged and changes nothing.
+     * Receives one event of a run. Events arrive in order and never concurrently, but from different threads if several nodes
+     * restart together. An exception from this method is logged, and the run continues.
      *
-     * @param event what
+     * @param event what has happened; {@link UpgradeEvent#describe()} gives it as text
      */
     void onEvent(UpgradeEvent event);
 }

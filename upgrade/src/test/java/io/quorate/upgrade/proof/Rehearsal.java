@@ -31,16 +31,16 @@ final class Rehearsal {
     static void upgrade(TestCluster cluster, String release) throws Exception {
         NewTopic orders = new NewTopic("orders", 6, (short) 3).configs(Map.of("min.insync.replicas", "2"));
         cluster.admin().createTopics(List.of(orders)).all().get();
-        Upgrades upgrades = Upgrades.of(
-                Quorate.using(cluster.admin()), new TestClusterLifecycle(cluster), new MemoryUpgradeJournal());
 
-        try (Workload load = Workload.builder(cluster.clientConfig())
-                .topics("orders")
-                .producer(ProducerSpec.idempotent("shop").with("linger.ms", 100))
-                .group("billing", 1)
-                .recordsPerSecond(50)
-                .startTimeout(Duration.ofMinutes(1))
-                .start()) {
+        try (Quorate quorate = Quorate.connect(cluster.clientConfig());
+                Workload load = Workload.builder(cluster.clientConfig())
+                        .topics("orders")
+                        .producer(ProducerSpec.idempotent("shop").with("linger.ms", 100))
+                        .group("billing", 1)
+                        .recordsPerSecond(50)
+                        .startTimeout(Duration.ofMinutes(1))
+                        .start()) {
+            Upgrades upgrades = Upgrades.of(quorate, new TestClusterLifecycle(cluster), new MemoryUpgradeJournal());
             Recovery.of(cluster).await(Duration.ofMinutes(2));
             UpgradePlan plan = upgrades.plan(KafkaVersion.of(release));
             System.out.println(plan.describe());
