@@ -1,0 +1,79 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.examples.guides;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.lang.reflect.InvocationTargetException;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import javax.tools.ToolProvider;
+
+/** A page of the manual, whose samples are compiled from its text with the imports that it prints. */
+record Guide(String text) {
+    private static final Pattern IMPORT = Pattern.compile("(?m)^import .*\n");
+    private static final String JDK_IMPORTS = "import java.io.*; import java.nio.file.*; import java.time.*; import java.util.*;\n";
+
+    /** Reads a page such as {@code health/metrics}. */
+    static Guide of(String name) throws IOException {
+        return new Guide(Files.readString(Path.of("../docs", name + ".md")));
+    }
+
+    /** Returns the code blocks of a language, without imports. */
+    List<String> blocks(String language) {
+        return Pattern.compile("```" + language + "\n(.*?)```", Pattern.DOTALL).matcher(text).results()
+                .map(block -> IMPORT.matcher(block.group(1)).replaceAll(""))
+                .filter(code -> !code.isBlank())
+                .toList();
+    }
+
+    /**
+     * Runs statements, and returns what they printed. A test that calls this must be {@code @Isolated}.
+     *
+     * @param variables the values of those that the manual takes as given, by their declaration, such as {@code "int id"}
+     * @param directory takes the place of the working directory and of the root in the sample's paths
+     */
+    String run(String statements, Map<String, Object> variables, Path directory) throws Exception {
+        Path classes = Files.createTempDirectory(directory, "sample");
+        Path source = Files.writeString(classes.resolve("Sample.java"), source(statements, variables.keySet()));
+        ByteArrayOutputStream output = new ByteArrayOutputStream();
+        int exitCode = ToolProvider.getSystemJavaCompiler().run(null, output, output,
+                "-proc:none", "-encoding", "UTF-8", "-cp", System.getProperty("java.class.path"), source.toString());
+        assertThat(exitCode).as(output.toString(StandardCharsets.UTF_8)).isZero();
+
+        output.reset();
+        List<Object> arguments = new ArrayList<>(List.of(directory.toString()));
+        arguments.addAll(variables.values());
+        PrintStream console = System.out;
+        System.setOut(new PrintStream(output, true, StandardCharsets.UTF_8));
+        try (var loader = new URLClassLoader(new URL[] {classes.toUri().toURL()}, Guide.class.getClassLoader())) {
+            loader.loadClass("Sample").getConstructors()[0].newInstance(arguments.toArray());
+        } catch (InvocationTargetException e) {
+            throw new AssertionError(statements + "failed after printing:\n" + output.toString(StandardCharsets.UTF_8), e.getCause());
+        } finally {
+            System.setOut(console);
+        }
+        return output.toString(StandardCharsets.UTF_8);
+    }
+
+    private String source(String statements, Set<String> declarations) {
+        return JDK_IMPORTS
+                + IMPORT.matcher(text).results().map(line -> line.group()).collect(Collectors.joining())
+                + "public class Sample { public Sample(String sampleDirectory"
+                + declarations.stream().map(declaration -> ", " + declaration).collect(Collectors.joining())
+                + ") throws Exception {\n"
+                + statements.replace("Path.of(", "Path.of(sampleDirectory, ")
+                + "\n} }";
+    }
+}
