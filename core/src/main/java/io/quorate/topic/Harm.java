@@ -3,8 +3,10 @@ package io.quorate.topic;
 
 import io.quorate.cluster.Gap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Decides which violations would harm an application. What is not known to be harmless is harmful. */
 final class Harm {
@@ -29,11 +31,18 @@ final class Harm {
                     + "|.+\\.replication\\.throttled\\.replicas|file\\.delete\\.delay\\.ms|index\\.interval\\.bytes"
                     + "|max\\.compaction\\.lag\\.ms|min\\.cleanable\\.dirty\\.ratio|message\\.downconversion\\.enable|preallocate");
 
+    /** The configs that decide durability, with the values by which an undeclared override is judged. */
+    private static final Map<String, String> DURABLE =
+            Map.of("min.insync.replicas", "2", "unclean.leader.election.enable", "false", "cleanup.policy", "delete");
+
+    private static final Pattern TOPIC_NAME = Pattern.compile("[\\w.-]+");
+
     private Harm() {}
 
-    static boolean of(TopicDrift drift, List<TopicPolicy> policies) {
+    static boolean of(TopicDrift drift, TopicPolicies all) {
+        List<TopicPolicy> policies = all.applyingTo(drift.topic());
         // The differences that come with a contradiction are judged by themselves.
-        if (Contradictions.isOne(drift)) {
+        if (Contradictions.isOne(drift) || isOfAnotherOwner(drift, all)) {
             return false;
         }
         if (policies.stream().anyMatch(TopicPolicy::isExact)) {
@@ -54,6 +63,56 @@ final class Harm {
             return ofGap(unread.topic(), unread.gap());
         }
         return !(drift instanceof TopicDrift.TooManyPartitions);
+    }
+
+    /** Whether a harmful drift leaves the topic unusable, or less durable than declared. */
+    static boolean isUnsafe(TopicDrift drift) {
+        if (drift instanceof TopicDrift.ReplicationFactor replicas) {
+            return replicas.partitions().firstKey() < replicas.declared();
+        }
+        if (drift instanceof TopicDrift.Config config) {
+            return isLessDurable(config.key(), config.declared(), config.seen().value());
+        }
+        if (drift instanceof TopicDrift.UndeclaredOverride override) {
+            return isLessDurable(override.key(), DURABLE.getOrDefault(override.key(), ""), override.value());
+        }
+        if (drift instanceof TopicDrift.NotReadable unread) {
+            return ofGap(unread.topic(), unread.gap());
+        }
+        return !(drift instanceof TopicDrift.TooFewPartitions
+                || drift instanceof TopicDrift.TooManyPartitions
+                || drift instanceof TopicDrift.Inherited
+                || drift instanceof TopicDrift.Undeclared
+                || RuleCheck.isOfConvention(drift));
+    }
+
+    private static boolean isLessDurable(String key, String declared, String found) {
+        // Unexpected compaction rejects records without a key; unexpected deletion drops the last value of a key.
+        return key.equals(EffectiveConfigs.CLEANUP_POLICY)
+                ? Stream.of("compact", "delete").anyMatch(way -> found.contains(way) && !declared.contains(way))
+                : DURABLE.containsKey(key) && ofConfig(key, declared, found);
+    }
+
+    /** Rules reach topics that the application does not use, and that its team cannot repair. */
+    private static boolean isOfAnotherOwner(TopicDrift drift, TopicPolicies all) {
+        String prefix = Gap.topicSubject("");
+        if (drift.topic().startsWith(prefix)) {
+            // An undeclared topic that could not be described. The application needs it if it is co-partitioned.
+            String topic = drift.topic().substring(prefix.length());
+            return !isOwn(topic, all)
+                    && all.coPartitioned().stream()
+                            .noneMatch(policy -> policy.coPartitionedWith().contains(topic));
+        }
+        // A gap that names no topic, such as a failed listing, may hide the application's own.
+        return (drift instanceof TopicDrift.RuleBroken || drift instanceof TopicDrift.NotReadable)
+                && TOPIC_NAME.matcher(drift.topic()).matches()
+                && !(drift instanceof TopicDrift.NotReadable unread
+                        && unread.gap().subject().equals(drift.topic()))
+                && !isOwn(drift.topic(), all);
+    }
+
+    private static boolean isOwn(String topic, TopicPolicies all) {
+        return all.owned().owns(topic) || !all.applyingTo(topic).isEmpty();
     }
 
     /** Another cleanup policy than declared is a drift of its own. */

@@ -18,6 +18,8 @@ import java.util.Optional;
 final class RuleCheck {
     private static final String MIN_INSYNC_REPLICAS = "min.insync.replicas";
     private static final String UNCLEAN = "unclean.leader.election.enable";
+    private static final String RENAME = "migrate its clients to a topic with a valid name";
+    private static final String RESIZE = "declare it with an allowed partition count, or change the rule";
 
     private final TopicRules rules;
     private final MinIsr minIsr;
@@ -65,6 +67,11 @@ final class RuleCheck {
                 .ifPresent(declared -> problems.add(
                         policy.subject() + " declares " + declared.counted() + ", but the rules require " + range)));
         return problems;
+    }
+
+    /** Whether a drift breaks the rule for names or partition counts, which have no bearing on durability. */
+    static boolean isOfConvention(TopicDrift drift) {
+        return drift.remedy().equals(RENAME) || drift.remedy().equals(RESIZE);
     }
 
     /** An open range leaves the upper limit to the rule. */
@@ -179,12 +186,12 @@ final class RuleCheck {
                 .ifPresent(pattern -> drifts.add(new TopicDrift.RuleBroken(
                         topic.name(),
                         "the name does not match the required pattern /" + pattern + "/",
-                        "migrate its clients to a topic with a valid name")));
+                        RENAME)));
         rules.partitions()
                 .filter(range -> topic.partitionCount() < range.minimum() || topic.partitionCount() > range.maximum())
                 .ifPresent(range -> drifts.add(new TopicDrift.RuleBroken(
                         topic.name(),
                         "the rules require " + range.counted() + ", found " + topic.partitionCount(),
-                        "declare it with an allowed partition count, or change the rule")));
+                        RESIZE)));
     }
 }

@@ -40,6 +40,7 @@ public final class TopicPolicies {
     private final Ownership owned;
     private final TopicDrift.Severity undeclared;
     private final @Nullable String clusterId;
+    private final boolean onlyIfUnsafe;
 
     private TopicPolicies(Builder builder, List<PolicyScope> scopes) {
         this.policies = List.copyOf(builder.policies);
@@ -55,6 +56,7 @@ public final class TopicPolicies {
         this.owned = builder.owned;
         this.undeclared = builder.undeclared;
         this.clusterId = builder.clusterId;
+        this.onlyIfUnsafe = builder.onlyIfUnsafe;
     }
 
     /** {@return a builder without policies and rules} */
@@ -71,7 +73,8 @@ public final class TopicPolicies {
      * @throws IllegalArgumentException if two declare the same topic, own the same names, or are for different clusters
      */
     public static TopicPolicies merge(List<TopicPolicies> declarations) {
-        return JoinedPolicies.of(declarations);
+        TopicPolicies merged = JoinedPolicies.of(declarations);
+        return declarations.stream().allMatch(one -> one.onlyIfUnsafe) ? merged.failingIfUnsafe() : merged;
     }
 
     /**
@@ -174,12 +177,33 @@ public final class TopicPolicies {
         return exact.rules(rules()).owned(names).build();
     }
 
+    /**
+     * Returns a copy whose start-up check fails only if a topic is unusable or less durable than declared, so that the
+     * previous version of an application can start after the next one has, for example, shortened a retention.
+     *
+     * <p>These still fail: a missing, denied, unreachable or recreated topic; broken co-partitioning; fewer replicas; a
+     * lower min ISR; unclean leader election; compaction or deletion that the declared {@code cleanup.policy} lacks; a
+     * broken rule other than those for names and partition counts; and a misspelled config key. Everything else is a
+     * warning, even for an exact policy. That includes fewer partitions and a lower {@code max.message.bytes}.
+     *
+     * <p>Reports and plans are the same as without it. It is not written to a policy file, and a {@link #merge} keeps it
+     * only if every declaration has it.
+     *
+     * @return the same declaration, with a more lenient {@link #isHarmful}
+     */
+    public TopicPolicies failingIfUnsafe() {
+        Builder lenient = copy();
+        lenient.onlyIfUnsafe = true;
+        return new TopicPolicies(lenient, scopes);
+    }
+
     private Builder copy() {
         Builder copy = new Builder();
         copy.policies.addAll(policies);
         copy.owned = owned;
         copy.undeclared = undeclared;
         copy.clusterId = clusterId;
+        copy.onlyIfUnsafe = onlyIfUnsafe;
         return copy;
     }
 
@@ -244,8 +268,9 @@ public final class TopicPolicies {
     /**
      * Returns whether a drift would harm an application that relies on these policies. Less than declared is harmful: a
      * missing topic, fewer partitions or replicas, a shorter retention. More than declared is not, nor is a tuning
-     * config or an unreadable value. Every violation of an {@linkplain TopicPolicy#isExact() exact} policy or of a rule
-     * is harmful.
+     * config or an unreadable value. Every violation of an {@linkplain TopicPolicy#isExact() exact} policy is harmful.
+     * A broken rule is harmful on a topic that these policies name, match or own, but not on somebody else's.
+     * {@link #failingIfUnsafe()} narrows all this.
      *
      * <p>A retention of a topic that is declared only compacted, the compaction settings of one that is declared
      * {@code delete}, and patterns that contradict each other are not harmful either.
@@ -254,7 +279,9 @@ public final class TopicPolicies {
      * @return {@code true} if the application should not start
      */
     public boolean isHarmful(TopicDrift drift) {
-        return drift.severity() == TopicDrift.Severity.VIOLATION && Harm.of(drift, applyingTo(drift.topic()));
+        return drift.severity() == TopicDrift.Severity.VIOLATION
+                && Harm.of(drift, this)
+                && (!onlyIfUnsafe || Harm.isUnsafe(drift));
     }
 
     /** {@return the keys of the topic configs that validation needs, in alphabetical order} */
@@ -286,6 +313,7 @@ public final class TopicPolicies {
         private Ownership owned = Ownership.none();
         private TopicDrift.Severity undeclared = TopicDrift.Severity.REMARK;
         private @Nullable String clusterId;
+        private boolean onlyIfUnsafe;
 
         private Builder() {}
 

@@ -58,6 +58,79 @@ class HarmTest {
                 harmful);
     }
 
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "retention: 30d | retention.ms | 604800000 | false",
+                "configs: {max.message.bytes: 2000} | max.message.bytes | 1000 | false",
+                "cleanupPolicy: 'compact,delete' | cleanup.policy | compact | false",
+                "cleanupPolicy: compact | cleanup.policy | compact,delete | true",
+                "cleanupPolicy: delete | cleanup.policy | compact | true",
+                "minInSyncReplicas: 2 | min.insync.replicas | 1 | true",
+                "minInSyncReplicas: 1, exact: true | min.insync.replicas | 2 | false",
+                "configs: {unclean.leader.election.enable: false} | unclean.leader.election.enable | true | true",
+                "exact: true | unclean.leader.election.enable | true | true",
+                "exact: true | segment.ms | 1 | false",
+                "partitions: 4 | segment.ms | 1 | false",
+                "replicationFactor: 4 | segment.ms | 1 | true",
+                "coPartitionedWith: absent | segment.ms | 1 | true",
+                "id: AAAAAAAAAAAAAAAAAAAAAg | segment.ms | 1 | true"
+            })
+    void onlyAnUnusableOrLessDurableTopicIsUnsafe(String declared, String key, String found, boolean unsafe) {
+        ClusterState state =
+                new Seen().topic("orders", 3, Map.of(key, Seen.set(found))).state();
+        TopicPolicies lenient = declare(declared).failingIfUnsafe();
+
+        assertHarm(declared, state, true);
+        assertThat(fails(lenient, state)).isEqualTo(unsafe);
+        assertThat(fails(TopicPolicies.merge(List.of(lenient.with(policy -> policy))), state))
+                .isEqualTo(unsafe);
+        assertThat(fails(lenient, new Seen().state())).isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "topics: [] | false",
+                "topics: [{matching: 'orders.*'}] | false",
+                "topics: [{name: scratch}] | true",
+                "topics: [{matching: 'scr.*'}] | true",
+                "owns: 'scr*' | true"
+            })
+    void aRuleStopsOnlyTheApplicationWhoseTopicBreaksIt(String declared, boolean own) {
+        TopicPolicies durable =
+                TopicPolicyFile.parse("rules: {uncleanLeaderElection: false}\n" + declared, "test");
+        TopicPolicies wide = TopicPolicyFile.parse("rules: {partitions: 2..}\n" + declared, "test");
+        Seen unclean = new Seen().topic("scratch", 1, Map.of("unclean.leader.election.enable", Seen.set(true)));
+
+        assertThat(fails(wide, unclean.state())).isEqualTo(own);
+        assertThat(fails(wide.failingIfUnsafe(), unclean.state())).isFalse();
+        for (Seen seen : List.of(
+                unclean,
+                new Seen().unreadable("scratch", Gap.Kind.UNREACHABLE),
+                new Seen().topic("scratch", 1, Map.of()).unreadableConfigs("scratch", Gap.Kind.VANISHED))) {
+            assertThat(fails(durable, seen.state())).isEqualTo(own);
+            assertThat(fails(durable.failingIfUnsafe(), seen.state())).isEqualTo(own);
+        }
+    }
+
+    @Test
+    void anUnreadablePartnerOrListOfTopicsIsNotSomebodyElsesProblem() {
+        TopicPolicies joined = declare("coPartitionedWith: theirs").failingIfUnsafe();
+        ClusterState state = new Seen()
+                .topic("orders", 1, Map.of())
+                .unreadable("theirs", Gap.Kind.DENIED)
+                .state();
+        ClusterState unlisted = state.toBuilder()
+                .topics(Observed.unavailable(new Gap("topics", Gap.Kind.UNREACHABLE, "timed out")))
+                .build();
+
+        assertThat(fails(joined, state)).isTrue();
+        assertThat(fails(joined, unlisted)).isTrue();
+    }
+
     @Test
     void retentionDoesNotMatterToATopicThatIsOnlyCompacted() {
         for (String cleanup : List.of("compact", "compact,delete")) {
@@ -144,6 +217,12 @@ class HarmTest {
         assertThat(declare("exact: true").needsConfigs("orders")).isTrue();
         assertThat(TopicPolicyFile.parse("rules: highly-available", "test").needsConfigs("any"))
                 .isTrue();
+    }
+
+    private static boolean fails(TopicPolicies policies, ClusterState state) {
+        List<TopicDrift> violations = policies.validate(state).violations();
+        assertThat(violations).as("the report stays strict").isNotEmpty();
+        return violations.stream().anyMatch(policies::isHarmful);
     }
 
     private static ClusterState oneOutOfSync() {

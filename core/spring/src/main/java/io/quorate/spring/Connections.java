@@ -94,9 +94,11 @@ final class Connections implements AutoCloseable {
     }
 
     private static boolean isUnanswered(TopicDrift drift, List<StepResult> failed) {
-        return failed.stream().anyMatch(step -> step.step().topic().equals(drift.topic()))
-                || (drift instanceof TopicDrift.NotReadable unread
-                        && unread.gap().kind() == Gap.Kind.UNREACHABLE);
+        return failed.stream().anyMatch(step -> step.step().topic().equals(drift.topic())) || isUnreachable(drift);
+    }
+
+    static boolean isUnreachable(TopicDrift drift) {
+        return drift instanceof TopicDrift.NotReadable unread && unread.gap().kind() == Gap.Kind.UNREACHABLE;
     }
 
     private String timedOut(String cause) {

@@ -18,7 +18,7 @@ import org.springframework.core.io.Resource;
  *
  * @param enabled Whether to enable Quorate.
  * @param topics Topics that the application needs, by name or by a key of your choice. Anything undeclared is not checked.
- * @param rules Rules for every topic of the cluster: 'highly-available', or individual rules as nested properties.
+ * @param rules Rules for every topic of the cluster: 'highly-available', or individual rules as nested properties. By default, an undeclared topic that breaks one is only a warning.
  * @param clusterId Id of the expected cluster. The application does not start with any other.
  * @param topicsFile File that declares topics and rules instead of these properties, such as 'classpath:topics.yml'.
  * @param startup Topic check at start-up.
@@ -40,6 +40,8 @@ record QuorateProperties(
     enum OnDrift {
         /** Fail if a topic provides less than declared, and warn if it provides more. */
         FAIL_IF_HARMFUL,
+        /** Fail only if a topic is unusable or less durable than declared, and warn of the rest, such as a shorter retention. */
+        FAIL_IF_UNSAFE,
         /** Fail on any difference, and on anything that could not be verified. */
         FAIL,
         /** Log the differences and start anyway. */

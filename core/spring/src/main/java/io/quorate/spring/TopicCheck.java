@@ -44,12 +44,16 @@ final class TopicCheck {
     private final QuorateProperties.StartUp settings;
     private final SpringAdmin admin;
     private final Set<String> declared;
+    private final TopicPolicies all;
 
     TopicCheck(ClusterTopics cluster, QuorateProperties.StartUp settings) {
         this.cluster = cluster;
         this.settings = settings;
         this.admin = cluster.admin();
         this.declared = cluster.declaredTopics();
+        this.all = settings.onDrift() == OnDrift.FAIL_IF_UNSAFE
+                ? cluster.policies().failingIfUnsafe()
+                : cluster.policies();
     }
 
     ClusterTopics cluster() {
@@ -83,7 +87,7 @@ final class TopicCheck {
                 .map(TopicDrift::topic)
                 .collect(Collectors.toSet());
         ClusterState state = result.details().after().state();
-        cluster.policies().topics().stream()
+        all.topics().stream()
                 .filter(topic -> !declared.contains(topic) && admin.autoCreates())
                 .filter(topic -> state.topic(topic).map(Topic::partitionCount).orElse(0)
                         < cluster.bean(topic).map(NewTopic::numPartitions).orElse(0))
@@ -107,12 +111,11 @@ final class TopicCheck {
 
     /** Checks what {@code KafkaAdmin} has done. */
     void verify(Connections connections) {
-        report(ensure(connections, cluster.policies(), Mode.VALIDATE).failingOn(this::fails));
+        report(ensure(connections, all, Mode.VALIDATE).failingOn(this::fails));
     }
 
     /** One read is enough if all topics are as declared, whichever of them may be changed. */
     private StartUpResult ensure(Connections connections) {
-        TopicPolicies all = cluster.policies();
         Mode mode = settings.mode() == Mode.VALIDATE ? Mode.CREATE_MISSING : settings.mode();
         Set<String> fixed = all.topics();
         fixed.removeIf(this::mayChange);
@@ -151,7 +154,8 @@ final class TopicCheck {
                         policies,
                         mode,
                         brief ? Collections.min(List.of(timeout, WITHOUT_AUTO_CREATE)) : timeout,
-                        consents()));
+                        consents())
+                        .failingOn(drift -> policies.isHarmful(drift) || (isStrict() && Connections.isUnreachable(drift))));
     }
 
     /** The key of a consent may come from a variable, too. */
@@ -205,7 +209,7 @@ final class TopicCheck {
         // The application may call initialize() itself.
         boolean comesLater = onlyBean && drift instanceof TopicDrift.Missing && !admin.autoCreates();
         return isStrict()
-                || (!comesLater && !isHiddenBean(drift) && cluster.policies().isHarmful(drift));
+                || (!comesLater && !isHiddenBean(drift) && all.isHarmful(drift));
     }
 
     /** The clients may have another principal than {@code KafkaAdmin}, which would only log this. */
@@ -240,11 +244,14 @@ final class TopicCheck {
 
     private void report(StartUpResult result) {
         if (!result.isSuccess() && settings.onDrift() != OnDrift.WARN) {
-            throw Refusals.drift(
-                    result.describe(),
-                    result.violations().stream()
-                            .flatMap(drift -> hint(drift).stream())
-                            .toList());
+            List<String> hints = new ArrayList<>();
+            result.violations().forEach(drift -> hint(drift).ifPresent(hints::add));
+            if (result.violations().stream().noneMatch(all.failingIfUnsafe()::isHarmful)) {
+                hints.add("To start with a warning instead, for example after a rollback, set"
+                        + " quorate.startup.on-drift=fail-if-unsafe. It fails only if a topic is unusable or less"
+                        + " durable than declared.");
+            }
+            throw Refusals.drift(result.describe(), hints);
         }
         if (result.isSuccess() && !result.hasWarnings()) {
             LOGGER.info(result.describe());

@@ -148,12 +148,16 @@ class PropertyEffectsIT {
         "rules.name-pattern",
         "rules.partitions"
     })
-    void rulesHoldForUndeclaredTopics() throws Exception {
+    void anUndeclaredTopicThatBreaksARuleStopsOnlyAStrictStart() throws Exception {
         create("Unruly", Map.of("unclean.leader.election.enable", "true"));
 
-        assertThat(app("quorate.rules: highly-available").refusal())
+        Application rules = app("quorate.rules: highly-available");
+
+        rules.starts();
+        assertThat(rules.with("quorate.startup.on-drift: fail").refusal())
                 .contains("Unruly", "replication factor of at least 3, found 1");
         assertThat(app("""
+                quorate.startup.on-drift: fail
                 quorate.rules:
                   min-replication-factor: 5
                   min-in-sync-replicas: 4
@@ -195,7 +199,12 @@ class PropertyEffectsIT {
 
         harmless.starts();
         assertThat(harmless.with("quorate.startup.on-drift: fail").refusal()).contains("retention.ms");
-        assertThat(harmful.refusal()).contains("retention.ms");
+        assertThat(harmful.refusal()).contains("retention.ms", "on-drift=fail-if-unsafe");
+        Application lenient = harmful.with("quorate.startup.on-drift: fail-if-unsafe");
+        lenient.run(context -> await(() -> health(context).startsWith("UP")));
+        assertThat(lenient.with("quorate.topics.drifted.replication-factor: 2").refusal())
+                .contains("replication factor 2")
+                .doesNotContain("fail-if-unsafe");
         harmful.with("quorate.startup.on-drift: warn").starts();
     }
 

@@ -37,6 +37,35 @@ class TopicEntriesTest {
         assertThat(declared.entries().namedByVariables()).isEmpty();
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "topics.a.cleanup-policy",
+                "topics.a.configs.cleanup.policy",
+                "topics.a.configs.retention.ms",
+                "topics.a.compression",
+                "topics.a.retention",
+                "topics.a.name",
+                "topics.a.matching",
+                "topics.a.keyed",
+                "rules.name-pattern",
+                "cluster-id"
+            })
+    void aBlankThatChangesTheMeaningIsRefused(String property) {
+        assertThatThrownBy(() -> policies(declared(Map.of("quorate." + property, ""), Map.of(), Map.of())))
+                .hasMessageContaining("quorate." + property);
+    }
+
+    @Test
+    void anEmptyCleanupPolicyIsWrittenAsBrackets() {
+        Map<String, Object> file = Map.of("quorate.topics.a.cleanup-policy", "[]", "quorate.topics.a.owner", "");
+
+        assertThat(policies(declared(file, Map.of(), Map.of())).get(0).configs())
+                .isEqualTo(Map.of("cleanup.policy", ""));
+        assertThatThrownBy(() -> policies(declared(file, Map.of("QUORATE_TOPICS_A_CLEANUPPOLICY", ""), Map.of())))
+                .hasMessageContainingAll("has no value", "'[]'");
+    }
+
     @Test
     void aVariableFindsATopicByItsNameOrItsBeanAndSetsConfigs() {
         DeclaredTopics declared = declared(

@@ -7,6 +7,7 @@ import io.quorate.cluster.Gap;
 import io.quorate.cluster.Topic;
 import io.quorate.internal.JsonParts;
 import io.quorate.internal.json.JsonWriter;
+import io.quorate.internal.text.Text;
 import io.quorate.result.OperationResult;
 import io.quorate.topic.TopicDrift;
 import io.quorate.topic.TopicPolicies;
@@ -14,6 +15,7 @@ import io.quorate.topic.TopicsViolatedException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -22,9 +24,13 @@ import java.util.stream.Stream;
 
 /**
  * Whether an application may start with the topics that it found. Differences that {@linkplain TopicPolicies#isHarmful would harm it}
- * are violations; the others are warnings, so that a rollback or an operator's change causes no outage. Immutable.
+ * are violations; the others are warnings. A rollback fails the check if the newer version left less than the older one declares, such as
+ * a shorter retention; {@link TopicPolicies#failingIfUnsafe()} tolerates that. Immutable.
  */
 public final class StartUpResult implements OperationResult {
+    /** On a shared cluster, thousands of other teams' topics would bury the findings about the application's own. */
+    private static final int MOST_RULE_WARNINGS = 20;
+
     private final TopicPolicies policies;
     private final ReconcileResult details;
     private final List<TopicDrift> violations;
@@ -101,9 +107,18 @@ public final class StartUpResult implements OperationResult {
     public StartUpResult throwIfFailed() {
         if (!isSuccess()) {
             throw new TopicsViolatedException(
-                    details.after(), "cluster " + details.after().state().clusterId() + findings());
+                    details.after(), "cluster " + details.after().state().clusterId() + findings() + lenientSetting());
         }
         return this;
+    }
+
+    /** Names the setting only if it would let the application start. */
+    private String lenientSetting() {
+        return violations.stream().allMatch(policies::isHarmful)
+                        && violations.stream().noneMatch(policies.failingIfUnsafe()::isHarmful)
+                ? "\n\nTo start with a warning instead, for example after a rollback, pass policies.failingIfUnsafe()."
+                        + " It fails only if a topic is unusable or less durable than declared."
+                : "";
     }
 
     @Override
@@ -137,11 +152,20 @@ public final class StartUpResult implements OperationResult {
                 .append(drift.describe())
                 .append("\n    -> ")
                 .append(remedy(drift)));
-        warnings.forEach(drift -> byTopic.computeIfAbsent(drift.topic(), topic -> new StringBuilder(topic))
+        Set<String> declared = policies.topics();
+        Set<TopicDrift> unlisted = warnings.stream()
+                .filter(drift -> drift instanceof TopicDrift.RuleBroken && !declared.contains(drift.topic()))
+                .skip(MOST_RULE_WARNINGS)
+                .collect(Collectors.toSet());
+        warnings.stream().filter(drift -> !unlisted.contains(drift)).forEach(drift -> byTopic.computeIfAbsent(drift.topic(), topic -> new StringBuilder(topic))
                 .append("\n    warning: ")
                 .append(drift.describe())
                 .append(suggestion(drift).map(text -> "; " + text).orElse("")));
-        return Stream.of(byTopic.values().stream().map(StringBuilder::toString), notes().stream(), steps(true))
+        Stream<String> more = unlisted.isEmpty()
+                ? Stream.empty()
+                : Stream.of("Not listed: " + Text.count(unlisted.size(), "more warning")
+                        + " about rules that undeclared topics break. topics().observe(policies) reports them all.");
+        return Stream.of(byTopic.values().stream().map(StringBuilder::toString), more, notes().stream(), steps(true))
                 .flatMap(Function.identity())
                 .map(text -> "\n\n" + text)
                 .collect(Collectors.joining());

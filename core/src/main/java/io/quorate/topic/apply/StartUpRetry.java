@@ -48,7 +48,14 @@ final class StartUpRetry {
     Optional<String> reason(ReconcileResult result) {
         List<TopicDrift> open =
                 result.after().violations().stream().filter(matters).toList();
-        if (!waitsForOthers && (open.isEmpty() || isRejectedForGood(open, result))) {
+        if (!waitsForOthers && open.isEmpty()) {
+            // Somebody else's topic is being created or deleted, which a strict caller would count.
+            return describe(result.after().violations().stream()
+                            .filter(drift -> drift instanceof TopicDrift.NotReadable unread
+                                    && unread.gap().kind() == Gap.Kind.VANISHED))
+                    .filter(any -> unconfirmed-- > 0);
+        }
+        if (!waitsForOthers && isRejectedForGood(open, result)) {
             return Optional.empty();
         }
         return result.results().stream()

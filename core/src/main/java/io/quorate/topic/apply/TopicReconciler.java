@@ -261,7 +261,8 @@ public final class TopicReconciler {
      * @param policies what the application needs
      * @param timeout the limit for the whole check
      * @return the result, which may have warnings
-     * @throws io.quorate.topic.TopicsViolatedException if a difference would harm the application
+     * @throws io.quorate.topic.TopicsViolatedException if a difference would harm the application; {@link
+     *     TopicPolicies#failingIfUnsafe()} tolerates more
      */
     @CanIgnoreReturnValue
     public StartUpResult require(TopicPolicies policies, Duration timeout) {
@@ -336,7 +337,7 @@ public final class TopicReconciler {
 
     /**
      * Applies policies at application start-up, and handles an unreachable cluster according to the start-up policy.
-     * The result is strict, whereas {@link #require} tolerates harmless differences. Replicas are reassigned only if
+     * The result is strict; {@link StartUpResult#of} judges it as {@link #require} does. Replicas are reassigned only if
      * {@link Builder#reassignWithin} is set, because that can take hours.
      *
      * @param policies the declared topics

@@ -114,7 +114,7 @@ final class AclWords {
 
     private static Optional<String> slip(String word, String name, String kind) {
         ResourceType type = RESOURCES.getOrDefault(word, ResourceType.UNKNOWN);
-        if (type == ResourceType.CLUSTER || type == ResourceType.USER) {
+        if (type == ResourceType.CLUSTER || (type == ResourceType.USER && !name.isBlank())) {
             return Slips.anyName(name);
         }
         if (kind.equals("prefixed")) {

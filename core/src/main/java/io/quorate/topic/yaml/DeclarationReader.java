@@ -18,6 +18,8 @@ import java.util.function.Function;
 /** Takes typed values out of what is declared, and collects what is wrong with the place where it stands. */
 final class DeclarationReader {
     private static final int MOST_PROBLEMS = 1_000;
+    private static final Set<String> NEVER_EMPTY =
+            Set.of("compression.type", "message.timestamp.type", "message.format.version");
 
     private final List<String> problems = new ArrayList<>();
     private final Verbatim verbatim = new Verbatim();
@@ -79,6 +81,33 @@ final class DeclarationReader {
         Optional<String> text = text(value, what);
         text.ifPresent(found -> slip.apply(found).ifPresent(why -> verbatim.doubt(value, what, found, why)));
         return text;
+    }
+
+    /** The value of a topic config. Kafka takes a blank as an override with the empty value, not as the default. */
+    Optional<String> config(Declared value, String key) {
+        boolean isCleanup = key.equals("cleanup.policy");
+        if (isCleanup
+                && (value.items().filter(List::isEmpty).isPresent()
+                        || value.text().filter("[]"::equals).isPresent())) {
+            return Optional.of("");
+        }
+        if (!value.isBlank() || key.endsWith(".throttled.replicas")) { // these lists are empty by default
+            return text(value, key);
+        }
+        if (isCleanup) {
+            problem(
+                    value,
+                    key + " has no value, so Kafka would never delete or compact records; write delete or compact, or"
+                            + " remove the key. If an empty policy is meant, write '[]' with the quotes");
+        } else if (NEVER_EMPTY.contains(key)) {
+            problem(value, key + " has no value; write one, or remove the key");
+        } else if (value instanceof SettingValue) {
+            // Settings have no other way to write an empty value. The policy refuses one for a number or a boolean.
+            return value.text();
+        } else {
+            problem(value, key + " has no value; write one ('' for an empty text), or remove the key");
+        }
+        return Optional.empty();
     }
 
     OptionalInt number(Declared value, String what) {

@@ -21,6 +21,11 @@ interface Declared {
     /** Where it stands, as messages begin. */
     String place();
 
+    /** Whether the value was left out, as by a template. An empty value that is known to be written on purpose is not blank. */
+    default boolean isBlank() {
+        return false;
+    }
+
     /** The value below these keys, if there is one. */
     default Optional<Declared> at(String... keys) {
         Optional<Declared> found = Optional.of(this);

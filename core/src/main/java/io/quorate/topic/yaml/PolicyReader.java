@@ -125,7 +125,9 @@ final class PolicyReader {
         sections.forEach((key, value) -> {
             switch (key) {
                 case "clusterId" -> {
-                    if (isFirst(key, value)) {
+                    if (value.isBlank()) {
+                        values.problem(value, "clusterId has no value; write the cluster's id, or remove the key");
+                    } else if (isFirst(key, value)) {
                         values.text(value, key).ifPresent(policies::clusterId);
                     }
                 }
@@ -137,6 +139,7 @@ final class PolicyReader {
                 case "topics" -> topics(value);
                 case Verbatim.KEY ->
                     value.items().orElse(List.of(value)).forEach(item -> values.text(item, key)
+                            .filter(text -> !item.isBlank())
                             .ifPresent(values.verbatim()::insistOn));
                 case "defaults" -> {
                     // they are read
@@ -307,7 +310,7 @@ final class PolicyReader {
         if (key.endsWith(".ms") && values.isAmbiguousTime(value, key)) {
             return;
         }
-        values.text(value, key)
+        values.config(value, key)
                 .ifPresent(text -> values.checked(value, Units.withoutUnit(key, text), t -> policy.config(key, t)));
     }
 

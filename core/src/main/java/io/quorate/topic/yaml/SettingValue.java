@@ -42,6 +42,12 @@ record SettingValue(@Nullable Object value, List<String> path, Function<List<Str
         return Optional.of(items);
     }
 
+    /** Frameworks pass a missing value, an empty variable and {@code ''} alike. */
+    @Override
+    public boolean isBlank() {
+        return text().filter(String::isBlank).isPresent();
+    }
+
     @Override
     public String place() {
         return places.apply(path);

@@ -109,7 +109,7 @@ final class StrimziTopics {
     }
 
     private static Declared asSent(Declared value) {
-        return value instanceof YamlValue yaml && yaml.node() instanceof YamlNode.Scalar scalar
+        return !value.isBlank() && value instanceof YamlValue yaml && yaml.node() instanceof YamlNode.Scalar scalar
                 ? Translated.text(value.place(), Kubectl.sent(scalar))
                 : value;
     }

@@ -58,6 +58,13 @@ record YamlValue(String file, YamlNode node) implements Declared {
     }
 
     @Override
+    public boolean isBlank() {
+        return node instanceof YamlNode.Scalar scalar
+                && scalar.plain()
+                && scalar.text().isEmpty();
+    }
+
+    @Override
     public String place() {
         return file + ":" + node.line();
     }

@@ -111,6 +111,8 @@ class StartUpCheckIT {
 
             assertRemedyFitsTooManyReplicas(cluster);
             assertStaleMetadataIsNoDrift(cluster);
+            assertOtherTeamsTopicsAreWarnings(cluster);
+            assertRollbackNeedsTheLenientSetting(cluster);
             assertQuotaIsNamed(cluster);
 
             Live.get(cluster.admin()
@@ -137,6 +139,37 @@ class StartUpCheckIT {
                     .isInstanceOf(TopicsViolatedException.class)
                     .hasMessageContaining("did you mean moving?");
         }
+    }
+
+    private static void assertOtherTeamsTopicsAreWarnings(TestCluster cluster) {
+        Live.get(cluster.admin()
+                .createTopics(Stream.iterate(0, index -> index < 11, index -> index + 1)
+                        .map(index -> new NewTopic("scratch-" + index, 1, (short) (1 + index % 2)))
+                        .toList())
+                .all());
+        Live.until(() -> replicas(cluster, "scratch-10"), count -> count == 1);
+        TopicReconciler topics = TopicReconciler.using(cluster.admin());
+        String file = "rules: highly-available\ntopics: {ours: {partitions: 1}}\n";
+        TopicPolicies shared = TopicPolicyFile.parse(file, "test");
+        TopicPolicies owned = TopicPolicyFile.parse(file + "owns: ours", "test");
+
+        topics.applyPlan(topics.plan(owned, Mode.RECONCILE)).requireSuccess();
+        StartUpResult result = topics.require(shared, Live.LONG_ENOUGH);
+
+        assertDurability(cluster, "ours", 3, 2);
+        assertThat(result.describe()).contains("scratch-", "warning: the rules require", "Not listed: ");
+        assertThat(result.details().isSuccess()).isFalse();
+    }
+
+    private static void assertRollbackNeedsTheLenientSetting(TestCluster cluster) {
+        ensure(cluster.admin(), "shortened: {partitions: 1, retention: 7d}").requireSuccess();
+        TopicReconciler topics = TopicReconciler.using(cluster.admin());
+        TopicPolicies previous = declare("shortened: {partitions: 1, retention: 30d}");
+
+        assertThatThrownBy(() -> topics.require(previous, Live.LONG_ENOUGH))
+                .hasMessageContaining("policies.failingIfUnsafe()");
+        assertThat(topics.require(previous.failingIfUnsafe(), Live.LONG_ENOUGH).describe())
+                .contains("warning: expected retention.ms=2592000000, found 604800000");
     }
 
     /** The controller has completed a move from [1, 2] to [1, 3], and the broker that responds does not know it yet. */
