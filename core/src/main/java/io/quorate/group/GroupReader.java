@@ -20,6 +20,7 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
@@ -98,11 +99,43 @@ final class GroupReader {
         }
         Map<String, ConsumerGroup> groups = new TreeMap<>();
         for (SeenGroup group : seen) {
-            ConsumerGroup read = group.with(Objects.requireNonNull(ends.get(isolation(group.id()))), counts);
-            gaps.addAll(read.partitions().gaps());
-            groups.put(group.id(), read);
+            groups.put(group.id(), group.with(Objects.requireNonNull(ends.get(isolation(group.id()))), counts));
         }
+        // A group may commit and then delete what it has read, as Kafka Streams does. Only a commit that was read after the log start
+        // proves a loss, and it must in turn be compared with a later end.
+        List<SeenGroup> suspects = seen.stream()
+                .filter(group -> isBelowLogStart(Objects.requireNonNull(groups.get(group.id()))))
+                .toList();
+        for (SeenGroup group : withChangedCommits(suspects)) {
+            IsolationLevel isolation = isolation(group.id());
+            LogEnds later =
+                    Objects.requireNonNull(ends.get(isolation)).withLaterEnds(leaders, group.partitions(), isolation);
+            groups.put(group.id(), group.with(later, counts));
+        }
+        groups.values().forEach(group -> gaps.addAll(group.partitions().gaps()));
         return Observed.of(Collections.unmodifiableMap(groups), gaps);
+    }
+
+    private static boolean isBelowLogStart(ConsumerGroup group) {
+        return group.partitions().orElse(Map.of()).values().stream()
+                .anyMatch(partition -> partition.lag() instanceof PartitionLag.BelowLogStart);
+    }
+
+    /** Reads the commits again, and returns the groups whose answer differs. */
+    private List<SeenGroup> withChangedCommits(List<SeenGroup> groups) {
+        if (groups.isEmpty()) {
+            return List.of();
+        }
+        var commits = new GroupCommits(calls)
+                .ask(groups.stream().collect(Collectors.toMap(SeenGroup::id, SeenGroup::listed)));
+        List<SeenGroup> changed = new ArrayList<>();
+        for (SeenGroup group : groups) {
+            var later = answer(commits.get(group.id()), group.id());
+            if (!later.equals(group.commits())) {
+                changed.add(group.withCommits(later));
+            }
+        }
+        return changed;
     }
 
     private IsolationLevel isolation(String groupId) {

@@ -21,8 +21,12 @@ final class LogEnds {
     /** The same as {@link #ends}, unless those are last stable offsets. */
     private final ByPartition<Supplier<Observed<Long>>> highWatermarks;
 
-    private LogEnds(LeaderCalls leaders, Collection<TopicPartition> partitions, IsolationLevel isolation) {
-        this.starts = OffsetQuery.START.send(leaders, partitions);
+    private LogEnds(
+            ByPartition<Supplier<Observed<Long>>> starts,
+            LeaderCalls leaders,
+            Collection<TopicPartition> partitions,
+            IsolationLevel isolation) {
+        this.starts = starts;
         this.ends = OffsetQuery.end(isolation).send(leaders, partitions);
         this.highWatermarks =
                 isolation == IsolationLevel.READ_UNCOMMITTED ? ends : OffsetQuery.END.send(leaders, partitions);
@@ -33,7 +37,12 @@ final class LogEnds {
     }
 
     static LogEnds ask(LeaderCalls leaders, Collection<TopicPartition> partitions, IsolationLevel isolation) {
-        return new LogEnds(leaders, partitions, isolation);
+        return new LogEnds(OffsetQuery.START.send(leaders, partitions), leaders, partitions, isolation);
+    }
+
+    /** Keeps the starts, and asks again for the ends of some of the partitions. */
+    LogEnds withLaterEnds(LeaderCalls leaders, Collection<TopicPartition> partitions, IsolationLevel isolation) {
+        return new LogEnds(starts, leaders, partitions, isolation);
     }
 
     /** Where the log of a partition begins and ends. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.group;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.internal.ByPartition;
@@ -30,6 +31,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.GroupType;
+import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 
@@ -49,7 +51,16 @@ final class ResetReader {
         Map<TopicPartition, Observed<SeenForReset.Range>> logs = new TreeMap<>(ByPartition.ORDER);
         LeaderCalls leaders = calls.leaders(List.of());
         Set<TopicPartition> meant = meant(leaders, request, commits.orElse(Map.of()), logs);
-        ranges(leaders, meant, logs);
+        LogEnds ends = ranges(leaders, meant, logs);
+        if (commits.orElse(Map.of()).entrySet().stream()
+                .anyMatch(commit -> logs.get(commit.getKey()) instanceof Observed.Present<SeenForReset.Range> log
+                        && commit.getValue() < log.content().start())) {
+            // The group may have committed and purged its log between the two reads.
+            positions = positions(request.groupId());
+            commits = offsets(positions);
+            LogEnds later = ends.withLaterEnds(leaders, meant, IsolationLevel.READ_UNCOMMITTED);
+            meant.forEach(partition -> logs.put(partition, later.range(partition)));
+        }
         countDone(positions, logs);
         return new SeenForReset(
                 group(request.groupId(), commits.gaps()),
@@ -156,12 +167,14 @@ final class ResetReader {
         return meant;
     }
 
-    private void ranges(
+    @CanIgnoreReturnValue
+    private LogEnds ranges(
             LeaderCalls leaders,
             Set<TopicPartition> partitions,
             Map<TopicPartition, Observed<SeenForReset.Range>> logs) {
         LogEnds ends = LogEnds.ask(leaders, partitions);
         partitions.forEach(partition -> logs.put(partition, ends.range(partition)));
+        return ends;
     }
 
     private Map<TopicPartition, Observed<Long>> atTime(

@@ -54,6 +54,11 @@ record SeenGroup(
         return listed.groupId();
     }
 
+    /** The same partitions with commits that were read later. */
+    SeenGroup withCommits(Observed<Map<TopicPartition, GroupCommits.Commit>> later) {
+        return new SeenGroup(listed, description, later, partitions);
+    }
+
     ConsumerGroup with(LogEnds ends, PartitionCounts counts) {
         return new ConsumerGroup(
                 id(),

@@ -123,7 +123,8 @@ class SameGuardIT {
         "log.cleaner.backoff.ms, 1000,",
         "some.future.config, 1, DATA_LOSS"
     })
-    void aBrokerConfigHasOneVerdict(String key, String value, @Nullable String names) {
+    void aBrokerConfigHasOneVerdict(String key, String value, @Nullable String names) throws Exception {
+        var unused = create(Map.of()); // a restore needs no consent on a cluster without topics
         assertVerdict(ConfigScope.BROKER, ConfigScope.EVERY_BROKER, key, value, risks(names));
         assertVerdict(ConfigScope.BROKER, "1", key, value, risks(names));
     }

@@ -7,6 +7,9 @@ import io.quorate.Quorate;
 import io.quorate.backup.ClusterBackup;
 import io.quorate.backup.ConfigBackup;
 import io.quorate.backup.ConfigScope;
+import io.quorate.backup.cutover.CutoverCheck;
+import io.quorate.backup.cutover.TopicMapping;
+import io.quorate.backup.cutover.observe.CutoverObserver;
 import io.quorate.client.AuditReport;
 import io.quorate.client.ClientAudit;
 import io.quorate.client.ClientRole;
@@ -17,13 +20,18 @@ import io.quorate.observe.Live;
 import io.quorate.records.RecordQuery;
 import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.testkit.junit.TestClusterExtension;
+import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -89,6 +97,70 @@ class ConsumerGroupsIT {
                         new GroupPartition(
                                 Optional.of(new CommittedOffset(3, Optional.empty(), "")),
                                 new PartitionLag.BelowLogStart(2, 5)));
+    }
+
+    @Test
+    void aGroupThatCommitsAndPurgesWhileItIsReadHasLostNothing() {
+        assertThat(purging("purged", 1, 15).groups().observe("purged").value().orElseThrow().partitions().orElse(Map.of()).values())
+                .extracting(GroupPartition::lag)
+                .containsExactly(new PartitionLag.Lag(5));
+        assertThat(purging("overtaken", 1, 12).groups().observe("overtaken").value().orElseThrow().partitions().orElse(Map.of()).values())
+                .extracting(GroupPartition::lag)
+                .containsExactly(new PartitionLag.BelowLogStart(3, 5));
+    }
+
+    @Test
+    void aResetPlanSeesTheCommitThatPrecededAPurge() {
+        ResetPlan plan = purging("exported", 1, 15)
+                .groupChanges()
+                .plan(ResetRequest.builder("exported", new ResetTarget.Current()).build());
+
+        assertThat(plan.changes()).extracting(OffsetChange::to).containsExactly(15L);
+        assertThat(plan.describe()).doesNotContain("outside the log");
+    }
+
+    @Test
+    void aBackupSavesTheCommitThatPrecededAPurge() {
+        var groups = purging("saved", 2, 15).backup().groups().orElse(Map.of());
+
+        assertThat(Objects.requireNonNull(groups.get("saved")).offsets().orElse(Map.of()).values())
+                .singleElement()
+                .satisfies(offset -> {
+                    assertThat(offset.commit().offset()).isEqualTo(15);
+                    assertThat(offset.recordTime()).isPresent();
+                });
+    }
+
+    @Test
+    void aCutoverCheckSeesTheCommitThatPrecededAPurge() {
+        var seen = CutoverObserver.builder(purging("moved", 2, 15).admin())
+                .topics("moved"::equals)
+                .groups("moved"::equals)
+                .settle(Duration.ofMillis(1))
+                .build()
+                .observe();
+
+        assertThat(CutoverCheck.builder(TopicMapping.sameNames()).build().check(seen, seen, Optional.empty()).describe())
+                .doesNotContain("outside the log");
+    }
+
+    /** A group is at offset 3 of 20. Just before the nth request for the log start, it commits, and 15 records are deleted. */
+    private Quorate purging(String name, int nth, long commit) {
+        records(name, 20);
+        TopicPartition partition = new TopicPartition(name, 0);
+        Admin admin = live.admin();
+        Live.get(admin.alterConsumerGroupOffsets(name, Map.of(partition, new OffsetAndMetadata(3))).all());
+        AtomicInteger requests = new AtomicInteger();
+        return Quorate.using((Admin) Proxy.newProxyInstance(
+                Admin.class.getClassLoader(), new Class<?>[] {Admin.class}, (proxy, method, arguments) -> {
+                    if (method.getName().equals("listOffsets")
+                            && ((Map<?, ?>) arguments[0]).get(partition) instanceof OffsetSpec.EarliestSpec
+                            && requests.incrementAndGet() == nth) {
+                        Live.get(admin.alterConsumerGroupOffsets(name, Map.of(partition, new OffsetAndMetadata(commit))).all());
+                        Live.get(admin.deleteRecords(Map.of(partition, RecordsToDelete.beforeOffset(15))).all());
+                    }
+                    return method.invoke(admin, arguments);
+                }));
     }
 
     @Test

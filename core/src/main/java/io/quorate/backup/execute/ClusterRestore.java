@@ -5,6 +5,7 @@ import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.quorate.availability.ElrImpact;
 import io.quorate.backup.ClusterBackup;
 import io.quorate.backup.observe.RestoreObserver;
+import io.quorate.backup.plan.RestoreItem;
 import io.quorate.backup.plan.RestoreOptions;
 import io.quorate.backup.plan.RestorePlan;
 import io.quorate.backup.plan.RestorePlanner;
@@ -21,16 +22,14 @@ import io.quorate.observe.ClusterObserver;
 import io.quorate.observe.Section;
 import io.quorate.time.Time;
 import io.quorate.topic.ConfigRisk;
-import io.quorate.topic.Risk;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
+import java.util.Optional;
 import java.util.function.Function;
 import org.apache.kafka.clients.admin.Admin;
 
@@ -44,8 +43,9 @@ import org.apache.kafka.clients.admin.Admin;
  * restore.apply(plan).throwIfFailed();
  * }</pre>
  *
- * <p>A restore creates and sets what is missing. It deletes nothing, and a second one repeats nothing. It refuses config
- * changes for which {@code configs()} needs consent, and lowers no number that is set on a broker, group or subscription.
+ * <p>A restore creates and sets what is missing. It deletes nothing, and a second one repeats nothing. A group that has read on
+ * keeps its offsets, and offsets that do not apply to the target are warnings. On a target with topics, a config change that is risky or
+ * lowers a limit needs {@link RestoreOptions.Builder#consent}.
  * Before the first write, the brokers check each creation, config and quota ({@code validateOnly}); if they
  * refuse one, nothing is written. Records are not in a backup, nor are passwords of SCRAM users.
  *
@@ -118,18 +118,20 @@ public final class ClusterRestore {
         if (!outdated.isEmpty()) {
             return new RestoreResult(plan, results(plan, Map.of()), outdated);
         }
-        Set<RestoreStep> open = new HashSet<>(now.writes());
-        Map<RestoreStep, StepResult> results = new HashMap<>();
+        Map<RestoreItem, RestoreStep> open = writesByItem(now);
+        Map<RestoreItem, StepResult> results = new HashMap<>();
         List<RestoreStep> todo = new ArrayList<>();
         for (RestoreStep step : plan.writes()) {
-            if (open.contains(step)) {
-                todo.add(step);
+            // The current step leaves out the partitions in which a group has read on.
+            RestoreStep rest = open.get(step.item());
+            if (rest != null) {
+                todo.add(rest);
             } else {
-                results.put(step, new StepResult.AlreadyDone(step));
+                results.put(step.item(), new StepResult.AlreadyDone(step));
             }
         }
         Map<RestoreStep, Gap> refused = failures(todo, WriteMode.VALIDATE_ONLY, unsure -> step -> Recheck.NOT_APPLIED);
-        refused.forEach((step, gap) -> results.put(step, new StepResult.Failed(step, gap)));
+        refused.forEach((step, gap) -> results.put(step.item(), new StepResult.Failed(step, gap)));
         if (refused.isEmpty()) {
             for (RestoreSection section : RestoreSection.values()) {
                 List<RestoreStep> steps =
@@ -139,7 +141,7 @@ public final class ClusterRestore {
                         : write(plan, steps);
                 for (RestoreStep step : steps) {
                     Gap gap = failed.get(step);
-                    results.put(step, gap == null ? new StepResult.Done(step) : new StepResult.Failed(step, gap));
+                    results.put(step.item(), gap == null ? new StepResult.Done(step) : new StepResult.Failed(step, gap));
                 }
             }
         }
@@ -147,7 +149,7 @@ public final class ClusterRestore {
     }
 
     private Map<RestoreStep, Gap> write(RestorePlan plan, List<RestoreStep> steps) {
-        Map<RestoreStep, Gap> failed = elrLosses(steps, plan.options().minIsrRisks());
+        Map<RestoreStep, Gap> failed = elrLosses(steps, plan.options());
         List<RestoreStep> harmless =
                 steps.stream().filter(step -> !failed.containsKey(step)).toList();
         failed.putAll(failures(harmless, WriteMode.APPLY, unsure -> recheck(plan)));
@@ -158,7 +160,7 @@ public final class ClusterRestore {
      * A broker may have failed since planning, so the impact on eligible leader replicas is checked just before the
      * write.
      */
-    private Map<RestoreStep, Gap> elrLosses(List<RestoreStep> steps, Set<Risk> accepted) {
+    private Map<RestoreStep, Gap> elrLosses(List<RestoreStep> steps, RestoreOptions options) {
         Map<RestoreStep, Gap> losses = new HashMap<>();
         List<RestoreStep.SetConfigs> sets = steps.stream()
                 .filter(RestoreStep.SetConfigs.class::isInstance)
@@ -176,7 +178,7 @@ public final class ClusterRestore {
                             now,
                             step.scope().resource(step.name()),
                             step.values().keySet())
-                    .filter(risk -> !accepted.contains(risk.risk()))
+                    .filter(risk -> !options.acceptedRisks(new RestoreItem.OfConfigs(step.scope(), step.name(), Optional.of(ElrImpact.CONFIG))).contains(risk.risk()))
                     .ifPresent(risk -> losses.put(
                             step, new Gap(step.subject(), Gap.Kind.FAILED, risk.reason() + "; plan again"))));
         }
@@ -186,8 +188,18 @@ public final class ClusterRestore {
     private Function<RestoreStep, Recheck> recheck(RestorePlan plan) {
         RestorePlan now = plan(plan.backup(), plan.options());
         boolean current = plan.outdatedBy(now).isEmpty();
-        Set<RestoreStep> open = new HashSet<>(now.writes());
-        return step -> current ? Recheck.appliedIf(!open.contains(step)) : Recheck.UNKNOWN;
+        Map<RestoreItem, RestoreStep> open = writesByItem(now);
+        return step -> {
+            RestoreStep rest = open.get(step.item());
+            // Repeating a step of which only a part is left could rewind a group.
+            return current && (rest == null || rest.equals(step)) ? Recheck.appliedIf(rest == null) : Recheck.UNKNOWN;
+        };
+    }
+
+    private static Map<RestoreItem, RestoreStep> writesByItem(RestorePlan plan) {
+        Map<RestoreItem, RestoreStep> writes = new HashMap<>();
+        plan.writes().forEach(step -> writes.put(step.item(), step));
+        return writes;
     }
 
     private Map<RestoreStep, Gap> failures(
@@ -200,9 +212,9 @@ public final class ClusterRestore {
         return failures;
     }
 
-    private static List<StepResult> results(RestorePlan plan, Map<RestoreStep, StepResult> known) {
+    private static List<StepResult> results(RestorePlan plan, Map<RestoreItem, StepResult> known) {
         return plan.writes().stream()
-                .map(step -> known.getOrDefault(step, new StepResult.NotTried(step)))
+                .map(step -> known.getOrDefault(step.item(), new StepResult.NotTried(step)))
                 .toList();
     }
 

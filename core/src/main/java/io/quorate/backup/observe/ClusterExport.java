@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.Admin;
 
@@ -89,7 +90,7 @@ public final class ClusterExport {
         return recordTimes.isZero()
                 ? backup
                 : backup.toBuilder()
-                        .groups(new CommittedRecords(leaders, time, recordTimes).in(backup.groups()))
+                        .groups(new CommittedRecords(leaders, time, recordTimes).in(backup.groups(), ids -> withGroups(state, ids::contains).groups().orElse(Map.of())))
                         .build();
     }
 
@@ -124,15 +125,20 @@ public final class ClusterExport {
         return assumeVisible ? observer.assumeAllTopicsVisible() : observer;
     }
 
-    private ClusterBackup backup(ClusterState state) {
-        Supplier<AccessBackup> access = SeenAccess.ask(calls);
-        ClusterBackup first = ClusterBackup.of(
+    private ClusterBackup withGroups(ClusterState state, Predicate<String> wanted) {
+        return ClusterBackup.of(
                 state,
                 ConsumerGroups.builder(calls.admin())
                         .callTimeout(callTimeout)
                         .everyType()
+                        .groups(wanted)
                         .build()
                         .observe(state));
+    }
+
+    private ClusterBackup backup(ClusterState state) {
+        Supplier<AccessBackup> access = SeenAccess.ask(calls);
+        ClusterBackup first = withGroups(state, id -> true);
 
         DynamicConfigs configs = new DynamicConfigs(calls);
         return first.toBuilder()

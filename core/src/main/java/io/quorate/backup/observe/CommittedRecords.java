@@ -12,6 +12,7 @@ import io.quorate.time.Time;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -20,6 +21,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 
@@ -33,21 +35,51 @@ final class CommittedRecords {
         this.times = new RecordTimes(logs, time, patience);
     }
 
-    Observed<Map<String, GroupBackup>> in(Observed<Map<String, GroupBackup>> groups) {
+    /** {@code again} reads the groups with the given ids once more. */
+    Observed<Map<String, GroupBackup>> in(
+            Observed<Map<String, GroupBackup>> groups, Function<Set<String>, Map<String, GroupBackup>> again) {
         if (groups.value().isEmpty()) {
             return groups;
         }
+        Map<String, GroupBackup> all = new TreeMap<>(groups.value().get());
+        var ranges = ranges(all.values());
+        Map<TopicPartition, LogRange> first = known(ranges);
+        // A group may have committed and purged its log since. Its commit must be read after the start, and before the end.
+        Map<String, GroupBackup> suspects = new HashMap<>(all);
+        suspects.values().removeIf(group -> positions(List.of(group)).stream().noneMatch(position -> {
+            LogRange log = first.get(position.partition());
+            return log != null && position.offset() < log.start();
+        }));
+        if (!suspects.isEmpty()) {
+            Map<String, GroupBackup> later = new HashMap<>(again.apply(suspects.keySet()));
+            later.values().removeIf(group -> !group.offsets().isComplete());
+            all.putAll(later);
+            var laterRanges = ranges(later.values());
+            ranges.putAll(laterRanges);
+            known(laterRanges).forEach((partition, log) -> ranges.put(
+                    partition, Observed.present(new LogRange(first.getOrDefault(partition, log).start(), log.end()))));
+        }
+        var found = times.of(positions(all.values()), known(ranges));
+        all.replaceAll((id, group) -> with(group, ranges, found));
+        return Observed.of(all, groups.gaps());
+    }
+
+    private static Set<Position> positions(Collection<GroupBackup> groups) {
         Set<Position> positions = new HashSet<>();
-        groups.value().get().values().forEach(group -> group.commits()
+        groups.forEach(group -> group.commits()
                 .orElse(Map.of())
                 .forEach((partition, commit) -> positions.add(new Position(partition, commit.offset()))));
-        var ranges = logs.ranges(positions.stream().map(Position::partition).collect(Collectors.toSet()));
-        Map<TopicPartition, LogRange> read = new HashMap<>();
-        ranges.forEach((partition, range) -> range.value().ifPresent(log -> read.put(partition, log)));
-        var found = times.of(positions, read);
-        Map<String, GroupBackup> all = new TreeMap<>();
-        groups.value().get().forEach((id, group) -> all.put(id, with(group, ranges, found)));
-        return Observed.of(all, groups.gaps());
+        return positions;
+    }
+
+    private Map<TopicPartition, Observed<LogRange>> ranges(Collection<GroupBackup> groups) {
+        return logs.ranges(positions(groups).stream().map(Position::partition).collect(Collectors.toSet()));
+    }
+
+    private static Map<TopicPartition, LogRange> known(Map<TopicPartition, Observed<LogRange>> ranges) {
+        Map<TopicPartition, LogRange> known = new HashMap<>();
+        ranges.forEach((partition, range) -> range.value().ifPresent(log -> known.put(partition, log)));
+        return known;
     }
 
     private static GroupBackup with(

@@ -70,7 +70,8 @@ final class RecordTimes {
                 times.put(position, Observed.unavailable(last.gaps().get(0)));
             } else if (last.value().get().timestamp() < 0) {
                 times.put(position, Observed.present(Optional.empty()));
-            } else if (position.offset() == range.end()) {
+            } else if (position.offset() == range.end() && last.value().get().offset() < range.end()) {
+                // The time of a record that arrived after the end was read would skip those before it.
                 times.put(position, found(OptionalLong.of(last.value().get().timestamp())));
             } else {
                 open.put(

@@ -4,13 +4,16 @@ package io.quorate.backup.plan;
 import io.quorate.access.LimitChange;
 import io.quorate.backup.AccessBackup;
 import io.quorate.backup.QuotaBackup;
+import io.quorate.topic.Risk;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.apache.kafka.common.acl.AclBinding;
 
 /** Which ACLs and quotas are missing, and which users need a password. */
@@ -37,7 +40,10 @@ final class AccessRules {
         });
     }
 
-    static void quotas(AccessBackup backup, AccessBackup target, Steps steps) {
+    static void quotas(AccessBackup backup, RestoreTarget cluster, RestoreOptions options, Steps steps) {
+        AccessBackup target = cluster.cluster().access();
+        Predicate<RestoreItem> mayLower =
+                item -> cluster.isEmpty() || options.acceptedRisks(item).contains(Risk.AVAILABILITY);
         RestoreSection section = RestoreSection.QUOTAS;
         var saved = steps.saved(section, backup.quotas()).filter(quotas -> !quotas.isEmpty());
         if (saved.isEmpty()) {
@@ -50,7 +56,7 @@ final class AccessRules {
                 RestoreItem item = item(quota, Optional.empty());
                 QuotaBackup now = there.remove(item);
                 if (now != null) {
-                    limits(quota, now.limits(), steps);
+                    limits(quota, now.limits(), mayLower, steps);
                 } else if (steps.isAbsent(item, target.quotas())) {
                     steps.add(new RestoreStep.SetQuota(quota, Map.of()));
                 }
@@ -63,18 +69,19 @@ final class AccessRules {
         return new RestoreItem.OfQuota(quota.entity(), key);
     }
 
-    private static void limits(QuotaBackup quota, Map<String, Double> now, Steps steps) {
+    private static void limits(QuotaBackup quota, Map<String, Double> now, Predicate<RestoreItem> mayLower, Steps steps) {
         Map<String, Double> set = new TreeMap<>();
         Map<String, Double> before = new TreeMap<>();
         LimitChange.of(quota.limits(), now).forEach((key, change) -> {
             Double there = now.get(key);
             Double limit = quota.limits().getOrDefault(key, 0.0);
-            if (change == LimitChange.LOWERED) {
+            RestoreItem item = item(quota, Optional.of(key));
+            if (change == LimitChange.LOWERED && !mayLower.test(item)) {
                 steps.refuse(
-                        item(quota, Optional.of(key)),
+                        item,
                         "it is " + there + ", but the backup has " + limit
                                 + "; clients that are within the current quota would be throttled",
-                        "lower it manually if that is intended");
+                        Steps.consent(item, List.of(Risk.AVAILABILITY)));
             } else if (change != LimitChange.SAME) {
                 set.put(key, limit);
                 if (there != null) {

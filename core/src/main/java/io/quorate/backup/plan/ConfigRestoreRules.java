@@ -38,7 +38,7 @@ final class ConfigRestoreRules {
 
     /** Configs are judged together. Refusing one can make another one harmful, so the rest is judged again. */
     void decide(Steps steps) {
-        Steps draft = new Steps();
+        Steps draft = new Steps(options);
         all(draft);
         draft.steps().forEach(step -> {
             if (step instanceof RestoreStep.SetConfigs set) {
@@ -68,12 +68,25 @@ final class ConfigRestoreRules {
                 .values()
                 .get(key);
         if (scope != ConfigScope.TOPIC && now != null && limit(value) < limit(now)) {
-            risks.add(new ConfigRisk(Risk.DURABILITY, "it would be lowered"));
+            Risk risk = key.equals(ElrImpact.CONFIG)
+                    ? Risk.DURABILITY
+                    : risks.stream().map(ConfigRisk::risk).findFirst().orElse(Risk.AVAILABILITY);
+            risks.add(new ConfigRisk(risk, "it would be lowered"));
         }
-        Set<Risk> accepted = key.equals(ElrImpact.CONFIG) ? options.minIsrRisks() : Set.of();
-        if (risks.stream().anyMatch(risk -> !accepted.contains(risk.risk()))) {
-            refused.put(item(scope, name, Optional.of(key)), risks);
+        RestoreItem item = item(scope, name, Optional.of(key));
+        Set<Risk> accepted = options.acceptedRisks(item);
+        if (risks.stream().anyMatch(risk -> !accepted.contains(risk.risk()))
+                && (!target.isEmpty() || mayLockOut(key, value))) {
+            refused.put(item, risks);
         }
+    }
+
+    /** Even an empty cluster can lose the connections that the rest of the restore, and any repair, would need. */
+    private static boolean mayLockOut(String key, String value) {
+        return key.contains("max.connection")
+                ? limit(value) == 0
+                : ConfigRisk.ofBroker(key, Optional.empty(), Optional.of(value)).stream()
+                        .anyMatch(risk -> risk.risk() == Risk.AVAILABILITY);
     }
 
     /** A negative number stands for no limit. What is no number is neither lower nor higher. */
@@ -132,10 +145,10 @@ final class ConfigRestoreRules {
         }
         RestoreItem item = item(ConfigScope.BROKER, name, Optional.empty());
         if (!sameCluster) {
-            steps.refuse(
+            steps.notPossible(
                     item,
-                    "they belong to a broker of cluster " + backup.clusterId() + ": " + saved.values(),
-                    "set them manually on the corresponding broker");
+                    "they belong to a broker of cluster " + backup.clusterId() + ": " + saved.values()
+                            + "; set them with configs() on the corresponding broker");
             return false;
         }
         if (target.state().onlineBrokers().stream().map(String::valueOf).noneMatch(name::equals)) {
@@ -175,9 +188,8 @@ final class ConfigRestoreRules {
                                                 .map(ConfigRisk::reason)
                                                 .distinct()
                                                 .collect(Collectors.joining("; ")),
-                                key.equals(ElrImpact.CONFIG)
-                                        ? "to accept that, pass " + needed + " to RestoreOptions.Builder.minIsrRisks"
-                                        : "if that is intended, set it with configs()");
+                                Steps.consent(item, needed)
+                                        + (key.equals(ElrImpact.CONFIG) ? ", or pass " + needed + " to minIsrRisks" : ""));
                         return;
                     }
                     set.put(key, value);

@@ -2,7 +2,11 @@
 package io.quorate.backup.plan;
 
 import io.quorate.backup.ClusterBackup;
+import io.quorate.backup.TopicBackup;
+import io.quorate.cluster.Topic;
+import java.util.Map;
 import java.util.TreeMap;
+import org.apache.kafka.common.Uuid;
 
 /** Compares the clusters. */
 final class IdentityRules {
@@ -12,6 +16,14 @@ final class IdentityRules {
 
     static boolean isSameCluster(ClusterBackup backup, RestoreTarget target) {
         return backup.clusterId().equals(target.cluster().clusterId());
+    }
+
+    static boolean isSameTopic(ClusterBackup backup, RestoreTarget target, Topic topic) {
+        TopicBackup saved = backup.topics().orElse(Map.of()).get(topic.name());
+        return isSameCluster(backup, target)
+                && saved != null
+                && saved.id().equals(topic.id())
+                && !topic.id().equals(Uuid.ZERO_UUID);
     }
 
     static void decide(ClusterBackup backup, RestoreTarget target, Steps steps) {
@@ -34,10 +46,10 @@ final class IdentityRules {
                     if (now >= level) {
                         steps.same(item);
                     } else {
-                        steps.refuse(
+                        steps.notPossible(
                                 item,
-                                "the backup has level " + level + ", but the target has " + now,
-                                "upgrade the nodes and finalize the feature first; steps that depend on it may be rejected");
+                                "the backup has level " + level + ", but the target has " + now
+                                        + "; upgrade the nodes and finalize the feature if you depend on it");
                     }
                 }));
     }

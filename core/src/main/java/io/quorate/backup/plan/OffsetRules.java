@@ -11,11 +11,14 @@ import io.quorate.cluster.Observed;
 import io.quorate.cluster.Topic;
 import io.quorate.group.CommittedOffset;
 import io.quorate.group.GroupPhase;
+import io.quorate.internal.text.Text;
+import io.quorate.topic.Risk;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -25,17 +28,22 @@ import org.jspecify.annotations.Nullable;
 final class OffsetRules {
     private static final RestoreSection SECTION = RestoreSection.OFFSETS;
     private static final String SHARE = "Share";
+    private static final String RESET = "reset the group (GroupChanges) to where it should resume";
+    private static final String BY_TIME =
+            "once it has the same records, restore by timestamp (OffsetRestore.BY_TIMESTAMP)";
 
     private final ClusterBackup backup;
     private final RestoreTarget target;
     private final RestoreOptions options;
     private final boolean sameCluster;
+    private final TopicRestoreRules topics;
 
     OffsetRules(ClusterBackup backup, RestoreTarget target, RestoreOptions options) {
         this.backup = backup;
         this.target = target;
         this.options = options;
         this.sameCluster = IdentityRules.isSameCluster(backup, target);
+        this.topics = new TopicRestoreRules(backup, target, options);
     }
 
     void decide(Steps steps) {
@@ -97,28 +105,33 @@ final class OffsetRules {
         Map<TopicPartition, CommittedOffset> commits = new HashMap<>();
         Map<TopicPartition, Long> before = new HashMap<>();
         boolean anySame = false;
+        int ahead = 0;
         for (Map.Entry<TopicPartition, OffsetBackup> entry : saved.entrySet()) {
             TopicPartition partition = entry.getKey();
+            RestoreItem item = item(id, Optional.of(partition));
             CommittedOffset current = now.get(partition);
-            Wanted wanted = wanted(partition, entry.getValue());
+            Wanted wanted = wanted(item, partition, entry.getValue(), current);
             if (wanted instanceof Not not) {
-                steps.refuse(item(id, Optional.of(partition)), not.reason(), not.remedy());
-            } else if (wanted instanceof At at && at.commit().equals(current)) {
+                steps.refuse(item, not.reason(), not.remedy());
+            } else if (wanted instanceof Inapplicable not) {
+                steps.notPossible(item, not.reason() + "; " + not.remedy());
+            } else if (wanted instanceof Reached reached) {
                 anySame = true;
+                ahead += reached.passed() ? 1 : 0;
             } else if (wanted instanceof At at) {
-                if (current != null && current.offset() > at.commit().offset()) {
-                    steps.refuse(
-                            item(id, Optional.of(partition)),
-                            "its committed offset " + current.offset() + " is ahead of offset "
-                                    + at.commit().offset() + " in the backup",
-                            "reset it (GroupChanges) if it should read these records again");
+                if (current == null) {
+                    commits.put(partition, at.commit());
+                } else if (current.offset() == at.commit().offset() && isActive(there)) {
+                    anySame = true; // members commit an offset again with other metadata
                 } else {
                     commits.put(partition, at.commit());
-                    if (current != null) {
-                        before.put(partition, current.offset());
-                    }
+                    before.put(partition, current.offset());
                 }
             }
+        }
+        if (ahead > 0) {
+            steps.keep("the offsets of " + Phrases.group(id) + " in " + Text.count(ahead, "partition")
+                    + ", where it is ahead of the backup");
         }
         @Nullable GroupBackup group = backup.groups().orElse(Map.of()).get(id);
         RestoreStep.CommitOffsets step = group != null && isShare(group)
@@ -140,15 +153,14 @@ final class OffsetRules {
 
     private static void finish(
             RestoreStep.CommitOffsets commit, Optional<GroupBackup> there, boolean anySame, Steps steps) {
-        GroupPhase phase = there.map(GroupBackup::phase).orElse(GroupPhase.DEAD);
         if (commit.commits().isEmpty()) {
             if (anySame) {
                 steps.same(commit.item());
             }
-        } else if (phase != GroupPhase.EMPTY && phase != GroupPhase.DEAD) {
+        } else if (isActive(there)) {
             steps.refuse(
                     commit.item(),
-                    "the group is " + phase + ", and its active members would ignore or overwrite the offsets: "
+                    "the group is " + there.orElseThrow().phase() + ", and its active members would ignore or overwrite the offsets: "
                             + commit.detail(),
                     "stop its members, and plan again");
         } else {
@@ -156,60 +168,81 @@ final class OffsetRules {
         }
     }
 
+    private static boolean isActive(Optional<GroupBackup> group) {
+        GroupPhase phase = group.map(GroupBackup::phase).orElse(GroupPhase.DEAD);
+        return phase != GroupPhase.EMPTY && phase != GroupPhase.DEAD;
+    }
+
     private sealed interface Wanted {}
 
     private record At(CommittedOffset commit) implements Wanted {}
 
+    /** The group is at the saved position, or has passed it. */
+    private record Reached(boolean passed) implements Wanted {}
+
+    /** A refusal: the position may exist, and the group does not get it. */
     private record Not(String reason, String remedy) implements Wanted {}
 
-    private Wanted wanted(TopicPartition partition, OffsetBackup saved) {
+    /** A warning: the target does not have the saved position. */
+    private record Inapplicable(String reason, String remedy) implements Wanted {}
+
+    private Wanted wanted(
+            RestoreItem item, TopicPartition partition, OffsetBackup saved, @Nullable CommittedOffset current) {
         Topic topic = target.state().topics().orElse(Map.of()).get(partition.topic());
+        long offset = saved.commit().offset();
         if (topic == null || partition.partition() >= topic.partitionCount()) {
-            return new Not(
-                    "the partition does not exist",
-                    "restore the topic and its records first, and then the offsets by timestamp");
+            List<Gap> gaps = topic == null ? topics.gapsThatMayHide(partition.topic()) : List.of();
+            return gaps.isEmpty()
+                    ? new Inapplicable("the partition does not exist, so offset " + offset + " does not apply", BY_TIME)
+                    : new Not("its topic could not be read: " + gaps.get(0).describe(), Steps.SEE);
+        }
+        boolean sameTopic = IdentityRules.isSameTopic(backup, target, topic);
+        boolean unidentified = sameCluster && !sameTopic && (topic.id().equals(Uuid.ZERO_UUID) || hasNoSavedId(topic));
+        boolean byTime = !sameTopic && options.offsets() == OffsetRestore.BY_TIMESTAMP;
+        if (!sameTopic && !unidentified && !byTime) {
+            return new Inapplicable(
+                    "it is a different topic than in the backup, so offset " + offset + " does not apply", BY_TIME);
         }
         Observed<LogRange> log = target.logs().get(partition);
         if (log == null || log.value().isEmpty()) {
-            return new Not(
-                    "its log could not be read"
-                            + (log == null ? "" : ": " + log.gaps().get(0).describe()),
-                    "plan again when it has a leader; if its brokers are lost, elect one (elections().planUnclean)");
+            return !byTime && current != null && current.offset() >= offset
+                    ? new Reached(current.offset() > offset)
+                    : new Not(
+                            "its log could not be read" + (log == null ? "" : ": " + log.gaps().get(0).describe()),
+                            "plan again when it has a leader; if its brokers are lost, elect one (elections().planUnclean)");
         }
         LogRange range = log.value().get();
-        if (isSameTopic(topic)) {
-            return inRange(saved.commit(), range);
+        if (byTime) {
+            return byTime(partition, saved, range, current);
         }
-        return options.offsets() == OffsetRestore.BY_TIMESTAMP
-                ? byTime(partition, saved, range)
-                : another(topic, saved.commit().offset());
-    }
-
-    private static Not another(Topic topic, long offset) {
-        String timestamp = "once it has the same records, restore by timestamp (OffsetRestore.BY_TIMESTAMP)";
-        return topic.id().equals(Uuid.ZERO_UUID)
-                ? new Not(
-                        "the cluster reports no topic ids (Kafka 2.8 added them), so offset " + offset
-                                + " may refer to a different record",
-                        timestamp + ", or reset it (GroupChanges) to the backup if you know that it is the same topic")
+        Wanted exact = inRange(saved.commit(), range, current);
+        if (sameTopic || !(exact instanceof At) || options.acceptedRisks(item).contains(Risk.DATA_LOSS)) {
+            return exact;
+        }
+        return current != null && current.offset() == offset
+                ? new Reached(false)
                 : new Not(
-                        "it is a different topic than in the backup, so offset " + offset + " does not apply",
-                        timestamp);
+                        (topic.id().equals(Uuid.ZERO_UUID) ? "the cluster reports" : "the backup has")
+                                + " no topic ids (Kafka 2.8 added them), so offset " + offset
+                                + " may refer to a different record",
+                        Steps.consent(item, List.of(Risk.DATA_LOSS)) + " if you know that it is the same topic; or, "
+                                + BY_TIME);
     }
 
-    private boolean isSameTopic(Topic topic) {
+    private boolean hasNoSavedId(Topic topic) {
         TopicBackup saved = backup.topics().orElse(Map.of()).get(topic.name());
-        return sameCluster
-                && saved != null
-                && saved.id().equals(topic.id())
-                && !topic.id().equals(Uuid.ZERO_UUID);
+        return saved == null || saved.id().equals(Uuid.ZERO_UUID);
     }
 
-    private Wanted byTime(TopicPartition partition, OffsetBackup saved, LogRange range) {
+    private Wanted byTime(
+            TopicPartition partition, OffsetBackup saved, LogRange range, @Nullable CommittedOffset current) {
+        // Only a group without a commit can skip records for want of a position, and only if there are any.
+        BiFunction<String, String, Wanted> notFound =
+                current == null && range.start() < range.end() ? Not::new : Inapplicable::new;
         if (saved.recordTime().isEmpty()) {
-            return new Not(
-                    "the backup has no timestamp for this offset",
-                    "reset the group (GroupChanges) to where it should resume");
+            String reason = "the backup has no timestamp for this offset";
+            boolean wasOutside = saved.log().filter(log -> !log.contains(saved.commit().offset())).isPresent();
+            return wasOutside ? new Inapplicable(reason, RESET) : notFound.apply(reason, RESET);
         }
         Observed<Long> found = target.byTime()
                 .get(new PartitionTime(partition, saved.recordTime().get()));
@@ -220,22 +253,28 @@ final class OffsetRules {
                     "plan again");
         }
         if (found.value().get() < 0) {
-            return new Not(
+            return notFound.apply(
                     "no record has a timestamp at or after "
                             + saved.recordTime().get(),
                     "restore its records first; or reset it (GroupChanges) to latest, if all of them have been read");
         }
         // Leader epochs are those of another log.
         String metadata = saved.commit().metadata();
-        return inRange(new CommittedOffset(found.value().get(), Optional.empty(), metadata), range);
+        return inRange(new CommittedOffset(found.value().get(), Optional.empty(), metadata), range, current);
     }
 
-    private static Wanted inRange(CommittedOffset commit, LogRange range) {
-        return range.contains(commit.offset())
-                ? new At(commit)
-                : new Not(
-                        "offset " + commit.offset() + " is outside the log range " + range.start() + " to "
-                                + range.end(),
-                        "reset the group (GroupChanges) to where it should resume");
+    private static Wanted inRange(CommittedOffset commit, LogRange range, @Nullable CommittedOffset current) {
+        String outside = " is outside the log range " + range.start() + " to " + range.end();
+        if (current != null && current.offset() > commit.offset()) {
+            return current.offset() <= range.end()
+                    ? new Reached(true)
+                    : new Not("its committed offset " + current.offset() + outside + ", so it may skip records", RESET);
+        }
+        if (range.contains(commit.offset())) {
+            return commit.equals(current) ? new Reached(false) : new At(commit);
+        }
+        return current != null && current.offset() == commit.offset() && commit.offset() < range.start()
+                ? new Reached(false)
+                : new Inapplicable("offset " + commit.offset() + outside, RESET);
     }
 }

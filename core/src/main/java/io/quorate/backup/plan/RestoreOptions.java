@@ -1,10 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.backup.plan;
 
+import io.quorate.availability.ElrImpact;
 import io.quorate.topic.Risk;
 import java.util.Collections;
 import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 
 /** What a restore is allowed to do. Immutable. */
@@ -14,6 +20,8 @@ public final class RestoreOptions {
     private final Placement placement;
     private final boolean addsPartitions;
     private final Set<Risk> minIsrRisks;
+    private final Map<String, Set<Risk>> consents;
+    private final Set<String> skipped;
 
     private RestoreOptions(Builder builder) {
         this.sections = Collections.unmodifiableSet(builder.sections);
@@ -21,6 +29,8 @@ public final class RestoreOptions {
         this.placement = builder.placement;
         this.addsPartitions = builder.addsPartitions;
         this.minIsrRisks = builder.minIsrRisks;
+        this.consents = Map.copyOf(builder.consents);
+        this.skipped = Set.copyOf(builder.skipped);
     }
 
     /** {@return options of which none is set} */
@@ -61,8 +71,24 @@ public final class RestoreOptions {
         return minIsrRisks;
     }
 
-    boolean addsPartitions() {
-        return addsPartitions;
+    /**
+     * Returns the risks that are accepted for one step.
+     *
+     * @param item what the step is about
+     * @return the risks from {@link Builder#consent}, {@link Builder#addPartitions} and {@link Builder#minIsrRisks}
+     */
+    public Set<Risk> acceptedRisks(RestoreItem item) {
+        Set<Risk> accepted = new HashSet<>(consents.getOrDefault(item.subject(), Set.of()));
+        if (item instanceof RestoreItem.OfConfigs config && config.key().equals(Optional.of(ElrImpact.CONFIG))) {
+            accepted.addAll(minIsrRisks);
+        } else if (item instanceof RestoreItem.OfTopic && addsPartitions) {
+            accepted.add(Risk.ORDERING);
+        }
+        return Set.copyOf(accepted);
+    }
+
+    boolean skips(RestoreItem item) {
+        return skipped.contains(item.subject());
     }
 
     /** Builds {@link RestoreOptions}. Not thread-safe. */
@@ -72,6 +98,8 @@ public final class RestoreOptions {
         private Placement placement = Placement.BROKERS_CHOOSE;
         private boolean addsPartitions;
         private Set<Risk> minIsrRisks = Set.of();
+        private final Map<String, Set<Risk>> consents = new HashMap<>();
+        private final Set<String> skipped = new HashSet<>();
 
         private Builder() {}
 
@@ -133,6 +161,33 @@ public final class RestoreOptions {
          */
         public Builder minIsrRisks(Set<Risk> risks) {
             this.minIsrRisks = Set.copyOf(risks);
+            return this;
+        }
+
+        /**
+         * Accepts the risks of one step, so that it is applied instead of refused. The refusal prints the call. Calls add up, and a
+         * consent that is not needed has no effect.
+         *
+         * @param subject the {@link RestoreStep#subject()} of the refused step, such as {@code configs of topic orders retention.ms}
+         * @param risks the accepted risks; the step stays refused if it has another one
+         * @return this builder
+         */
+        public Builder consent(String subject, Risk... risks) {
+            Set<Risk> all = new HashSet<>(List.of(risks));
+            all.addAll(consents.getOrDefault(subject, Set.of()));
+            consents.put(Objects.requireNonNull(subject, "subject"), all);
+            return this;
+        }
+
+        /**
+         * Accepts that a refused step is left undone. It is then reported as {@link RestoreStep.NotPossible}, a warning, and the restore
+         * can succeed without it. Calls add up. Has no effect on a step that is not refused.
+         *
+         * @param subject the {@link RestoreStep#subject()} of the refused step, such as {@code group billing}
+         * @return this builder
+         */
+        public Builder skipIfRefused(String subject) {
+            skipped.add(Objects.requireNonNull(subject, "subject"));
             return this;
         }
 

@@ -15,7 +15,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.stream.Collectors;
 
@@ -58,7 +58,7 @@ public record RestorePlan(
 
     /**
      * Tells why this plan does not fit the target any more. What was to be done and is the same by now is no reason: somebody has
-     * done it, perhaps this plan.
+     * done it, perhaps this plan. Nor is a group that has reached or passed a planned offset.
      *
      * @param now a plan of the same backup with the same options, made now
      * @return what is different, for people; empty if this plan can be applied
@@ -74,7 +74,7 @@ public record RestorePlan(
             RestoreStep again = fresh.get(step.item());
             if (again == null) {
                 differences.add("planned to " + step.describe() + "; it is no longer in the plan");
-            } else if (!again.equals(step) && again.outcome() != Outcome.SAME) {
+            } else if (!again.equals(step) && again.outcome() != Outcome.SAME && !isRestOf(step, again)) {
                 differences.add("planned to " + step.describe() + "; now it would be " + again.describe());
             }
         }
@@ -90,11 +90,20 @@ public record RestorePlan(
         return differences;
     }
 
+    private static boolean isRestOf(RestoreStep planned, RestoreStep now) {
+        return planned instanceof RestoreStep.CommitOffsets all
+                && now instanceof RestoreStep.CommitOffsets rest
+                && all.commits().entrySet().containsAll(rest.commits().entrySet())
+                && rest.commits().keySet().stream()
+                        .allMatch(one -> Objects.equals(all.before().get(one), rest.before().get(one)));
+    }
+
     private boolean isOfPlannedCommit(RestoreStep refused) {
         return refused.item() instanceof RestoreItem.OfGroup one
-                && writes().stream()
-                        .map(RestoreStep::item)
-                        .anyMatch(new RestoreItem.OfGroup(one.groupId(), Optional.empty())::equals);
+                && steps.stream()
+                        .anyMatch(step -> step instanceof RestoreStep.CommitOffsets commit
+                                && commit.group().equals(one.groupId())
+                                && one.partition().map(commit.commits()::containsKey).orElse(true));
     }
 
     /**

@@ -11,12 +11,12 @@ import java.util.List;
  * <ol>
  *   <li>Cluster id and features are compared: on another cluster, offsets and the configs of single brokers mean nothing.
  *   <li>Topics that are not there are created with their configs. Those that are there are compared.
- *   <li>Configs, quotas and ACLs that are missing or different are set, never to something lower.
+ *   <li>Configs, quotas and ACLs that are missing or different are set. A risky or lower value needs consent, unless the target has no topics.
  *   <li>Groups without members get their commits back: exactly in the same topic of the same cluster, elsewhere by timestamp if
  *       that is asked for.
  * </ol>
  *
- * <p>Nothing is ever deleted, and no partition, replica, limit or commit is taken away or lowered. Where nobody can see what is
+ * <p>Nothing is ever deleted, and no partition, replica or commit is taken away or lowered. Where nobody can see what is
  * on the target, nothing is done. Pure.
  */
 public final class RestorePlanner {
@@ -31,7 +31,7 @@ public final class RestorePlanner {
      * @return one step for each thing
      */
     public static RestorePlan plan(ClusterBackup backup, RestoreTarget target, RestoreOptions options) {
-        Steps steps = new Steps();
+        Steps steps = new Steps(options);
         for (RestoreSection section : RestoreSection.values()) {
             if (options.sections().contains(section)) {
                 part(section, backup, target, options).decide(steps);
@@ -53,7 +53,7 @@ public final class RestorePlanner {
             case TOPICS -> new TopicRestoreRules(backup, target, options)::decide;
             case CONFIGS -> new ConfigRestoreRules(backup, target, options)::decide;
             case QUOTAS ->
-                steps -> AccessRules.quotas(backup.access(), target.cluster().access(), steps);
+                steps -> AccessRules.quotas(backup.access(), target, options, steps);
             case ACLS ->
                 steps -> AccessRules.acls(backup.access(), target.cluster().access(), steps);
             case SCRAM_USERS ->

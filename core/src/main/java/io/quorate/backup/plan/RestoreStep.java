@@ -27,11 +27,11 @@ public sealed interface RestoreStep {
         CREATE,
         /** It is there, and is changed. */
         CHANGE,
-        /** It is as in the backup. */
+        /** It is as in the backup, or it is a group that has read on since. */
         SAME,
         /** It is left as it is, although it differs; somebody can do something about that. */
         REFUSED,
-        /** Nobody can restore it from a backup. */
+        /** It cannot be restored to this target, or was refused and skipped on request. The restore can still succeed. */
         NOT_POSSIBLE;
 
         /** The word in descriptions. */

@@ -5,6 +5,8 @@ import io.quorate.backup.ClusterBackup;
 import io.quorate.backup.LogRange;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Observed;
+import io.quorate.cluster.Topic;
+import io.quorate.internal.InheritedConfigs;
 import java.util.Map;
 import org.apache.kafka.common.TopicPartition;
 
@@ -25,5 +27,11 @@ public record RestoreTarget(
     public RestoreTarget {
         logs = Map.copyOf(logs);
         byTime = Map.copyOf(byTime);
+    }
+
+    /** Whether the target is known to have no topics but Kafka's own, and so no records, producers or consumers to harm. */
+    boolean isEmpty() {
+        return InheritedConfigs.unseen(state).isEmpty()
+                && state.topics().orElse(Map.of()).values().stream().allMatch(Topic::isInternal);
     }
 }

@@ -3,17 +3,24 @@ package io.quorate.backup.plan;
 
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
+import io.quorate.topic.Risk;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /** Collects what is decided. */
 final class Steps {
-    private static final String SEE = "make sure that the principal can read it, and plan again";
+    static final String SEE = "make sure that the principal can read it, and plan again";
 
     private final List<RestoreStep> steps = new ArrayList<>();
     private final List<String> kept = new ArrayList<>();
+    private final RestoreOptions options;
+
+    Steps(RestoreOptions options) {
+        this.options = options;
+    }
 
     void add(RestoreStep step) {
         steps.add(step);
@@ -24,7 +31,22 @@ final class Steps {
     }
 
     void refuse(RestoreItem item, String reason, String remedy) {
-        steps.add(new RestoreStep.Refused(item, reason, remedy));
+        if (options.skips(item)) {
+            notPossible(item, "skipped as requested: " + reason);
+        } else {
+            String skip = "; to restore the rest without it, use RestoreOptions.Builder.skipIfRefused(" + literal(item) + ")";
+            steps.add(new RestoreStep.Refused(item, reason, remedy + skip));
+        }
+    }
+
+    /** The remedy of a step that only lacks consent. */
+    static String consent(RestoreItem item, List<Risk> risks) {
+        return "to accept that, use RestoreOptions.Builder.consent(" + literal(item)
+                + risks.stream().map(risk -> ", Risk." + risk.name()).collect(Collectors.joining()) + ")";
+    }
+
+    private static String literal(RestoreItem item) {
+        return '"' + item.subject().replace("\\", "\\\\").replace("\"", "\\\"") + '"';
     }
 
     void notPossible(RestoreItem item, String reason) {

@@ -12,6 +12,7 @@ import io.quorate.cluster.Topic;
 import io.quorate.internal.InheritedConfigs;
 import io.quorate.internal.ReplicaLists;
 import io.quorate.internal.text.Text;
+import io.quorate.topic.Risk;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -103,14 +104,17 @@ final class TopicRestoreRules {
         int wanted = topic.replicas().size();
         int now = there.partitionCount();
         ConfigSet configs = target.state().topicConfigs().orElse(Map.of()).get(there.name());
-        if (wanted > now && configs != null && new InheritedConfigs(target.state()).compacts(configs)) {
+        boolean compacted = wanted > now && configs != null && new InheritedConfigs(target.state()).compacts(configs);
+        List<Risk> risks = compacted ? List.of(Risk.ORDERING, Risk.DATA_LOSS) : List.of(Risk.ORDERING);
+        boolean accepted = options.acceptedRisks(item).containsAll(risks);
+        if (compacted && !accepted) {
             String reason = "it is compacted and has fewer partitions; more would leave old values of keys behind";
             steps.refuse(
                     item,
                     reason,
-                    "declare the count with topics(), and consent to ORDERING and DATA_LOSS; for a topic of Kafka Streams, reset the"
+                    Steps.consent(item, risks) + "; for a topic of Kafka Streams, reset the"
                             + " application instead, which recreates it");
-        } else if (wanted > now && options.addsPartitions()) {
+        } else if (wanted > now && accepted) {
             ReplicaLists.growthObjection(there, target.state().reassignments())
                     .ifPresentOrElse(
                             reason -> steps.refuse(item, reason, "then plan again"),
@@ -127,7 +131,10 @@ final class TopicRestoreRules {
                     item,
                     "expected " + Text.count(wanted, "partition") + ", found " + now
                             + "; adding partitions maps keys to different partitions",
-                    "allow it (addPartitions) if no consumer depends on the order of keys");
+                    Steps.consent(item, risks) + ", or addPartitions() for all topics");
+        } else if (wanted < now && IdentityRules.isSameTopic(backup, target, there)) {
+            steps.notPossible(
+                    item, "it has grown from " + wanted + " to " + now + " partitions, and Kafka cannot remove any");
         } else if (wanted < now) {
             steps.refuse(
                     item,
@@ -159,7 +166,7 @@ final class TopicRestoreRules {
     }
 
     /** Neither the denial of another topic nor unreported or unconfirmed replica lists say anything about whether this topic exists. */
-    private List<Gap> gapsThatMayHide(String name) {
+    List<Gap> gapsThatMayHide(String name) {
         return target.cluster().topics().gaps().stream()
                 .filter(gap -> !replicaGap.equals(Optional.of(gap)))
                 .filter(gap -> !gap.subject().startsWith(ReplicaLists.subject("")))

@@ -10,10 +10,12 @@ import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.group.CommittedOffset;
 import io.quorate.group.GroupPhase;
+import io.quorate.topic.Risk;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Test;
@@ -37,7 +39,7 @@ class OffsetRulesTest {
 
         SimulatedTopic again = SimulatedTopic.of(List.of(List.of(1)));
         target.topics.put("orders", again);
-        assertThat(refusals(plan(RestoreOptions.defaults())))
+        assertThat(warnings(plan(RestoreOptions.defaults())))
                 .singleElement()
                 .asString()
                 .contains("it is a different topic than in the backup, so offset 6 does not apply");
@@ -54,6 +56,12 @@ class OffsetRulesTest {
                 .singleElement()
                 .asString()
                 .contains("offset 6 may refer to a different record", "if you know that it is the same topic");
+        RestoreOptions sure = RestoreOptions.builder().consent("group billing in orders-0", Risk.DATA_LOSS).build();
+        assertThat(plan(sure).writes()).hasSize(1);
+        for (long offset : List.of(6L, 7L)) {
+            target.standing(GroupPhase.STABLE, offset);
+            assertThat(warnings(plan(RestoreOptions.defaults()))).isEmpty();
+        }
     }
 
     @Test
@@ -70,6 +78,9 @@ class OffsetRulesTest {
                         "billing", Map.of(ORDERS_0, new CommittedOffset(1, Optional.empty(), "m")), Map.of()));
 
         target.topics.put("orders", SimulatedTopic.of(List.of(List.of(1))));
+        assertThat(warnings(plan(byTime))).singleElement().asString().contains("no record has a timestamp at or after");
+        target.topics.put(
+                "orders", new SimulatedTopic(copy.id(), copy.replicas(), List.of(new SimulatedCluster.Log(0, List.of(95L)))));
         assertThat(refusals(plan(byTime))).singleElement().asString().contains("no record has a timestamp at or after");
         source.topics.put(
                 "orders",
@@ -91,7 +102,7 @@ class OffsetRulesTest {
         target.topics.put(
                 "orders",
                 new SimulatedTopic(orders.id(), orders.replicas(), List.of(new SimulatedCluster.Log(7, List.of(1L)))));
-        assertThat(refusals(target.plan(backup, RestoreOptions.defaults())))
+        assertThat(warnings(target.plan(backup, RestoreOptions.defaults())))
                 .singleElement()
                 .asString()
                 .contains("offset 6 is outside the log range 7 to 8");
@@ -115,11 +126,11 @@ class OffsetRulesTest {
         RestorePlan plan = plan(RestoreOptions.defaults());
         assertThat(plan.writes()).hasSize(1);
 
-        target.standing(GroupPhase.STABLE, 8);
+        target.standing(GroupPhase.STABLE, 11);
         target.groups.put("billing in depth", Objects.requireNonNull(target.groups.remove("billing")));
 
         assertThat(plan(RestoreOptions.defaults()).describe())
-                .contains("refused: group billing in depth in orders-0: its committed offset 8 is ahead");
+                .contains("refused: group billing in depth in orders-0: its committed offset 11 is outside");
         assertThat(plan.outdatedBy(plan(RestoreOptions.defaults()))).isEmpty();
     }
 
@@ -137,15 +148,45 @@ class OffsetRulesTest {
         target.standing(GroupPhase.EMPTY, 5);
         assertThat(plan(RestoreOptions.defaults()).steps(Outcome.CHANGE)).hasSize(1);
 
-        target.standing(GroupPhase.EMPTY, 7);
-        assertThat(refusals(plan(RestoreOptions.defaults())))
-                .singleElement()
-                .asString()
-                .contains("its committed offset 7 is ahead of offset 6 in the backup");
+        for (GroupPhase phase : List.of(GroupPhase.EMPTY, GroupPhase.STABLE)) {
+            target.standing(phase, 7);
+            assertThat(warnings(plan(RestoreOptions.defaults()))).isEmpty();
+            assertThat(plan(RestoreOptions.defaults()).kept()).singleElement().asString().contains("ahead of the backup");
+        }
+    }
+
+    @Test
+    void aPlannedCommitIsStaleIfTheGroupMovedButNotIfItPassedTheOffset() {
+        source.billed(6);
+        target.topics.putAll(source.topics);
+        RestorePlan plan = plan(RestoreOptions.defaults());
+
+        target.standing(GroupPhase.STABLE, 7);
+        assertThat(plan.outdatedBy(plan(RestoreOptions.defaults()))).isEmpty();
+        target.standing(GroupPhase.EMPTY, 5);
+        assertThat(plan.outdatedBy(plan(RestoreOptions.defaults()))).hasSize(1);
+    }
+
+    @Test
+    void anUnreadableTopicIsNotTakenForAMissingOne() {
+        source.billed(6);
+        ClusterBackup backup = source.backup();
+        RestoreOptions offsets = RestoreOptions.builder().sections(Set.of(RestoreSection.OFFSETS)).build();
+        assertThat(warnings(plan(offsets))).singleElement().asString().contains("offset 6 does not apply");
+
+        ClusterBackup denied = target.backup().toBuilder().topics(Observed.unavailable(DENIED)).build();
+        RestoreTarget blind = new RestoreTarget(target.state(), denied, Map.of(), Map.of());
+        assertThat(refusals(RestorePlanner.plan(backup, blind, offsets))).singleElement().asString().contains("DENIED");
     }
 
     private RestorePlan plan(RestoreOptions options) {
         return target.plan(source.backup(), options);
+    }
+
+    private static List<String> warnings(RestorePlan plan) {
+        assertThat(refusals(plan)).isEmpty();
+        assertThat(plan.writes()).isEmpty();
+        return plan.steps(Outcome.NOT_POSSIBLE).stream().map(RestoreStep::describe).toList();
     }
 
     private static List<String> refusals(RestorePlan plan) {

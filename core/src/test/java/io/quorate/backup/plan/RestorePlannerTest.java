@@ -117,6 +117,17 @@ class RestorePlannerTest {
     }
 
     @Test
+    void aTopicThatHasGrownSinceIsAWarning() {
+        source.billed(0);
+        source.groups.clear();
+        SimulatedTopic grown = SimulatedTopic.of(List.of(List.of(1), List.of(2)));
+        var id = Objects.requireNonNull(source.topics.get("orders")).id();
+        target.topics.put("orders", new SimulatedTopic(id, grown.replicas(), grown.logs()));
+
+        assertThat(warnings(plan(RestoreOptions.defaults()))).singleElement().asString().contains("grown from 1 to 2");
+    }
+
+    @Test
     void addsNoPartitionsToACompactedTopic() {
         topic(source, List.of(List.of(1), List.of(2)), Map.of("cleanup.policy", "compact"));
         topic(target, List.of(List.of(1)), Map.of("cleanup.policy", "compact"));
@@ -184,6 +195,7 @@ class RestorePlannerTest {
 
     @Test
     void lowersNoLimitOfBrokersGroupsOrClients() {
+        topic(target, List.of(List.of(1)), Map.of());
         set(source, ConfigScope.BROKER, ConfigScope.EVERY_BROKER, "message.max.bytes", "10");
         set(target, ConfigScope.BROKER, ConfigScope.EVERY_BROKER, "message.max.bytes", "20");
         set(source, ConfigScope.GROUP, "billing", "consumer.session.timeout.ms", "10");
@@ -220,14 +232,15 @@ class RestorePlannerTest {
 
         assertThat(plan(RestoreOptions.defaults()).writes()).hasSize(1);
         assertThat(refusals(new SimulatedCluster("one", 2).plan(source.backup(), RestoreOptions.defaults())))
-                .containsExactly("refused: configs of broker 3: the broker is not online; start it, and plan again;"
-                        + " if it is permanently lost, set them on its replacement: {log.cleaner.threads=2}");
-        RestorePlan elsewhere = new SimulatedCluster("two", 3).plan(source.backup(), RestoreOptions.defaults());
-        assertThat(refusals(elsewhere)).singleElement().asString().contains("they belong to a broker of cluster one");
-        assertThat(describe(elsewhere, Outcome.NOT_POSSIBLE))
                 .singleElement()
                 .asString()
-                .contains("the backup is from cluster one, but this is two");
+                .startsWith("refused: configs of broker 3: the broker is not online; start it, and plan again;"
+                        + " if it is permanently lost, set them on its replacement: {log.cleaner.threads=2}");
+        RestorePlan elsewhere = new SimulatedCluster("two", 3).plan(source.backup(), RestoreOptions.defaults());
+        assertThat(warnings(elsewhere))
+                .hasSize(2)
+                .anyMatch(text -> text.contains("they belong to a broker of cluster one"))
+                .anyMatch(text -> text.contains("the backup is from cluster one, but this is two"));
     }
 
     @Test
@@ -309,12 +322,12 @@ class RestorePlannerTest {
     }
 
     @Test
-    void refusesAFeatureLevelThatTheTargetDoesNotHave() {
+    void warnsOfAFeatureLevelThatTheTargetDoesNotHave() {
         ClusterBackup newer = source.backup().toBuilder()
                 .features(Observed.present(new ClusterFeatures(Map.of("metadata.version", 31, "kraft.version", 0))))
                 .build();
 
-        assertThat(refusals(target.plan(newer, RestoreOptions.defaults())))
+        assertThat(warnings(target.plan(newer, RestoreOptions.defaults())))
                 .singleElement()
                 .asString()
                 .contains(
@@ -366,6 +379,12 @@ class RestorePlannerTest {
 
     private static RestoreOptions placed() {
         return RestoreOptions.builder().placement(Placement.AS_IN_BACKUP).build();
+    }
+
+    private static List<String> warnings(RestorePlan plan) {
+        assertThat(refusals(plan)).isEmpty();
+        assertThat(plan.writes()).isEmpty();
+        return plan.steps(Outcome.NOT_POSSIBLE).stream().map(RestoreStep::describe).toList();
     }
 
     private static List<String> refusals(RestorePlan plan) {

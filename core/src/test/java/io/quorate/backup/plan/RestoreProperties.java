@@ -9,7 +9,9 @@ import io.quorate.backup.GroupBackup;
 import io.quorate.backup.TopicBackup;
 import io.quorate.cluster.Observed;
 import io.quorate.group.CommittedOffset;
+import io.quorate.topic.Risk;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -56,7 +58,9 @@ class RestoreProperties {
         cluster.apply(plan);
 
         assertThat(withoutWhatCannotBeKept(cluster.backup())).isEqualTo(withoutWhatCannotBeKept(before));
-        assertThat(plan.steps(RestoreStep.Outcome.REFUSED))
+        assertThat(plan.steps(RestoreStep.Outcome.REFUSED)).isEmpty();
+        assertThat(plan.steps(RestoreStep.Outcome.NOT_POSSIBLE))
+                .filteredOn(step -> step.section() != RestoreSection.SCRAM_USERS)
                 .allSatisfy(step -> assertThat(step.section()).isEqualTo(RestoreSection.OFFSETS));
         assertThat(cluster.plan(before, AS_IT_WAS).writes()).isEmpty();
     }
@@ -71,6 +75,11 @@ class RestoreProperties {
         target.apply(plan);
 
         assertNothingIsLess(before, target.backup());
+        if (before.topics().orElse(Map.of()).isEmpty()) {
+            assertThat(plan.steps(RestoreStep.Outcome.REFUSED)).as("an empty target has nothing to lose").isEmpty();
+        } else {
+            assertNoLimitIsLower(before, target.backup());
+        }
         RestorePlan second = target.plan(backup, BY_TIME);
         if (second.writes().isEmpty()) {
             assertThat(plan.outdatedBy(second)).isEmpty();
@@ -112,6 +121,32 @@ class RestoreProperties {
                 .percentage(share -> share > 30));
     }
 
+    @Property(tries = 300)
+    void everyRefusalNamesAnOptionThatEndsIt(@ForAll Random random) {
+        ClusterBackup backup = RandomClusters.cluster(random, "one", 3).backup();
+        SimulatedCluster target = RandomClusters.cluster(random, random.nextBoolean() ? "one" : "other", 3);
+        RestorePlan plan = target.plan(backup, RestoreOptions.defaults());
+        RestoreOptions.Builder skipping = RestoreOptions.builder();
+
+        for (RestoreStep refused : plan.steps(RestoreStep.Outcome.REFUSED)) {
+            assertThat(refused.detail()).contains("skipIfRefused(\"");
+            skipping = skipping.skipIfRefused(refused.subject());
+            Risk[] named = Arrays.stream(Risk.values())
+                    .filter(risk -> refused.detail().contains("Risk." + risk.name()))
+                    .toArray(Risk[]::new);
+            if (named.length > 0) {
+                RestoreOptions consent = RestoreOptions.builder().consent(refused.subject(), named).build();
+                assertThat(target.plan(backup, consent).steps(RestoreStep.Outcome.REFUSED))
+                        .as(refused.describe())
+                        .noneMatch(step -> step.item().equals(refused.item()));
+            }
+        }
+
+        RestorePlan rest = target.plan(backup, skipping.build());
+        assertThat(rest.steps(RestoreStep.Outcome.REFUSED)).isEmpty();
+        assertThat(rest.writes()).isEqualTo(plan.writes());
+    }
+
     /** A group becomes what its members speak when they join; until then it is a classic one, or one of shares. */
     private static ClusterBackup withTypesOfEmptyGroups(ClusterBackup backup) {
         Map<String, GroupBackup> groups = new HashMap<>();
@@ -141,6 +176,13 @@ class RestoreProperties {
             assertThat(is.id()).isEqualTo(was.id());
             assertThat(is.replicas().subList(0, was.replicas().size())).isEqualTo(was.replicas());
         });
+        assertThat(after.access().acls().value().orElseThrow())
+                .containsAll(before.access().acls().value().orElseThrow());
+        assertThat(after.access().scramUsers()).isEqualTo(before.access().scramUsers());
+        assertCommitsDoNotGoBack(before, after);
+    }
+
+    private static void assertNoLimitIsLower(ClusterBackup before, ClusterBackup after) {
         for (ConfigScope scope : ConfigScope.values()) {
             before.configs(scope).value().orElseThrow().forEach((name, was) -> {
                 Map<String, String> is = Objects.requireNonNull(
@@ -150,16 +192,12 @@ class RestoreProperties {
                 assertThat(retention(is)).isGreaterThanOrEqualTo(retention(was.values()));
             });
         }
-        assertThat(after.access().acls().value().orElseThrow())
-                .containsAll(before.access().acls().value().orElseThrow());
         Map<Object, Map<String, Double>> quotas = new HashMap<>();
         after.access().quotas().value().orElseThrow().forEach(quota -> quotas.put(quota.entity(), quota.limits()));
         before.access().quotas().value().orElseThrow().forEach(quota -> quota.limits()
                 .forEach((key, limit) -> assertThat(Objects.requireNonNull(quotas.get(quota.entity()))
                                 .get(key))
                         .isGreaterThanOrEqualTo(limit)));
-        assertThat(after.access().scramUsers()).isEqualTo(before.access().scramUsers());
-        assertCommitsDoNotGoBack(before, after);
     }
 
     private static void assertCommitsDoNotGoBack(ClusterBackup before, ClusterBackup after) {

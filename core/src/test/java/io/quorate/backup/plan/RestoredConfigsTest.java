@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.backup.ConfigScope;
 import io.quorate.backup.plan.SimulatedCluster.SimulatedTopic;
+import io.quorate.cluster.Gap;
+import io.quorate.cluster.Observed;
+import io.quorate.topic.Risk;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -47,6 +50,38 @@ class RestoredConfigsTest {
         assertThat(plan().steps(RestoreStep.Outcome.REFUSED))
                 .singleElement()
                 .satisfies(step -> assertThat(step.describe()).contains("cleanup.policy", "old records are deleted"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "max.connections.per.ip, 500, 1",
+        "min.insync.replicas, 1, 1",
+        "max.connections.per.ip, 0, 0",
+        "listeners, PLAINTEXT://:1, 0"
+    })
+    void anEmptyTargetTakesEveryConfigThatCannotLockTheRestoreOut(String key, String saved, int writes) {
+        source.topics.clear();
+        set(source, ConfigScope.BROKER, ConfigScope.EVERY_BROKER, Map.of(key, saved));
+        set(target, ConfigScope.BROKER, ConfigScope.EVERY_BROKER, Map.of("min.insync.replicas", "2"));
+        assertThat(plan().writes()).isEmpty();
+
+        target.topics.clear();
+        assertThat(plan().writes()).hasSize(writes);
+
+        var hidden = target.state().toBuilder()
+                .topics(Observed.of(Map.of(), List.of(new Gap("topics", Gap.Kind.DENIED, "hidden"))))
+                .build();
+        RestoreTarget blind = new RestoreTarget(hidden, target.backup(), Map.of(), Map.of());
+        assertThat(RestorePlanner.plan(source.backup(), blind, RestoreOptions.defaults()).writes()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"orders, DATA_LOSS, 1", "orders, ORDERING, 0", "audit, DATA_LOSS, 0"})
+    void aConsentCoversOnlyItsStepAndItsRisks(String topic, Risk risk, int writes) {
+        set(source, ConfigScope.TOPIC, "orders", Map.of("retention.ms", "1000"));
+        RestoreOptions options = RestoreOptions.builder().consent("configs of topic " + topic + " retention.ms", risk).build();
+
+        assertThat(target.plan(source.backup(), options).writes()).hasSize(writes);
     }
 
     private RestorePlan plan() {

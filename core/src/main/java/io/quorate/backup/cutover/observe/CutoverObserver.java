@@ -105,18 +105,19 @@ public final class CutoverObserver {
                 .callTimeout(callTimeout)
                 .groups(groups)
                 .build();
-        // Commits are read before the second look at the ends, or a busy group seems to be ahead of its log.
+        pause(settle.minusNanos(time.nanos() - lookedAt));
+        // Commits are read after the starts and before the ends, or a busy group seems to be outside its log.
+        Observed<Map<TopicPartition, Long>> starts = logs.starts();
         Observed<Map<String, ConsumerGroup>> seenGroups = consumerGroups.observe();
         SeenCluster.Builder seen = SeenCluster.builder(state)
                 .groups(seenGroups)
                 .members(members(consumerGroups.list()))
                 .acls(acls.get())
                 .quotas(quotas.get());
-        pause(settle.minusNanos(time.nanos() - lookedAt));
 
         Duration between = Duration.ofNanos(time.nanos() - lookedAt);
         RecordReader records = new RecordReader(consumer, time, callTimeout);
-        SeenLogs seenLogs = new SeenLogs(between, logs.again(before, records));
+        SeenLogs seenLogs = new SeenLogs(between, logs.again(before, starts, records));
         return seen.logs(seenLogs).records(next(seenGroups, seenLogs, records)).build();
     }
 

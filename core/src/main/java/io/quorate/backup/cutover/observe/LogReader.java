@@ -31,9 +31,13 @@ final class LogReader {
         return offsets(OffsetQuery.END);
     }
 
+    Observed<Map<TopicPartition, Long>> starts() {
+        return offsets(OffsetQuery.START);
+    }
+
     /** The second look: what was not seen at the first is not seen. */
-    Observed<Map<TopicPartition, SeenLog>> again(Observed<Map<TopicPartition, Long>> before, RecordReader records) {
-        Observed<Map<TopicPartition, Long>> starts = offsets(OffsetQuery.START);
+    Observed<Map<TopicPartition, SeenLog>> again(
+            Observed<Map<TopicPartition, Long>> before, Observed<Map<TopicPartition, Long>> starts, RecordReader records) {
         Observed<Map<TopicPartition, Long>> ends = ends();
         List<Gap> gaps = new ArrayList<>(before.gaps());
         gaps.addAll(starts.gaps());

@@ -1,0 +1,109 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.backup.execute;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.Quorate;
+import io.quorate.architecture.Await;
+import io.quorate.backup.ClusterBackup;
+import io.quorate.backup.plan.RestoreOptions;
+import io.quorate.backup.plan.RestorePlan;
+import io.quorate.config.Configs;
+import io.quorate.fixture.ClusterInUse;
+import io.quorate.testkit.cluster.TestCluster;
+import io.quorate.testkit.junit.TestClusterExtension;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.Config;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** Restores of a cluster whose applications keep running. */
+class RestoreInUseIT {
+    @RegisterExtension
+    static final TestClusterExtension KAFKA = TestClusterExtension.of(TestCluster.builder().nodes(1));
+
+    private static final String LIMIT = "max.connections.per.ip";
+
+    private static ClusterInUse inUse;
+
+    private final Admin admin = KAFKA.cluster().admin();
+    private final Quorate quorate = Quorate.using(admin);
+    private final ClusterRestore restore = quorate.restore();
+
+    @BeforeAll
+    static void use() throws Exception {
+        inUse = ClusterInUse.on(KAFKA.cluster());
+    }
+
+    @Test
+    void aDeletedTopicIsRestoredThroughATicketWhileGroupsReadOn() throws Exception {
+        ClusterBackup backup = quorate.backup();
+        assertThat(backup.isComplete()).as("%s", backup.gaps()).isTrue();
+        RestorePlan unchanged = restore.plan(backup, RestoreOptions.defaults());
+        assertThat(unchanged.findings()).isEmpty();
+        assertThat(unchanged.writes()).isEmpty();
+        restore.apply(unchanged).requireSuccess();
+
+        admin.deleteTopics(List.of(ClusterInUse.SCRATCH)).all().get();
+        Await.until(() -> assertThat(admin.listTopics().names().get()).doesNotContain(ClusterInUse.SCRATCH));
+        String ticket = restore.plan(backup, RestoreOptions.defaults()).toJson();
+        inUse.assertWorking();
+        RestorePlan plan = restore.plan(backup, RestoreOptions.defaults());
+        plan.requireSameAs(ticket);
+        inUse.assertWorking();
+        restore.apply(plan).requireSuccess();
+
+        Await.until(() -> assertThat(admin.listTopics().names().get()).contains(ClusterInUse.SCRATCH));
+        inUse.assertWorking();
+    }
+
+    @Test
+    void aGroupThatPassesOnePlannedOffsetKeepsItAndGetsTheOthers() throws Exception {
+        TopicPartition passed = new TopicPartition(ClusterInUse.COMPACTED, 0);
+        TopicPartition other = new TopicPartition(ClusterInUse.TRUNCATED, 0);
+        OffsetAndMetadata six = new OffsetAndMetadata(6);
+        OffsetAndMetadata nine = new OffsetAndMetadata(9);
+        admin.alterConsumerGroupOffsets("batch", Map.of(passed, six, other, six)).all().get();
+        ClusterBackup backup = quorate.backup();
+        admin.deleteConsumerGroups(List.of("batch")).all().get();
+        RestorePlan plan = restore.plan(backup, RestoreOptions.defaults());
+        admin.alterConsumerGroupOffsets("batch", Map.of(passed, nine)).all().get();
+
+        restore.apply(plan).requireSuccess();
+
+        assertThat(admin.listConsumerGroupOffsets("batch").partitionsToOffsetAndMetadata().get())
+                .isEqualTo(Map.of(passed, nine, other, six));
+    }
+
+    @Test
+    void aNewClusterGetsTopicsAndLimitsAndIsToldWhichOffsetsDoNotApply() throws Exception {
+        AlterConfigOp limit = new AlterConfigOp(new ConfigEntry(LIMIT, "500"), AlterConfigOp.OpType.SET);
+        admin.incrementalAlterConfigs(Map.of(Configs.cluster(), List.of(limit))).all().get();
+        awaitLimit(admin);
+        ClusterBackup backup = quorate.backup();
+
+        try (TestCluster fresh = TestCluster.builder().nodes(1).start()) {
+            ClusterRestore there = ClusterRestore.using(fresh.admin());
+            RestoreResult result = there.apply(there.plan(backup, RestoreOptions.defaults()));
+
+            result.requireSuccess();
+            assertThat(result.describe()).contains("not possible: group billing in orders-0", "offset 0 does not apply");
+            awaitLimit(fresh.admin());
+            assertThat(fresh.admin().listTopics().names().get()).isEqualTo(admin.listTopics().names().get());
+            there.apply(there.plan(backup, RestoreOptions.defaults())).requireSuccess();
+        }
+    }
+
+    private static void awaitLimit(Admin admin) throws Exception {
+        Await.until(() -> assertThat(admin.describeConfigs(List.of(Configs.cluster())).all().get().values())
+                .flatExtracting(Config::entries)
+                .anyMatch(entry -> entry.name().equals(LIMIT) && "500".equals(entry.value())));
+    }
+}
