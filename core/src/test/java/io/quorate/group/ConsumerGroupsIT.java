@@ -7,8 +7,7 @@ import io.quorate.Quorate;
 import io.quorate.backup.ClusterBackup;
 import io.quorate.backup.ConfigBackup;
 import io.quorate.backup.ConfigScope;
-import io.quorate.backup.cutover.CutoverCheck;
-import io.quorate.backup.cutover.TopicMapping;
+import io.quorate.backup.cutover.SeenLog;
 import io.quorate.backup.cutover.observe.CutoverObserver;
 import io.quorate.client.AuditReport;
 import io.quorate.client.ClientAudit;
@@ -121,9 +120,9 @@ class ConsumerGroupsIT {
 
     @Test
     void aBackupSavesTheCommitThatPrecededAPurge() {
-        var groups = purging("saved", 2, 15).backup().groups().orElse(Map.of());
+        var groups = purging("backed-up", 2, 15).backup().groups().orElse(Map.of());
 
-        assertThat(Objects.requireNonNull(groups.get("saved")).offsets().orElse(Map.of()).values())
+        assertThat(Objects.requireNonNull(groups.get("backed-up")).offsets().orElse(Map.of()).values())
                 .singleElement()
                 .satisfies(offset -> {
                     assertThat(offset.commit().offset()).isEqualTo(15);
@@ -140,26 +139,58 @@ class ConsumerGroupsIT {
                 .build()
                 .observe();
 
-        assertThat(CutoverCheck.builder(TopicMapping.sameNames()).build().check(seen, seen, Optional.empty()).describe())
-                .doesNotContain("outside the log");
+        TopicPartition partition = new TopicPartition("moved", 0);
+        SeenLog log = Objects.requireNonNull(seen.logs().partitions().orElse(Map.of()).get(partition));
+        ConsumerGroup group = Objects.requireNonNull(seen.groups().orElse(Map.of()).get("moved"));
+        assertThat(group.partitions().orElse(Map.of()).values())
+                .singleElement()
+                .satisfies(one -> assertThat(one.commit().orElseThrow().offset()).isBetween(log.start(), log.end()));
+    }
+
+    @Test
+    void theSavedTimeOfAGroupAtTheEndSkipsNoRecordThatArrivesDuringTheBackup() {
+        records("growing", 5);
+        TopicPartition partition = new TopicPartition("growing", 0);
+        commit(partition, 5);
+        Quorate quorate = before(OffsetSpec.MaxTimestampSpec.class, partition, 1, () -> {
+            live.produce("growing", 1, Live.LONG_ENOUGH);
+            live.produce("growing", 1, Live.LONG_ENOUGH);
+        });
+
+        var group = Objects.requireNonNull(quorate.backup().groups().orElse(Map.of()).get("growing"));
+
+        var saved = Objects.requireNonNull(group.offsets().orElse(Map.of()).get(partition));
+        OffsetSpec byTime = OffsetSpec.forTimestamp(saved.recordTime().orElseThrow().toEpochMilli());
+        assertThat(Live.get(live.admin().listOffsets(Map.of(partition, byTime)).partitionResult(partition)).offset())
+                .isBetween(0L, 5L);
     }
 
     /** A group is at offset 3 of 20. Just before the nth request for the log start, it commits, and 15 records are deleted. */
     private Quorate purging(String name, int nth, long commit) {
         records(name, 20);
         TopicPartition partition = new TopicPartition(name, 0);
-        Admin admin = live.admin();
-        Live.get(admin.alterConsumerGroupOffsets(name, Map.of(partition, new OffsetAndMetadata(3))).all());
+        commit(partition, 3);
+        return before(OffsetSpec.EarliestSpec.class, partition, nth, () -> {
+            commit(partition, commit);
+            Live.get(live.admin().deleteRecords(Map.of(partition, RecordsToDelete.beforeOffset(15))).all());
+        });
+    }
+
+    /** Commits for the group that is named like the topic. */
+    private static void commit(TopicPartition partition, long offset) {
+        Live.get(live.admin().alterConsumerGroupOffsets(partition.topic(), Map.of(partition, new OffsetAndMetadata(offset))).all());
+    }
+
+    private static Quorate before(Class<? extends OffsetSpec> request, TopicPartition partition, int nth, Runnable action) {
         AtomicInteger requests = new AtomicInteger();
         return Quorate.using((Admin) Proxy.newProxyInstance(
                 Admin.class.getClassLoader(), new Class<?>[] {Admin.class}, (proxy, method, arguments) -> {
                     if (method.getName().equals("listOffsets")
-                            && ((Map<?, ?>) arguments[0]).get(partition) instanceof OffsetSpec.EarliestSpec
+                            && request.isInstance(((Map<?, ?>) arguments[0]).get(partition))
                             && requests.incrementAndGet() == nth) {
-                        Live.get(admin.alterConsumerGroupOffsets(name, Map.of(partition, new OffsetAndMetadata(commit))).all());
-                        Live.get(admin.deleteRecords(Map.of(partition, RecordsToDelete.beforeOffset(15))).all());
+                        action.run();
                     }
-                    return method.invoke(admin, arguments);
+                    return method.invoke(live.admin(), arguments);
                 }));
     }
 
