@@ -50,6 +50,7 @@ public final class ConfigPlan implements Plan {
         private final Optional<ConfigValue> before;
         private final Optional<ConfigValue> after;
         private final Map<Risk, String> risks;
+        private final List<String> warnings;
 
         Effect(
                 String subject,
@@ -66,6 +67,11 @@ public final class ConfigPlan implements Plan {
                     .filter(one -> one.risk() != Risk.SAFE)
                     .forEach(one -> reasons.putIfAbsent(one.risk(), one.reason()));
             this.risks = Collections.unmodifiableMap(reasons);
+            this.warnings = judged.stream().flatMap(one -> one.warning().stream()).toList();
+        }
+
+        List<String> warnings() {
+            return warnings;
         }
 
         /** {@return where the value applies, for example {@code broker 1} or {@code topic orders}} */

@@ -101,6 +101,10 @@ final class ConfigPlanner {
                             value.or(() -> afterRemoval(key)),
                             List.of())));
         }
+        effects.stream()
+                .flatMap(effect -> effect.warnings().stream().map(warning -> effect.key() + ": " + warning))
+                .distinct()
+                .forEach(notes::add);
         basis.change().edits().forEach(this::remark);
         basis.irreversible()
                 .forEach(key -> notes.add(

@@ -53,7 +53,7 @@ public final class ConfigUpdate {
 
     /**
      * Sets a config that brokers do not describe, such as one of a plug-in. Nothing checks the key's spelling, and the value counts as
-     * sensitive. A broker config that Quorate does not know needs consent to {@code DATA_LOSS}.
+     * sensitive. The call is your consent to a key that Quorate does not know. A key that it knows keeps its risks.
      *
      * @param key the key
      * @param value the value

@@ -149,7 +149,13 @@ final class PlanBasis {
                 .forEach(key ->
                         back.put(key, before.getOrDefault(key, Optional.empty()).map(ConfigValue::value)));
         irreversible().forEach(back::remove);
-        return new ConfigUpdate(change.resource(), back, back.keySet(), true);
+        Set<String> unchecked = new TreeSet<>(back.keySet());
+        if (Resources.isTopic(change.resource())) {
+            // An unchecked key is also a consent. Only a removed one may no longer be described, and must skip the check.
+            unchecked.removeIf(key -> !change.isUnchecked(key)
+                    && writes.getOrDefault(key, Optional.empty()).isPresent());
+        }
+        return new ConfigUpdate(change.resource(), back, unchecked, true);
     }
 
     List<String> objectionsToUndo(SeenConfigs now) {

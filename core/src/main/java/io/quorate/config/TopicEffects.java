@@ -28,8 +28,11 @@ import java.util.stream.Collectors;
 final class TopicEffects {
     private final Set<ConfigPlan.Effect> effects = new LinkedHashSet<>();
     private final Set<String> refusals = new LinkedHashSet<>();
+    private final ConfigUpdate change;
 
-    private TopicEffects() {}
+    private TopicEffects(ConfigUpdate change) {
+        this.change = change;
+    }
 
     /** What topics inherit from one broker. A missing key is unknown. */
     private record Defaults(Map<String, ConfigValue> before, Map<String, ConfigValue> after) {}
@@ -53,7 +56,7 @@ final class TopicEffects {
     static TopicEffects ofBrokerChange(SeenConfigs seen, PlanBasis basis) {
         Set<String> keys = inheritedKeys(basis.writes().keySet());
         if (keys.isEmpty()) {
-            return new TopicEffects();
+            return new TopicEffects(basis.change());
         }
         UnaryOperator<BrokerValues> edit = broker -> broker.with(Resources.level(seen.resource()), basis.shown());
         Function<BrokerValues, Defaults> of =
@@ -65,7 +68,7 @@ final class TopicEffects {
                 .filter(config -> seen.resource().isDefault())
                 .map(config -> of.apply(BrokerValues.unread(config)));
 
-        TopicEffects all = new TopicEffects();
+        TopicEffects all = new TopicEffects(basis.change());
         ClusterState state = seen.state();
         Map<String, ConfigSet> configs = state.topicConfigs().orElse(Map.of());
         for (Topic topic : new TreeMap<>(state.topics().orElse(Map.of())).values()) {
@@ -117,7 +120,7 @@ final class TopicEffects {
                 .ifPresent(value -> described.put(entry.name(), value)));
         Map<String, ConfigValue> own = overrides(described);
 
-        TopicEffects all = new TopicEffects();
+        TopicEffects all = new TopicEffects(basis.change());
         List<Map<String, ConfigValue>> alternatives = InheritedConfigs.hosts(
                         topic, seen.brokers().keySet())
                 .stream()
@@ -150,7 +153,9 @@ final class TopicEffects {
                 key,
                 Optional.ofNullable(before.get(key)),
                 Optional.ofNullable(after.get(key)),
-                ConfigRisk.between(topic, key, texts(before), texts(after)));
+                ConfigRisk.between(topic, key, texts(before), texts(after)).stream()
+                        .filter(risk -> !(risk.isAssumed() && change.isUnchecked(key)))
+                        .toList());
         effects.add(effect);
         return effect;
     }

@@ -3,7 +3,9 @@ package io.quorate.topic;
 
 import io.quorate.internal.BrokerKeys;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
 
 /** The risks of broker configs that topics do not inherit. */
@@ -11,6 +13,13 @@ final class BrokerRules {
     /** A wrong value of these keeps clients or other brokers from connecting. */
     private static final Pattern CONNECTIONS = Pattern.compile(
             "(.*\\.)?(listeners|listener\\.security\\..*|ssl\\..*|sasl\\..*|principal\\.builder\\.class|max\\.connection.*)");
+
+    /** Lists from which a client chooses, so that another entry locks nobody out. */
+    private static final Set<String> OFFERS = Set.of("ssl.cipher.suites", "ssl.enabled.protocols");
+
+    /** Admin does not report connections. These are estimates of limits that stop a runaway client rather than ordinary ones. */
+    private static final Map<String, Long> AMPLE_LIMITS =
+            Map.of("max.connections", 10_000L, "max.connections.per.ip", 1_000L, "max.connection.creation.rate", 100L);
 
     /** Only dynamic, so not among a broker's properties. */
     private static final Pattern THROTTLES = Pattern.compile(
@@ -28,8 +37,12 @@ final class BrokerRules {
         Optional<Long> old = number(from);
         Optional<Long> wanted = number(to);
         boolean rises = old.isPresent() && wanted.isPresent() && wanted.get() >= old.get();
-        if (CONNECTIONS.matcher(key).matches() && !(rises && key.contains("max.connection"))) {
-            return risk(Risk.AVAILABILITY, "clients or other brokers may no longer be able to connect");
+        String base = key.replaceFirst("^listener\\.name\\.[^.]+\\.", "");
+        boolean admitsMore = (rises && key.contains("max.connection")) || (OFFERS.contains(base) && onlyAdds(from, to));
+        if (CONNECTIONS.matcher(key).matches() && !admitsMore) {
+            return wanted.orElse(0L) >= AMPLE_LIMITS.getOrDefault(base, Long.MAX_VALUE)
+                    ? ConfigRules.warning("connections beyond the limit wait or are closed; compare it with the brokers' metrics")
+                    : risk(Risk.AVAILABILITY, "clients or other brokers may no longer be able to connect");
         }
         long lowered = rises ? Long.MAX_VALUE : wanted.orElse(Long.MAX_VALUE);
         if (key.endsWith(".replication.throttled.rate") && lowered < LEAST_THROTTLE) {
@@ -40,10 +53,19 @@ final class BrokerRules {
                     Risk.PRODUCER_BREAK,
                     "brokers may expire idempotent producers while they retry, which duplicates records");
         }
-        return BrokerKeys.isKnownToAnyRelease(key.replaceFirst("^listener\\.name\\.[^.]+\\.", ""))
+        return BrokerKeys.isKnownToAnyRelease(base)
                         || THROTTLES.matcher(key).matches()
                 ? List.of()
-                : risk(Risk.DATA_LOSS, ConfigRules.UNKNOWN);
+                : ConfigRules.warning("Quorate does not know this config, so it has not checked its effect");
+    }
+
+    /** An empty list stands for the JVM's defaults, which any other list may restrict. */
+    private static boolean onlyAdds(Optional<String> from, Optional<String> to) {
+        return !from.orElse("").isBlank() && entries(to).containsAll(entries(from));
+    }
+
+    private static List<String> entries(Optional<String> list) {
+        return List.of(list.orElse("").strip().split("\\s*,\\s*", -1));
     }
 
     private static List<ConfigRisk> risk(Risk risk, String why) {

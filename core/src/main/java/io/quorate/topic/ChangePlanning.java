@@ -132,7 +132,7 @@ final class ChangePlanning {
                 .toList();
         return missing.isEmpty()
                 ? Optional.empty()
-                : Optional.of("the fix " + missing.stream().map(Risk::cost).collect(Collectors.joining(" and "))
+                : Optional.of("the fix " + risks.cost(drift, missing)
                         + "; consent to " + DriftRisks.names(missing) + " is required for this topic"
                         + risks.detail(drift));
     }

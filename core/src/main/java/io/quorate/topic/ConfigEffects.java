@@ -22,6 +22,14 @@ import org.apache.kafka.common.config.ConfigResource;
 
 /** Works out the effective configs of one topic before and after some edits, on each broker, and has the difference judged. */
 final class ConfigEffects {
+    /** The sizes stand alone, so that a change of one makes only those plans stale that depend on it. */
+    private static final List<Set<String>> CONTEXTS = List.of(
+            ConfigRisk.contextKeys().stream()
+                    .filter(key -> !key.equals(EffectiveConfigs.SEGMENT_BYTES))
+                    .collect(Collectors.toUnmodifiableSet()),
+            Set.of(EffectiveConfigs.SEGMENT_BYTES),
+            Set.of(EffectiveConfigs.MAX_MESSAGE_BYTES));
+
     private final Topic topic;
     private final Map<String, ConfigValue> seen;
     private final InheritedConfigs inherited;
@@ -65,7 +73,7 @@ final class ConfigEffects {
                         .describe(topic, edit.key())
                         .ifPresent(value -> values.put(InheritedConfigs.defaultOf(edit.key()), value));
             }
-            for (Set<String> context : List.of(ConfigRisk.contextKeys(), Set.of(EffectiveConfigs.MAX_MESSAGE_BYTES))) {
+            for (Set<String> context : CONTEXTS) {
                 if (!risks(edit, edits, Set.of()).equals(risks(edit, edits, context))) {
                     context.stream().filter(seen::containsKey).forEach(key -> addPremise(key, values));
                 }
@@ -143,7 +151,9 @@ final class ConfigEffects {
                 apply(edit, defaults, after); // two patterns may declare different values
                 ConfigRisk.between(topic, edit.key(), before, after)
                         .forEach(risk -> risks.putIfAbsent(risk.risk(), risk));
-                changes |= !new EffectiveConfigs(after).is(edit.key(), value(edit.key()));
+                EffectiveConfigs result = new EffectiveConfigs(after);
+                boolean unused = new EffectiveConfigs(before).ignores(edit.key()) && result.ignores(edit.key());
+                changes |= !unused && !result.is(edit.key(), value(edit.key()));
             }
         }
         if (changes && edit.value().isEmpty()) {

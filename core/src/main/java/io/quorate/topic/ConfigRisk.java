@@ -19,6 +19,17 @@ import org.apache.kafka.common.config.ConfigResource;
  * @param reason what would happen
  */
 public record ConfigRisk(Risk risk, String reason) {
+    static final String WARNING = "warning: ";
+
+    /** {@return what to know about a change that needs no consent, because it has no likely victim} */
+    public Optional<String> warning() {
+        return reason.startsWith(WARNING) ? Optional.of(reason.substring(WARNING.length())) : Optional.empty();
+    }
+
+    /** {@return whether the risk is only assumed, because Quorate does not know the config} */
+    public boolean isAssumed() {
+        return reason.equals(ConfigRules.UNKNOWN);
+    }
 
     /**
      * Judges a change without knowing the topic's other configs. A segment is expected to hold 1 MiB, the default
@@ -53,7 +64,7 @@ public record ConfigRisk(Risk risk, String reason) {
     }
 
     /**
-     * {@return the risks of a change of a broker config; none if it is safe} What topics inherit of it is judged by {@link #between}.
+     * {@return the risks of a change of a broker config; if it is safe, at most a {@link #warning}} What topics inherit of it is judged by {@link #between}.
      * @param key the config
      * @param before the effective value now; empty if there is none, or it is unknown
      * @param after the effective value afterwards, likewise
@@ -88,6 +99,7 @@ public record ConfigRisk(Risk risk, String reason) {
                 EffectiveConfigs.CLEANUP_POLICY,
                 EffectiveConfigs.REMOTE_STORAGE,
                 EffectiveConfigs.TIMESTAMP_TYPE,
+                EffectiveConfigs.SEGMENT_BYTES,
                 "retention.ms",
                 "retention.bytes");
     }

@@ -3,6 +3,7 @@ package io.quorate.topic;
 
 import static io.quorate.topic.EffectiveConfigs.CLEANUP_POLICY;
 import static io.quorate.topic.EffectiveConfigs.REMOTE_STORAGE;
+import static io.quorate.topic.EffectiveConfigs.SEGMENT_BYTES;
 import static io.quorate.topic.EffectiveConfigs.TIMESTAMP_TYPE;
 
 import io.quorate.cluster.Partition;
@@ -10,6 +11,7 @@ import io.quorate.cluster.Topic;
 import io.quorate.internal.text.Text;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -17,7 +19,7 @@ import java.util.stream.Stream;
  * The risks of going from one effective configuration of a topic to another, config by config. An unknown value counts as the worst.
  *
  * <p>A limit has a risk only if it applies both before and after. If it only begins to apply, the risk belongs to the config that
- * enables it.
+ * enables it. A change without a likely victim is safe, at most with a warning.
  */
 record ConfigRules(Topic topic, EffectiveConfigs before, EffectiveConfigs after) {
     static final String UNKNOWN = "Quorate does not know this config, so it assumes the worst";
@@ -55,23 +57,18 @@ record ConfigRules(Topic topic, EffectiveConfigs before, EffectiveConfigs after)
                         ? retention(key, "records beyond the new limit are deleted at the next retention check")
                         : safe("it has no effect unless cleanup.policy includes delete");
             case "local.retention.ms", "local.retention.bytes" ->
-                after.mayBeTiered()
-                        ? retention(
-                                key, "brokers delete records beyond the new limit, and only the remote tier has them")
-                        : safe("it has no effect without tiered storage");
+                safe("it applies only to local copies of segments that the remote tier has");
             case "delete.retention.ms" -> compaction(key, "tombstones are deleted before slow consumers read them");
             case "min.compaction.lag.ms" -> compaction(key, "compaction removes records that are currently retained");
             case "max.compaction.lag.ms", "min.cleanable.dirty.ratio" ->
-                compactsSooner(key)
-                        ? risk(Risk.DATA_LOSS, "compaction may at once remove records that are currently retained")
-                        : safe("no currently retained record is deleted");
+                safe("it only changes when compaction runs; the latest record of each key is kept");
             case "max.message.bytes", "max.decompressed.message.bytes" -> acceptance(key);
             case "errors.deadletterqueue.group.enable" ->
                 after.is(key, "true")
                         ? safe("it only lets share groups write to the topic")
                         : risk(Risk.PRODUCER_BREAK, "share groups can no longer write undeliverable records to it");
             case "compression.type" -> compression(key);
-            case "segment.bytes", "segment.ms" -> segments(key);
+            case SEGMENT_BYTES, "segment.ms" -> segments(key);
             case "segment.index.bytes" ->
                 mayBeLower(key) && after.limit(key).orElse(0) < MIN_INDEX_BYTES
                         ? risk(
@@ -90,10 +87,14 @@ record ConfigRules(Topic topic, EffectiveConfigs before, EffectiveConfigs after)
             case "min.insync.replicas" -> minInSyncReplicas(key);
             case "unclean.leader.election.enable" -> uncleanElection(key);
             case REMOTE_STORAGE -> remoteStorage();
-            case "remote.log.delete.on.disable", "remote.log.copy.disable" ->
-                before.mayBeTiered() || after.mayBeTiered()
-                        ? risk(Risk.DATA_LOSS, "it determines whether data in the remote tier is retained")
-                        : safe("it has no effect without tiered storage");
+            case "remote.log.copy.disable" ->
+                after.mayBeTiered() && after.mayBe(key, "true")
+                        ? warning("new segments stay on the brokers' disks for the whole retention")
+                        : safe("no currently retained record is deleted");
+            case "remote.log.delete.on.disable" ->
+                after.mayBe(key, "true") && before.mayBeTiered() && !after.is(REMOTE_STORAGE, "true")
+                        ? risk(Risk.DATA_LOSS, "the remote tier's data is deleted when tiered storage is turned off")
+                        : safe("it deletes nothing unless it is true when tiered storage is turned off");
             default -> risk(Risk.DATA_LOSS, UNKNOWN);
         };
     }
@@ -116,7 +117,7 @@ record ConfigRules(Topic topic, EffectiveConfigs before, EffectiveConfigs after)
         if (age
                 && before.limit(key).orElse(Long.MAX_VALUE) <= kept
                 && after.limit(key).orElse(0) > kept) {
-            return risk(Risk.DATA_LOSS, "records older than retention.ms would be accepted, and deleted at once");
+            return warning("records older than retention.ms are no longer rejected, and may expire at once");
         }
         return mayBeLower(key)
                 ? risk(Risk.PRODUCER_BREAK, "records that are currently accepted would be rejected")
@@ -124,17 +125,21 @@ record ConfigRules(Topic topic, EffectiveConfigs before, EffectiveConfigs after)
     }
 
     /**
-     * The active segment is safe from compaction and from retention by size, and a lower limit closes it at the next write. Retention by
-     * time goes by a segment's newest record, so it deletes nothing at once.
+     * Retention by size deletes whole segments, so a retention.bytes below the segment size has had little effect: consumers are used
+     * to a longer log than it promises. Few topics are like that, so an unknown retention.bytes is only a warning.
      */
     private List<ConfigRisk> segments(String key) {
         List<ConfigRisk> risks = new ArrayList<>();
-        if (compactsSooner(key) || (mayBeLower(key) && mayExpireBy("retention.bytes"))) {
+        boolean mayShrinkLog = mayBeLower(key) && mayExpireBy("retention.bytes");
+        OptionalLong retained = after.limit("retention.bytes");
+        if (mayShrinkLog
+                && retained.isPresent()
+                && retained.getAsLong() < before.limit(SEGMENT_BYTES).orElse(Integer.MAX_VALUE)) {
             risks.add(new ConfigRisk(
                     Risk.DATA_LOSS,
-                    "the active segment closes early, and compaction or retention.bytes may then delete its records"));
+                    "retention.bytes is smaller than the current segments, and deletes their records once they close early"));
         }
-        if (key.equals("segment.bytes")
+        if (key.equals(SEGMENT_BYTES)
                 && mayBeLower(key)
                 && after.limit(key).orElse(0)
                         < after.limit(EffectiveConfigs.MAX_MESSAGE_BYTES).orElse(EffectiveConfigs.UNLIMITED)) {
@@ -142,12 +147,12 @@ record ConfigRules(Topic topic, EffectiveConfigs before, EffectiveConfigs after)
                     Risk.PRODUCER_BREAK,
                     "a batch that is larger than a segment is rejected, even if max.message.bytes allows it"));
         }
-        return risks.isEmpty() ? safe("it only changes when segments are closed") : risks;
-    }
-
-    /** Kafka needs only the latest record of each key in its own topics. */
-    private boolean compactsSooner(String key) {
-        return !topic.isInternal() && before.mayCompact() && after.mayCompact() && mayBeLower(key);
+        if (!risks.isEmpty()) {
+            return risks;
+        }
+        return mayShrinkLog && retained.isEmpty()
+                ? warning("retention.bytes is unknown; if it is smaller than the current segments, it takes effect sooner")
+                : safe("it only changes when segments are closed");
     }
 
     private boolean mayExpireBy(String key) {
@@ -156,18 +161,18 @@ record ConfigRules(Topic topic, EffectiveConfigs before, EffectiveConfigs after)
     }
 
     private List<ConfigRisk> timestampType() {
-        ConfigRisk meaning = new ConfigRisk(
-                Risk.PRODUCER_BREAK, "the meaning of timestamps changes, for retention and for consumers");
-        ConfigRisk expiry = new ConfigRisk(
-                Risk.DATA_LOSS,
-                "retention.ms goes by the producers' timestamps, so new records with old ones are deleted at once");
-        return after.mayBe(TIMESTAMP_TYPE, "CreateTime") && mayExpireBy("retention.ms")
-                ? List.of(expiry, meaning)
-                : List.of(meaning);
+        boolean expires = after.mayBe(TIMESTAMP_TYPE, "CreateTime") && mayExpireBy("retention.ms");
+        return risk(
+                Risk.PRODUCER_BREAK,
+                "the meaning of timestamps changes, for retention and for consumers"
+                        + (expires ? "; new records with old timestamps may expire at once" : ""));
     }
 
     /** Brokers check max.message.bytes again after recompressing. Only gzip needs no extra library in any common client. */
     private List<ConfigRisk> compression(String key) {
+        if (after.is(key, "producer")) {
+            return safe("batches are stored as producers send them");
+        }
         if (after.is(key, "gzip")) {
             return safe("brokers recompress batches; only one that exceeds max.message.bytes uncompressed may not fit");
         }
@@ -270,6 +275,10 @@ record ConfigRules(Topic topic, EffectiveConfigs before, EffectiveConfigs after)
 
     private static List<ConfigRisk> safe(String reason) {
         return risk(Risk.SAFE, reason);
+    }
+
+    static List<ConfigRisk> warning(String reason) {
+        return safe(ConfigRisk.WARNING + reason);
     }
 
     private static List<ConfigRisk> risk(Risk risk, String reason) {

@@ -61,6 +61,26 @@ final class DriftRisks {
         return inOrder(risks);
     }
 
+    /** What the fix does, as a phrase that follows "it". Not every fix that needs consent to DATA_LOSS deletes records. */
+    String cost(TopicDrift drift, List<Risk> risks) {
+        if (drift instanceof TopicDrift.TooFewPartitions && risks.contains(Risk.DATA_LOSS)) {
+            return Risk.ORDERING.cost() + ", which separates the new records of a key from its old ones";
+        }
+        if (risks.contains(Risk.DATA_LOSS)
+                && ofConfigs.getOrDefault(drift, List.of()).stream().anyMatch(ConfigRisk::isAssumed)) {
+            return "changes a config whose effect Quorate does not know";
+        }
+        return risks.stream().map(Risk::cost).collect(Collectors.joining(" and "));
+    }
+
+    /** Empty text, or a clause that begins with a semicolon. */
+    String warnings(TopicDrift drift) {
+        return ofConfigs.getOrDefault(drift, List.of()).stream()
+                .filter(risk -> risk.warning().isPresent())
+                .map(risk -> "; " + risk.reason())
+                .collect(Collectors.joining());
+    }
+
     private boolean isCompacted(String topic) {
         ConfigSet configs = state.topicConfigs().orElse(Map.of()).get(topic);
         return configs != null && inherited.compacts(configs);

@@ -14,6 +14,7 @@ record EffectiveConfigs(Map<String, String> values) {
     static final String REMOTE_STORAGE = "remote.storage.enable";
     static final String TIMESTAMP_TYPE = "message.timestamp.type";
     static final String MAX_MESSAGE_BYTES = "max.message.bytes";
+    static final String SEGMENT_BYTES = "segment.bytes";
     static final long UNLIMITED = Long.MAX_VALUE;
 
     private static final String LOCAL = "local.";
@@ -48,6 +49,16 @@ record EffectiveConfigs(Map<String, String> values) {
 
     boolean mayExpire() {
         return expires() || !values.containsKey(CLEANUP_POLICY) || (is(CLEANUP_POLICY, "") && mayBeTiered());
+    }
+
+    /** Whether the cleanup policy certainly leaves this config unused. */
+    boolean ignores(String key) {
+        return switch (key) {
+            case "retention.ms", "retention.bytes" -> !mayExpire();
+            case "delete.retention.ms", "min.compaction.lag.ms", "max.compaction.lag.ms", "min.cleanable.dirty.ratio" ->
+                !mayCompact();
+            default -> false;
+        };
     }
 
     boolean mayBeTiered() {

@@ -7,11 +7,14 @@ package io.quorate.topic;
 public enum Risk {
     /** Nothing to remove: the value is as declared, and only inherited. */
     NONE("has no risk"),
-    /** Takes effect at once, and no record, client or replica notices. */
+    /** Has no likely victim: clients go on working, and the topic keeps the records that its settings promised to keep. */
     SAFE("costs at most disk space"),
     /** Keys go to other partitions than before: their order across the change is lost. */
     ORDERING("maps keys to different partitions"),
-    /** Records may be deleted that are kept today. */
+    /**
+     * Records may be lost that the topic's settings promised to keep. Also the consent to more partitions for a topic that depends on
+     * its keys: that deletes nothing, but separates a key's new records from its old ones for good.
+     */
     DATA_LOSS("may delete records that are currently retained"),
     /** Fewer failures can be survived than today. */
     DURABILITY("leaves acknowledged records on fewer replicas"),

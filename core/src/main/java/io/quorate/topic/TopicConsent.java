@@ -2,7 +2,7 @@
 package io.quorate.topic;
 
 /**
- * Your consent to one risk for one topic.
+ * Your consent to one risk for one topic. A consent that no change needs has no effect.
  *
  * @param topic its name
  * @param risk which risk
@@ -11,10 +11,11 @@ public record TopicConsent(String topic, Risk risk) {
     /**
      * Checks that the risk is one that a change here can have.
      *
-     * @throws IllegalArgumentException if it needs no consent, or consent would not help
+     * @throws IllegalArgumentException if consent would not help
      */
     public TopicConsent {
-        if (!risk.canBeConsentedTo()) {
+        // Callers pass on the risk of a drift, which a later release may lower.
+        if (!risk.canBeConsentedTo() && risk != Risk.SAFE && risk != Risk.NONE) {
             throw new IllegalArgumentException("Cannot consent to " + risk + " for topic " + topic + ": the change "
                     + risk.cost() + (risk == Risk.HEAVY ? "; use mode reassign instead" : "") + ".");
         }

@@ -296,6 +296,51 @@ class ConfigPlannerTest {
     }
 
     @Test
+    void setUncheckedIsConsentOnlyToAKeyThatQuorateDoesNotKnow() {
+        scene.withTopic("orders", Map.of(), 1).described =
+                new Config(List.of(entry("vendor.key", "1", DYNAMIC_TOPIC_CONFIG)));
+        ConfigUpdate topic = ConfigUpdate.of(Configs.topic("orders"));
+        ConfigPlan checked = scene.plan(topic.set("vendor.key", "2"));
+        ConfigPlan unchecked = scene.plan(topic.setUnchecked("vendor.key", "2"));
+
+        assertThat(checked.risks()).containsExactly(Risk.DATA_LOSS);
+        assertThat(scene.objection(unchecked)).isEmpty();
+        assertThat(scene.objection(unchecked, Risk.DATA_LOSS)).isEmpty();
+        assertThat(scene.objection(scene.plan(BROKER.setUnchecked("plugin.key", "1")))).isEmpty();
+        assertThat(scene.plan(BROKER.setUnchecked("log.retention.ms", "1")).risks()).containsExactly(Risk.DATA_LOSS);
+
+        scene.described = new Config(List.of(entry("vendor.key", "2", DYNAMIC_TOPIC_CONFIG)));
+        assertThat(scene.plan(checked.basis().undo()).risks()).containsExactly(Risk.DATA_LOSS);
+        assertThat(scene.plan(unchecked.basis().undo()).risks()).isEmpty();
+    }
+
+    @Test
+    void aBrokerChangeWithoutALikelyVictimIsANote() {
+        scene.visibility = TopicVisibility.partial(Set.of("secret"));
+        for (String key : List.of("max.connections", "vendor.key", "log.roll.ms")) {
+            ConfigPlan plan = scene.withBroker(1, entry(key, "604800000", STATIC_BROKER_CONFIG))
+                    .plan(BROKER.set(key, "60000"));
+
+            assertThat(scene.objection(plan)).isEmpty();
+            assertThat(plan.notes()).as(key).hasSize(1);
+        }
+    }
+
+    @Test
+    void offeringMoreTlsChoicesNeedsNoConsent() {
+        String protocols = "listener.name.outside.ssl.enabled.protocols";
+        scene.withBroker(
+                1,
+                entry("ssl.enabled.protocols", "TLSv1.2", STATIC_BROKER_CONFIG),
+                entry("ssl.cipher.suites", "", STATIC_BROKER_CONFIG));
+
+        assertThat(scene.objection(scene.plan(BROKER.set(protocols, "TLSv1.3, TLSv1.2")))).isEmpty();
+        assertThat(scene.plan(BROKER.set(protocols, "TLSv1.3")).risks()).containsExactly(Risk.AVAILABILITY);
+        assertThat(scene.plan(BROKER.set("listener.name.outside.ssl.cipher.suites", "TLS_AES_128_GCM_SHA256")).risks())
+                .containsExactly(Risk.AVAILABILITY);
+    }
+
+    @Test
     void aValueIsConfirmedInTheFormThatBrokersReport() {
         scene.withBroker(
                 1,

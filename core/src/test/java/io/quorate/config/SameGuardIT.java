@@ -78,10 +78,15 @@ class SameGuardIT {
             | segment.bytes | log.segment.bytes | 2097152 |
             retention.bytes=1500000 | segment.bytes | log.segment.bytes | 2097152 | DATA_LOSS
             | segment.ms | log.roll.ms | 3600000 |
-            cleanup.policy=compact | segment.ms | log.roll.ms | 1000 | DATA_LOSS
-            cleanup.policy=compact | max.compaction.lag.ms | log.cleaner.max.compaction.lag.ms | 1000 | DATA_LOSS
+            cleanup.policy=compact | segment.ms | log.roll.ms | 1000 |
+            retention.bytes=1500000 | segment.ms | log.roll.ms | 3600000 | DATA_LOSS
+            retention.bytes=1500000000 | segment.ms | log.roll.ms | 3600000 |
+            retention.bytes=107374182400 | segment.bytes | log.segment.bytes | 536870912 |
+            cleanup.policy=compact | min.cleanable.dirty.ratio | log.cleaner.min.cleanable.ratio | 0.1 |
+            compression.type=zstd | compression.type | | producer |
+            cleanup.policy=compact | max.compaction.lag.ms | log.cleaner.max.compaction.lag.ms | 1000 |
             | message.timestamp.type | log.message.timestamp.type | LogAppendTime | PRODUCER_BREAK
-            message.timestamp.type=LogAppendTime | message.timestamp.type | | CreateTime | DATA_LOSS PRODUCER_BREAK
+            message.timestamp.type=LogAppendTime | message.timestamp.type | | CreateTime | PRODUCER_BREAK
             | compression.type | compression.type | zstd | PRODUCER_BREAK
             | compression.type | compression.type | gzip |
             | min.insync.replicas | min.insync.replicas | 2 | AVAILABILITY
@@ -120,8 +125,9 @@ class SameGuardIT {
         "producer.id.expiration.ms, 60000, PRODUCER_BREAK",
         "producer.id.expiration.ms, 3600000,",
         "max.connections.per.ip, 10, AVAILABILITY",
+        "max.connections.per.ip, 5000,",
         "log.cleaner.backoff.ms, 1000,",
-        "some.future.config, 1, DATA_LOSS"
+        "some.future.config, 1,"
     })
     void aBrokerConfigHasOneVerdict(String key, String value, @Nullable String names) {
         assertVerdict(ConfigScope.BROKER, ConfigScope.EVERY_BROKER, key, value, risks(names));
@@ -157,6 +163,21 @@ class SameGuardIT {
                         .contains("auto.offset.reset=latest", "group counter")
                         .doesNotContain("bystander"));
         assertThat(quorate.topics().applyPlan(changes).isSuccess()).isTrue();
+    }
+
+    @Order(4)
+    @Test
+    void anApplicationThatTunesItsSegmentsStarts() throws Exception {
+        String topic = create(Map.of("retention.bytes", "107374182400", "segment.bytes", "1073741824"));
+        TopicPolicies tuned = declared(
+                TopicPolicy.named(topic).exact().retentionBytes(100L << 30).config("segment.bytes", "536870912"));
+
+        quorate.topics().require(tuned, Mode.RECONCILE_SAFE, Duration.ofSeconds(60));
+
+        var described = cluster.admin().describeConfigs(List.of(Configs.topic(topic)));
+        assertThat(described.all().get().values())
+                .extracting(config -> config.get("segment.bytes").value())
+                .containsExactly("536870912");
     }
 
     private static void assertVerdict(ConfigScope scope, String name, String key, String value, Set<Risk> risks) {

@@ -209,8 +209,8 @@ class ChangePlanningTest {
     @ParameterizedTest
     @EnumSource(
             value = Risk.class,
-            names = {"NONE", "SAFE", "HEAVY", "IDENTITY", "IMPOSSIBLE"})
-    void consentToWhatNeedsNoneOrDoesNotHelpIsRefused(Risk risk) {
+            names = {"HEAVY", "IDENTITY", "IMPOSSIBLE"})
+    void consentThatDoesNotHelpIsRefused(Risk risk) {
         assertThatThrownBy(() -> new TopicConsent("a", risk)).hasMessageContaining("Cannot consent to " + risk);
     }
 }

@@ -27,7 +27,7 @@ class ConfigRiskProperties {
     private static final Map<String, List<String>> OF_TOPICS = new TreeMap<>(Map.ofEntries(
             Map.entry("cleanup.policy", POLICIES),
             Map.entry("retention.ms", List.of("-1", "0", "3600000", "604800000", "2592000000")),
-            Map.entry("retention.bytes", List.of("-1", "-1073741824", "1000", "2000")),
+            Map.entry("retention.bytes", List.of("-1", "-1073741824", "1000", "2000", "107374182400")),
             Map.entry("local.retention.ms", List.of("-2", "-1", "1000")),
             Map.entry("remote.storage.enable", List.of("true", "false")),
             Map.entry("delete.retention.ms", List.of("0", "86400000", "99999999999")),
@@ -76,9 +76,7 @@ class ConfigRiskProperties {
 
         assertThat(all.leftOut()).as(some.toString()).isEmpty();
         Map<String, String> after = some.after(all);
-        // Quorate also asks for consent before the remote tier gets the only copy of records.
-        boolean isTiered = "true".equals(after.get("remote.storage.enable"));
-        boolean isHarmless = !isTiered && some.effects(after).isEmpty();
+        boolean isHarmless = some.effects(after).isEmpty();
         if (isHarmless) {
             assertThat(some.plan(Mode.RECONCILE_SAFE, Set.of()))
                     .as(some.toString())
@@ -162,6 +160,7 @@ class ConfigRiskProperties {
                 effects.addAll(KafkaLog.effects(from, to));
                 if (overrides.keySet().stream()
                         .filter(key -> !after.containsKey(key))
+                        .filter(key -> KafkaLog.uses(from, key) || KafkaLog.uses(to, key))
                         .anyMatch(key -> !KafkaLog.value(from, key).equals(KafkaLog.value(to, key)))) {
                     effects.add(Risk.UNKNOWN_OWNER);
                 }

@@ -22,8 +22,8 @@ class ConfigRiskTest {
         "retention.ms,-1,1000,DATA_LOSS",
         "retention.bytes,-1,1000,DATA_LOSS",
         "retention.bytes,-1073741824,1000,DATA_LOSS",
-        "local.retention.ms,-2,1000,DATA_LOSS",
-        "local.retention.ms,1000,-2,DATA_LOSS",
+        "local.retention.ms,-2,1000,SAFE",
+        "local.retention.ms,1000,-2,SAFE",
         "delete.retention.ms,1000,10,DATA_LOSS",
         "retention.ms,soon,10,DATA_LOSS",
         "cleanup.policy,delete,compact,DATA_LOSS",
@@ -42,19 +42,19 @@ class ConfigRiskTest {
         "compression.type,lz4,uncompressed,PRODUCER_BREAK",
         "compression.type,zstd,lz4,PRODUCER_BREAK",
         "compression.type,lz4,gzip,SAFE",
-        "compression.type,gzip,producer,PRODUCER_BREAK",
+        "compression.type,gzip,producer,SAFE",
         "compression.type,uncompressed,snappy,PRODUCER_BREAK",
-        "segment.bytes,1000,100,DATA_LOSS",
+        "segment.bytes,1000,100,PRODUCER_BREAK",
         "segment.bytes,100,1000,SAFE",
-        "segment.bytes,1073741824,104857600,DATA_LOSS",
+        "segment.bytes,1073741824,104857600,SAFE",
         "segment.index.bytes,10485760,4,PRODUCER_BREAK",
         "segment.index.bytes,10485760,4096,SAFE",
         "flush.ms,1000,100,SAFE",
         "min.compaction.lag.ms,1000,100,DATA_LOSS",
         "min.compaction.lag.ms,100,1000,SAFE",
-        "max.compaction.lag.ms,1000,100,DATA_LOSS",
+        "max.compaction.lag.ms,1000,100,SAFE",
         "max.compaction.lag.ms,100,1000,SAFE",
-        "min.cleanable.dirty.ratio,0.5,0.01,DATA_LOSS",
+        "min.cleanable.dirty.ratio,0.5,0.01,SAFE",
         "min.cleanable.dirty.ratio,0.5,0.9,SAFE",
         "errors.deadletterqueue.group.enable,true,false,PRODUCER_BREAK",
         "some.future.config,1,2,DATA_LOSS"
@@ -65,15 +65,16 @@ class ConfigRiskTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"5000,4000,SAFE", "5000,6000,DATA_LOSS", "-1,6000,SAFE", "500,6000,SAFE"})
-    void olderRecordsAreAcceptedWithoutRiskOnlyIfRetentionKeepsThem(String retention, String limit, Risk risk) {
+    @CsvSource({"5000,4000,false", "5000,6000,true", "-1,6000,false", "500,6000,false"})
+    void acceptingRecordsThatRetentionDoesNotKeepIsAWarning(String retention, String limit, boolean warns) {
         String key = "message.timestamp.before.max.ms";
         Map<String, String> before = Map.of("cleanup.policy", "delete", "retention.ms", retention, key, "1000");
         Map<String, String> after = Map.of("cleanup.policy", "delete", "retention.ms", retention, key, limit);
 
         assertThat(ConfigRisk.between(FULL, key, before, after))
-                .map(ConfigRisk::risk)
-                .containsExactly(risk);
+                .singleElement()
+                .returns(Risk.SAFE, ConfigRisk::risk)
+                .returns(warns, risk -> risk.warning().isPresent());
     }
 
     @Test

@@ -54,13 +54,7 @@ final class KafkaLog {
                 || (after.compact && after.deleteRetentionMs < before.deleteRetentionMs)
                 || (after.compact && after.compactionLagMs < before.compactionLagMs)
                 || (after.segmentSize() < before.segmentSize()
-                        && (after.compact || kept(after, after.retentionSize) < Long.MAX_VALUE))
-                || (after.messageTimestampType == TimestampType.CREATE_TIME
-                        && before.messageTimestampType != TimestampType.CREATE_TIME
-                        && kept(after, after.retentionMs) < Long.MAX_VALUE)
-                || (after.messageTimestampType == TimestampType.CREATE_TIME
-                        && before.messageTimestampBeforeMaxMs <= kept(after, after.retentionMs)
-                        && after.messageTimestampBeforeMaxMs > kept(after, after.retentionMs))
+                        && kept(after, after.retentionSize) < before.segmentSize())
                 || (before.remoteStorageEnable() && !after.remoteStorageEnable())) {
             risks.add(Risk.DATA_LOSS);
         }
@@ -80,6 +74,12 @@ final class KafkaLog {
             risks.add(Risk.AVAILABILITY);
         }
         return risks;
+    }
+
+    static boolean uses(LogConfig config, String key) {
+        return key.startsWith("retention.")
+                ? kept(config, 0) == 0
+                : config.compact || !Set.of("delete.retention.ms", "min.compaction.lag.ms").contains(key);
     }
 
     private static long kept(LogConfig config, long limit) {

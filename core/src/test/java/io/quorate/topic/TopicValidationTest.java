@@ -17,7 +17,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Every row of the table in docs/topic-risks.md. */
 class TopicValidationTest {
     @Test
     void aTopicThatIsAsDeclaredHasNoDrift() {
