@@ -2,6 +2,7 @@
 package io.quorate.topic;
 
 import io.quorate.cluster.Gap;
+import io.quorate.internal.InternalTopics;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -111,8 +112,11 @@ final class Harm {
                 && !isOwn(drift.topic(), all);
     }
 
+    /** Patterns do not apply to Kafka's internal topics. */
     private static boolean isOwn(String topic, TopicPolicies all) {
-        return all.owned().owns(topic) || !all.applyingTo(topic).isEmpty();
+        return all.owned().owns(topic)
+                || all.byName().containsKey(topic)
+                || (!InternalTopics.contains(topic) && !all.applyingTo(topic).isEmpty());
     }
 
     /** Another cleanup policy than declared is a drift of its own. */

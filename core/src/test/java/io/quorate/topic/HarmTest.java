@@ -117,6 +117,14 @@ class HarmTest {
     }
 
     @Test
+    void aPatternDoesNotMakeKafkasTopicsTheApplications() {
+        TopicPolicies all = TopicPolicyFile.parse("rules: {minReplicationFactor: 4}\ntopics: [{matching: .*}]", "test");
+
+        assertThat(fails(all, new Seen().topic("__consumer_offsets", 1, Map.of()).state()))
+                .isFalse();
+    }
+
+    @Test
     void anUnreadablePartnerOrListOfTopicsIsNotSomebodyElsesProblem() {
         TopicPolicies joined = declare("coPartitionedWith: theirs").failingIfUnsafe();
         ClusterState state = new Seen()

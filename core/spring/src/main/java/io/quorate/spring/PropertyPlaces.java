@@ -25,7 +25,7 @@ record PropertyPlaces(Environment environment) implements Function<List<String>,
     public String apply(List<String> keys) {
         ConfigurationPropertyName name = ConfigurationPropertyName.of("quorate");
         for (int depth = 0; depth < keys.size(); depth++) {
-            name = name.append(element(keys.get(depth), depth));
+            name = name.append(element(keys, depth));
         }
         for (ConfigurationPropertySource source : ConfigurationPropertySources.get(environment)) {
             Origin origin = Origin.from(source.getConfigurationProperty(name));
@@ -36,8 +36,9 @@ record PropertyPlaces(Environment environment) implements Function<List<String>,
         return name.toString();
     }
 
-    private static String element(String key, int depth) {
-        if (depth == ID || depth >= OURS) {
+    private static String element(List<String> keys, int depth) {
+        String key = keys.get(depth);
+        if ((depth == ID && keys.get(0).equals("topics")) || depth >= OURS) {
             Pattern plain = depth == ID ? SIMPLE : DOTTED;
             return plain.matcher(key).matches() ? key : "[" + key + "]";
         }
