@@ -28,12 +28,12 @@ class ReadmeTest {
 
     @Test
     void showsTheJobThatIsRun() throws IOException {
-        assertThat(readme).contains(example("README"));
+        assertThat(readme).contains(example("README").replace("target/", ""));
     }
 
     @Test
-    void showsTheEntryAsItIsCompiled() throws IOException {
-        assertThat(readme).contains(example("README entry"));
+    void showsTheOtherToolsAsTheyAreCompiled() throws IOException {
+        assertThat(readme).contains(example("README entry"), example("README upgrade"));
     }
 
     @Test
@@ -105,7 +105,7 @@ class ReadmeTest {
                         .results()
                         .map(block -> "{" + block.group(1).replaceAll("\\s", "") + "}"))
                 .hasSize(7)
-                .allMatch(source.replaceAll("\\s", "")::contains);
+                .allMatch(source.replaceAll("\\s|target/", "")::contains);
     }
 
     /** The part of {@link ReadmeExample} between two comments. */
