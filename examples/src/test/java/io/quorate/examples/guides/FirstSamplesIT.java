@@ -1,0 +1,252 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.examples.guides;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.micrometer.core.instrument.Metrics;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.quorate.Quorate;
+import io.quorate.architecture.Await;
+import io.quorate.fixture.ClusterInUse;
+import io.quorate.reassignment.Reassignments;
+import io.quorate.testkit.cluster.NodeSpec;
+import io.quorate.testkit.cluster.TestCluster;
+import io.quorate.upgrade.testcluster.TestClusterLifecycle;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+import org.apache.kafka.clients.admin.NewPartitionReassignment;
+import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.TopicPartitionInfo;
+import org.apache.kafka.common.acl.AclBindingFilter;
+import org.apache.kafka.common.config.ConfigResource;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
+
+/**
+ * Runs the first sample of each operations guide as printed on a cluster in use, whose applications must go on working. Only
+ * addresses, directories and the way to reach the hosts are replaced. Samples that would tidy the cluster for the others run last.
+ */
+@Isolated("reads what the samples print")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Timeout(400)
+class FirstSamplesIT {
+    private TestCluster cluster;
+    private ClusterInUse inUse;
+    private Quorate quorate;
+    private Path directory;
+
+    @BeforeAll
+    void start(@TempDir Path temporary) throws Exception {
+        directory = temporary;
+        cluster = TestCluster.builder()
+                .version("4.3.1")
+                .nodes(3)
+                .property("authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer")
+                .property("super.users", "User:ANONYMOUS")
+                .property("broker.session.timeout.ms", "9000")
+                .property("auto.leader.rebalance.enable", "false")
+                .start();
+        inUse = ClusterInUse.on(cluster);
+        quorate = Quorate.connect(cluster.clientConfig());
+        cluster.closeFirst(quorate);
+    }
+
+    @AfterEach
+    void theApplicationsStillWork() throws Exception {
+        inUse.assertWorking();
+    }
+
+    @AfterAll
+    void stop() throws Exception {
+        try {
+            inUse.assertNothingLost();
+        } finally {
+            cluster.close();
+        }
+    }
+
+    @Test
+    void healthAndTheDiagnosisRaiseNoAlarm() throws Exception {
+        assertThat(run("on-call")).startsWith("HEALTHY");
+        assertThat(run("health")).startsWith("HEALTHY");
+        assertThat(run("troubleshooting")).contains("Connected");
+    }
+
+    @Test
+    void metricsArePublished() throws Exception {
+        run("health/metrics");
+
+        Await.until(() -> assertThat(Metrics.globalRegistry.getMeters())
+                .anyMatch(meter -> ClusterInUse.WORKING_GROUP.equals(meter.getId().getTag("group"))));
+    }
+
+    @Test
+    void recordsAreRead() throws Exception {
+        Files.writeString(directory.resolve("client.properties"), "security.protocol=PLAINTEXT");
+
+        assertThat(run("records")).contains("value = order-");
+    }
+
+    @Test
+    void onlyTheOvertakenGroupHasLostRecords() throws Exception {
+        assertThat(run("groups"))
+                .contains(ClusterInUse.WORKING_GROUP, ClusterInUse.IDLE_GROUP, ClusterInUse.ABANDONED_GROUP, ClusterInUse.STREAMS_APPLICATION)
+                .contains("3 lost")
+                .doesNotContainPattern("(?<! 3) lost")
+                .doesNotContain("Not seen");
+    }
+
+    @Test
+    void topicsAreDeclaredBesideThoseOfOtherTeams() throws Exception {
+        run("topics");
+
+        Await.until(() -> assertThat(topic(ClusterInUse.ORDERS).partitions()).hasSize(12));
+    }
+
+    @Test
+    void aTicketIsApplied() throws Exception {
+        run("services");
+
+        Await.until(() -> assertThat(topic("refunds").partitions()).hasSize(12));
+    }
+
+    @Test
+    void accessIsGranted() throws Exception {
+        Files.writeString(directory.resolve("shop.yaml"), Guide.of("access").blocks("yaml").get(0));
+
+        run("access");
+
+        Await.until(() -> assertThat(cluster.admin().describeAcls(AclBindingFilter.ANY).values().get())
+                .anyMatch(acl -> acl.entry().principal().equals("User:shop")));
+    }
+
+    @Test
+    void aDefaultOfTheClusterIsChanged() throws Exception {
+        run("configs");
+
+        var orders = List.of(new ConfigResource(ConfigResource.Type.TOPIC, ClusterInUse.ORDERS));
+        Await.until(() -> assertThat(cluster.admin().describeConfigs(orders).all().get().values())
+                .map(config -> config.get("retention.ms").value())
+                .containsExactly("86400000"));
+    }
+
+    @Test
+    void preferredLeadersAreElected() throws Exception {
+        List<Integer> replicas = new ArrayList<>();
+        firstPartition(ClusterInUse.CLICKS).replicas().forEach(node -> replicas.add(0, node.id()));
+        cluster.admin().alterPartitionReassignments(Map.of(new TopicPartition(ClusterInUse.CLICKS, 0), Optional.of(new NewPartitionReassignment(replicas)))).all().get();
+        inUse.assertWorking();
+
+        run("elections");
+
+        Await.until(() -> assertThat(firstPartition(ClusterInUse.CLICKS).leader().id()).isEqualTo(replicas.get(0)));
+    }
+
+    @Test
+    void aDeletedTopicIsRestoredWhileGroupsReadOn() throws Exception {
+        AtomicLong committed = new AtomicLong();
+
+        run("backup", () -> {
+            cluster.admin().deleteTopics(List.of(ClusterInUse.SCRATCH)).all().get();
+            inUse.assertWorking();
+            committed.set(inUse.committed(ClusterInUse.WORKING_GROUP));
+        });
+
+        assertThat(inUse.committed(ClusterInUse.WORKING_GROUP)).isGreaterThanOrEqualTo(committed.get());
+        Await.until(() -> assertThat(topic(ClusterInUse.SCRATCH).partitions()).hasSize(1));
+    }
+
+    @Test
+    @Tag("full")
+    void trafficIsMeasured() throws Exception {
+        run("traffic");
+
+        assertThat(directory.resolve("traffic.csv")).content().containsPattern("orders,\\d+,[1-9]");
+    }
+
+    @Test
+    @Tag("full")
+    @Order(Order.DEFAULT + 1)
+    void theClusterIsUpgradedOnceNoTopicWouldGoOffline() throws Exception {
+        assertThatThrownBy(() -> run("upgrades")).hasMessageContaining(ClusterInUse.SCRATCH);
+        run("reassignment");
+        short before = metadataVersion();
+
+        run("upgrades");
+
+        Await.until(() -> assertThat(metadataVersion()).isGreaterThan(before));
+    }
+
+    @Test
+    @Order(Order.DEFAULT + 2)
+    void everyTopicIsMadeDurable() throws Exception {
+        run("reassignment");
+
+        for (String name : List.of(ClusterInUse.SCRATCH, ClusterInUse.COMPACTED, ClusterInUse.TRUNCATED)) {
+            Await.until(() -> assertThat(firstPartition(name).isr()).hasSize(3));
+        }
+    }
+
+    @Test
+    @Order(Order.DEFAULT + 3)
+    void aNewBrokerGetsItsShareInAPlan() throws Exception {
+        cluster.addNode(NodeSpec.broker(4).withVersion("4.4.0"));
+
+        assertThat(run("balancing")).containsPattern(" 4 +0 -> [1-9]");
+    }
+
+    private String run(String page) throws Exception {
+        return run(page, () -> {});
+    }
+
+    /** {@code meanwhile} happens where the sample says "Later". */
+    private String run(String page, Executable meanwhile) throws Exception {
+        Guide guide = Guide.of(page);
+        String sample = guide.blocks("java").get(0).replace("// Later", "org.junit.jupiter.api.Assertions.assertDoesNotThrow(meanwhile); // Later")
+                .replaceAll("\"[\\w.,:-]+:909\\d\"", '"' + cluster.bootstrapServers() + '"')
+                .replaceAll("HealthMonitor monitor = .*;", "$0 testCluster.closeFirst(monitor);")
+.replaceAll("CommandLifecycle\\.overSsh.*;", "testNodes;");
+        assertThat(sample).as("a sample must reach only the test cluster").doesNotContainPattern(":909\\d\\b|Ssh");
+        Map<String, Object> given = new HashMap<>(Map.of(
+                "io.quorate.Quorate quorate", quorate, "io.quorate.testkit.cluster.TestCluster testCluster", cluster, "org.junit.jupiter.api.function.Executable meanwhile", meanwhile,
+                "io.quorate.reassignment.Reassignments moves", Reassignments.of(quorate),
+                "Map<String, Object> settings", cluster.clientConfig(),
+                "io.quorate.upgrade.lifecycle.BrokerLifecycle testNodes", new TestClusterLifecycle(cluster)));
+        given.keySet().removeIf(declaration -> sample.contains(declaration.substring(declaration.lastIndexOf(' ')) + " ="));
+        return guide.run(sample, given, directory);
+    }
+
+    private short metadataVersion() throws Exception {
+        var features = cluster.admin().describeFeatures().featureMetadata().get().finalizedFeatures();
+        return Objects.requireNonNull(features.get("metadata.version")).maxVersionLevel();
+    }
+
+    private TopicPartitionInfo firstPartition(String name) throws Exception {
+        return topic(name).partitions().get(0);
+    }
+
+    private TopicDescription topic(String name) throws Exception {
+        return Objects.requireNonNull(cluster.admin().describeTopics(List.of(name)).allTopicNames().get().get(name));
+    }
+}
