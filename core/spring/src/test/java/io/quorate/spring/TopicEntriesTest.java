@@ -43,7 +43,6 @@ class TopicEntriesTest {
                 "topics.a.cleanup-policy",
                 "topics.a.configs.cleanup.policy",
                 "topics.a.configs.retention.ms",
-                "topics.a.compression",
                 "topics.a.retention",
                 "topics.a.name",
                 "topics.a.matching",

@@ -18,8 +18,6 @@ import java.util.function.Function;
 /** Takes typed values out of what is declared, and collects what is wrong with the place where it stands. */
 final class DeclarationReader {
     private static final int MOST_PROBLEMS = 1_000;
-    private static final Set<String> NEVER_EMPTY =
-            Set.of("compression.type", "message.timestamp.type", "message.format.version");
 
     private final List<String> problems = new ArrayList<>();
     private final Verbatim verbatim = new Verbatim();
@@ -83,31 +81,23 @@ final class DeclarationReader {
         return text;
     }
 
-    /** The value of a topic config. Kafka takes a blank as an override with the empty value, not as the default. */
+    /**
+     * The value of a topic config. Only for the cleanup policy does Kafka give a blank a meaning other than the default. The policy
+     * refuses a blank number or boolean, and brokers refuse a blank codec or timestamp type.
+     */
     Optional<String> config(Declared value, String key) {
-        boolean isCleanup = key.equals("cleanup.policy");
-        if (isCleanup
-                && (value.items().filter(List::isEmpty).isPresent()
-                        || value.text().filter("[]"::equals).isPresent())) {
-            return Optional.of("");
-        }
-        if (!value.isBlank() || key.endsWith(".throttled.replicas")) { // these lists are empty by default
+        if (!key.equals("cleanup.policy")) {
             return text(value, key);
         }
-        if (isCleanup) {
+        if (value.isBlank()) {
             problem(
                     value,
                     key + " has no value, so Kafka would never delete or compact records; write delete or compact, or"
                             + " remove the key. If an empty policy is meant, write '[]' with the quotes");
-        } else if (NEVER_EMPTY.contains(key)) {
-            problem(value, key + " has no value; write one, or remove the key");
-        } else if (value instanceof SettingValue) {
-            // Settings have no other way to write an empty value. The policy refuses one for a number or a boolean.
-            return value.text();
-        } else {
-            problem(value, key + " has no value; write one ('' for an empty text), or remove the key");
+            return Optional.empty();
         }
-        return Optional.empty();
+        boolean isEmptyList = value.items().filter(List::isEmpty).isPresent() || value.text().filter("[]"::equals).isPresent();
+        return isEmptyList ? Optional.of("") : text(value, key);
     }
 
     OptionalInt number(Declared value, String what) {

@@ -16,11 +16,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A key that a template left without a value is refused, unless that is harmless. */
 class BlankValuesTest {
-    private static final List<String> HARMLESS = List.of("owner", "verbatim");
+    private static final List<String> HARMLESS = List.of("owner", "verbatim", "compression");
 
     static Stream<String> blanks() {
         List<String> configs =
-                List.of("cleanup.policy", "retention.ms", "preallocate", "message.timestamp.type", "vendor.key");
+                List.of("cleanup.policy", "retention.ms", "preallocate");
         return Stream.of(
                         each("@: ", PolicyReader.SECTIONS),
                         each("rules: {@: }", PolicyReader.RULE_KEYS),
@@ -60,6 +60,7 @@ class BlankValuesTest {
             strings = {
                 "topics: {a: }",
                 "topics: {a: {owner: }}",
+                "topics: {a: {compression: , configs: {vendor.key: }}}",
                 "topics: {a: {configs: {leader.replication.throttled.replicas: , vendor.key: ''}}}",
                 "{topics: {a: }, verbatim: , users: {alice: }}",
                 "{topics: {a: }, access: {a: {acls: [{allow: READ, topic: a, pattern: }]}}}"
