@@ -149,12 +149,6 @@
         <version>${kafka.version}</version>
       </dependency>
       <dependency>
-        <!-- The version that kafka-clients asks for. -->
-        <groupId>com.github.luben</groupId>
-        <artifactId>zstd-jni</artifactId>
-        <version>1.5.6-10</version>
-      </dependency>
-      <dependency>
         <groupId>org.apache.kafka</groupId>
         <artifactId>kafka-tools</artifactId>
         <version>${kafka.version}</version>

@@ -27,9 +27,11 @@
       <artifactId>kafka-clients</artifactId>
     </dependency>
     <dependency>
-      <!-- kafka-clients brings it for run time only, and the module-info requires it. -->
+      <!-- Only to compile the module-info. Applications get the version that their kafka-clients brings. -->
       <groupId>com.github.luben</groupId>
       <artifactId>zstd-jni</artifactId>
+      <version>1.5.6-10</version>
+      <scope>provided</scope>
     </dependency>
     <dependency>
       <groupId>org.jspecify</groupId>

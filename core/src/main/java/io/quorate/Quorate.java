@@ -112,8 +112,8 @@ public final class Quorate implements AutoCloseable {
     /**
      * Creates the clients for a cluster without waiting for it: an outage or a wrong password shows in the first call. An
      * application's settings for groups, transactions, acknowledgements, serializers and interceptors are ignored.
-     * Each client has its own {@code client.id}, such as {@code quorate-records-3-shop} if the settings say {@code shop}, so a
-     * quota on the application's id does not apply to it.
+     * A {@code client.id} reaches the brokers unchanged, so its quotas apply. The clients then register no MBeans, so that the
+     * application's clients with that id keep theirs.
      *
      * <p>An explicit {@code request.timeout.ms}, {@code delivery.timeout.ms}, {@code max.block.ms} or
      * {@code fetch.max.wait.ms} is kept, and config providers work. {@code enable.idempotence=false} is respected,

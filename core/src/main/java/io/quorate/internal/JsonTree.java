@@ -49,11 +49,19 @@ public record JsonTree(String path, @Nullable Object value) {
     public static JsonFactoryBuilder parsers() {
         return RequiredJar.JACKSON.call(() -> new JsonFactoryBuilder()
                 .disable(JsonFactory.Feature.FAIL_ON_SYMBOL_HASH_OVERFLOW)
-                .streamReadConstraints(StreamReadConstraints.builder()
-                        .maxNestingDepth(JsonReader.DEPTH + 1)
-                        .maxStringLength(JsonReader.CHARACTERS)
-                        .maxNameLength(1 << 20)
-                        .build()));
+                .streamReadConstraints(limits()));
+    }
+
+    private static StreamReadConstraints limits() {
+        StreamReadConstraints.Builder limits = StreamReadConstraints.builder()
+                .maxNestingDepth(JsonReader.DEPTH + 1)
+                .maxStringLength(JsonReader.CHARACTERS);
+        try {
+            return limits.maxNameLength(1 << 20).build();
+        } catch (NoSuchMethodError e) {
+            // Jackson 2.15 has no limit on names that would have to be raised.
+            return limits.build();
+        }
     }
 
     /** What a translator of {@link #parse(JsonParser, Map)} has made of this. */

@@ -186,7 +186,7 @@ final class AddressProbe {
         }
         short version = (short) Math.min(known.maxVersion(), ApiKeys.METADATA.latestVersion());
         MetadataRequest request = new MetadataRequest(new MetadataRequestData().setTopics(List.of()), version);
-        MetadataResponseData metadata = ((MetadataResponse) channel.ask(request)).data();
+        MetadataResponseData metadata = ((MetadataResponse) channel.ask(request, settings.clientId())).data();
         if (metadata.brokers().isEmpty()) {
             throw new ConnectionFailure(
                     ConnectionProblem.UNDETERMINED,
@@ -197,9 +197,9 @@ final class AddressProbe {
         return metadata;
     }
 
-    private static SaslHandshakeResponse handshake(ProbeChannel channel, String mechanism) throws IOException {
+    private SaslHandshakeResponse handshake(ProbeChannel channel, String mechanism) throws IOException {
         return (SaslHandshakeResponse) channel.ask(
-                new SaslHandshakeRequest(new SaslHandshakeRequestData().setMechanism(mechanism), (short) 1));
+                new SaslHandshakeRequest(new SaslHandshakeRequestData().setMechanism(mechanism), (short) 1), settings.clientId());
     }
 
     private static String enabled(SaslHandshakeResponse response) {

@@ -92,8 +92,8 @@ final class ProbeChannel implements AutoCloseable {
         return ApiVersionsExchange.response(Utils.toArray(response), (short) 0);
     }
 
-    AbstractResponse ask(AbstractRequest request) throws IOException {
-        RequestHeader header = new RequestHeader(request.apiKey(), request.version(), "quorate", 2);
+    AbstractResponse ask(AbstractRequest request, String clientId) throws IOException {
+        RequestHeader header = new RequestHeader(request.apiKey(), request.version(), clientId, 2);
         return AbstractResponse.parseResponse(exchange(request.serializeWithHeader(header)), header);
     }
 

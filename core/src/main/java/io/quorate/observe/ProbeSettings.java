@@ -40,7 +40,7 @@ final class ProbeSettings {
             throw invalid("A config provider failed: " + reason(e), "Correct config.providers and its variables.");
         }
         values.keySet().removeIf(key -> key.startsWith("config.providers"));
-        values.put("client.id", "quorate");
+        values.put("client.id", clientId());
         // By default, a request for an OAuth token is repeated for 10 s, and each attempt may wait forever.
         values.put("sasl.login.retry.backoff.ms", 100L);
         values.put("sasl.login.retry.backoff.max.ms", 200L);
@@ -55,6 +55,11 @@ final class ProbeSettings {
 
     String text(String key, String otherwise) {
         return values.getOrDefault(key, otherwise).toString().strip();
+    }
+
+    /** For requests to a peer that has shown itself to be Kafka. */
+    String clientId() {
+        return text("client.id", "quorate");
     }
 
     boolean hasAny(String prefix) {

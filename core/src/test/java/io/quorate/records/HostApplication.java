@@ -17,6 +17,9 @@ import javax.management.JMException;
 import javax.management.ObjectName;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.common.metrics.JmxReporter;
+import org.apache.kafka.common.quota.ClientQuotaAlteration;
+import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.serialization.StringDeserializer;
 
 /** An application that has clients of its own, and gives their settings to Quorate. */
@@ -37,18 +40,39 @@ final class HostApplication {
                         .hasSize(1);
             }
             assertThat(beans("shop")).isNotEmpty().containsAll(before);
-            assertThat(beans("quorate-*-shop")).isEmpty();
+        }
+    }
+
+    /** The broker keeps a rate for each client id that has a quota. */
+    static void assertQuotasApply(RawKafka kafka) throws Exception {
+        var quotas = new ClientQuotaAlteration(
+                new ClientQuotaEntity(Map.of("client-id", "tool")),
+                List.of(
+                        new ClientQuotaAlteration.Op("producer_byte_rate", 1e9),
+                        new ClientQuotaAlteration.Op("consumer_byte_rate", 1e9)));
+        kafka.cluster().admin().alterClientQuotas(List.of(quotas)).all().get();
+        kafka.create("limited", Map.of(), 1);
+        try (Quorate quorate = Quorate.connect(settings(kafka, Map.of("client.id", "tool")))) {
+            quorate.records().send("limited", "key", "value").requireSuccess();
+            assertThat(quorate.records().last(RecordQuery.text("limited"), 1).records())
+                    .hasSize(1);
+        }
+        for (String type : List.of("Produce", "Fetch")) {
+            assertThat(kafka.cluster().node(1).metrics("kafka.server:type=" + type + ",client-id=tool,*", "byte-rate"))
+                    .as(type)
+                    .isNotEmpty();
         }
     }
 
     static void assertProbeLeavesNoClient(RawKafka kafka, Map<String, Object> ofAnApplication) throws JMException {
         Map<String, Object> settings = settings(kafka, ofAnApplication);
         settings.put("client.id", "probed");
+        settings.put("metric.reporters", OwnReporter.class.getName());
         try (BrokerProbe probe =
                 BrokerProbe.builder(settings).timeout(Duration.ofSeconds(30)).build()) {
             probe.prepareTopic();
             Live.until(probe::run, report -> report.answer(1).orElse(null) instanceof BrokerAnswer.Answered);
-            assertThat(beans("quorate-*-probed")).isNotEmpty();
+            assertThat(beans("probed")).isNotEmpty();
         }
         // Only the consumer refuses this, and the producer is created first.
         settings.put("max.poll.records", "many");
@@ -56,7 +80,7 @@ final class HostApplication {
                 BrokerProbe.builder(settings).timeout(Duration.ofSeconds(30)).build()) {
             assertThat(probe.run().describe()).contains("max.poll.records");
         }
-        assertThat(beans("quorate-*-probed")).isEmpty();
+        assertThat(beans("probed")).isEmpty();
     }
 
     static void assertNamesAreEscaped(RawKafka kafka, Quorate quorate) {
@@ -72,6 +96,9 @@ final class HostApplication {
                     .doesNotContain("\007", "\033");
         }
     }
+
+    /** A reporter of the application, which Quorate passes on. */
+    public static final class OwnReporter extends JmxReporter {}
 
     private static Map<String, Object> settings(RawKafka kafka, Map<String, Object> more) {
         Map<String, Object> settings = new HashMap<>(kafka.cluster().clientConfig());

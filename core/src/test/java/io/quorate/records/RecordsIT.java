@@ -109,6 +109,11 @@ class RecordsIT {
     }
 
     @Test
+    void theQuotasOfAClientIdApply() throws Exception {
+        HostApplication.assertQuotasApply(kafka);
+    }
+
+    @Test
     void aProbeTakesTheSettingsOfAnApplicationAndLeavesNoClient() throws Exception {
         HostApplication.assertProbeLeavesNoClient(kafka, OF_AN_APPLICATION);
     }

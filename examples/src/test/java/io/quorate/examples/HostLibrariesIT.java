@@ -41,17 +41,16 @@ class HostLibrariesIT {
 
     @Test
     void theOldestVersionsWork() throws Exception {
-        assertThat(with("2.17.0", "1.6.0"))
-                .containsSubsequence("ok", "ok", "ok")
+        assertThat(with("2.15.0", "1.6.0"))
+                .containsSubsequence("ok", JsonWriter.lines(Uses.DOCUMENT), "ok", "ok")
                 .doesNotContain("Unsupported");
     }
 
     @Test
     void olderVersionsAreToldTheMinimum() throws Exception {
-        String jackson = "jackson-core: the version on the class path is too old, and 2.17 or later";
+        String jackson = "jackson-core: the version on the class path is too old, and 2.15 or later";
 
-        assertThat(with("2.16.2", "1.5.0")).containsSubsequence("ok", jackson, "resilience4j-core", "1.6 or later");
-        assertThat(with("2.13.5", "1.6.0")).containsSubsequence(jackson, jackson, "ok");
+        assertThat(with("2.14.3", "1.5.0")).containsSubsequence(jackson, "ok", "resilience4j-core", "1.6 or later");
     }
 
     private static String with(String jackson, String resilience4j) throws Exception {
@@ -98,11 +97,13 @@ class HostLibrariesIT {
     }
 
     static final class Uses {
+        static final Object DOCUMENT = Map.of("a", List.of(List.of(), Map.of(), 1));
+
         private Uses() {}
 
         public static void main(String[] args) throws Exception {
             attempt(() -> JsonTree.parsers().build());
-            attempt(() -> JsonWriter.lines(Map.of("a", List.of())));
+            attempt(() -> System.out.print(JsonWriter.lines(DOCUMENT)));
             attempt(() -> monitor(Duration.ofMillis(200), 1));
         }
 

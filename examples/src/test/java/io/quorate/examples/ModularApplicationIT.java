@@ -110,7 +110,11 @@ class ModularApplicationIT {
                                 .filter(entry -> entry.matches(DEPENDENCIES)))
                 .collect(Collectors.joining(File.pathSeparator));
 
-        run(directory, "javac", "-p", modules, "-d", "classes", "module-info.java", "shop/Shop.java");
+        // As in a build: kafka-clients brings zstd-jni for run time only.
+        String forCompiler = Stream.of(modules.split(File.pathSeparator))
+                .filter(entry -> !entry.contains("zstd-jni"))
+                .collect(Collectors.joining(File.pathSeparator));
+        run(directory, "javac", "-p", forCompiler, "-d", "classes", "module-info.java", "shop/Shop.java");
         String said = run(
                 directory,
                 "java",

@@ -1,20 +1,26 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.internal.admin;
 
+import io.quorate.time.Time;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ForwardingAdmin;
+import org.apache.kafka.clients.consumer.CloseOptions;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigDef;
+import org.apache.kafka.common.metrics.JmxReporter;
 import org.apache.kafka.common.serialization.Deserializer;
 import org.apache.kafka.common.serialization.Serializer;
 
@@ -22,12 +28,15 @@ import org.apache.kafka.common.serialization.Serializer;
  * Creates every Kafka client of the library. The settings may be those of an application, so what identifies its clients or hooks
  * into them is left out. All other keys are passed on, because callback handlers and config providers have their own.
  *
- * <p>A client is named {@code quorate-PURPOSE-NUMBER}, followed by the application's {@code client.id}: one with the same id would
- * replace the application's MBeans, and remove them when it closes. A failure is a {@code KafkaException} that gives the reason
+ * <p>A stated {@code client.id} is kept, because quotas match it. Such a client has no MBeans, which would replace those of the
+ * application. Without one, a client is named {@code quorate-PURPOSE-NUMBER}.
+ *
+ * <p>A failure is a {@code KafkaException} that gives the reason
  * and quotes no password. {@link ClientSettings} chooses the timeouts.
  */
 public final class KafkaClients {
     private static final String CLIENT_ID = "client.id";
+    private static final String REPORTERS = "metric.reporters";
     private static final String TRANSACTIONAL_ID = "transactional.id";
     private static final AtomicLong CREATED = new AtomicLong();
     private static final Set<String> OF_APPLICATIONS = Set.of(
@@ -53,20 +62,45 @@ public final class KafkaClients {
     }
 
     public static <T> Consumer<T, T> consumer(String purpose, Map<String, ?> settings, Deserializer<T> format) {
-        return create(purpose, settings, own -> new KafkaConsumer<>(own, format, format));
+        return create(purpose, settings, (own, guard) -> new KafkaConsumer<T, T>(own, format, format) {
+            @Override
+            public void close() {
+                guard.close(super::close);
+            }
+
+            @Override
+            public void close(CloseOptions options) {
+                guard.close(() -> super.close(options));
+            }
+
+            @Override
+            @SuppressWarnings("deprecation") // clients before 4.1 have no CloseOptions
+            public void close(Duration timeout) {
+                guard.close(() -> super.close(timeout));
+            }
+        });
     }
 
     public static <T> Producer<T, T> producer(String purpose, Map<String, ?> settings, Serializer<T> format) {
-        return create(purpose, settings, own -> new KafkaProducer<>(own, format, format));
+        return create(purpose, settings, (own, guard) -> guardedProducer(own, format, guard));
     }
 
     public static <T> Producer<T, T> transactionalProducer(
             String purpose, Map<String, ?> settings, Serializer<T> format, String transactionalId) {
-        return create(purpose, settings, own -> {
+        return create(purpose, settings, (own, guard) -> {
             own.put(TRANSACTIONAL_ID, transactionalId);
             own.put("enable.idempotence", true);
-            return new KafkaProducer<>(own, format, format);
+            return guardedProducer(own, format, guard);
         });
+    }
+
+    private static <T> Producer<T, T> guardedProducer(Map<String, Object> own, Serializer<T> format, AppInfoGuard guard) {
+        return new KafkaProducer<>(own, format, format) {
+            @Override
+            public void close(Duration timeout) {
+                guard.close(() -> super.close(timeout));
+            }
+        };
     }
 
     /** Runs other code that hands the settings to Kafka, so that it fails as the creation of a client does. */
@@ -93,20 +127,58 @@ public final class KafkaClients {
         return resolved;
     }
 
-    private static <T> T create(String purpose, Map<String, ?> settings, Function<Map<String, Object>, T> constructor) {
+    private static <T> T create(
+            String purpose, Map<String, ?> settings, BiFunction<Map<String, Object>, AppInfoGuard, T> constructor) {
         Map<String, Object> own = shareable(settings);
-        String application = own.getOrDefault(CLIENT_ID, "").toString().strip();
-        // The application's id comes last, because some services read options from its end.
-        own.put(
-                CLIENT_ID,
-                "quorate-" + purpose + "-" + CREATED.incrementAndGet()
-                        + (application.isEmpty() ? "" : "-" + application));
-        return explained(own, () -> constructor.apply(own));
+        Map<String, Object> resolved = resolved(own);
+        String stated = resolved.getOrDefault(CLIENT_ID, "").toString().trim();
+        own.put(CLIENT_ID, stated.isEmpty() ? "quorate-" + purpose + "-" + CREATED.incrementAndGet() : stated);
+        AppInfoGuard guard = new AppInfoGuard(stated);
+        return ClientFailures.explained(resolved, () -> {
+            if (!stated.isEmpty()) {
+                own.put(REPORTERS, withoutJmx(resolved.getOrDefault(REPORTERS, "")));
+                // Clients before 4.0 add the reporter by themselves.
+                own.put("auto.include.jmx.reporter", false);
+            }
+            return guard.create(() -> constructor.apply(own, guard));
+        });
+    }
+
+    private static List<?> withoutJmx(Object reporters) {
+        List<?> kept = new ArrayList<>((List<?>) ConfigDef.parseType(REPORTERS, reporters, ConfigDef.Type.LIST));
+        kept.removeIf(Set.<Object>of(JmxReporter.class, JmxReporter.class.getName())::contains);
+        return kept;
     }
 
     private static final class Owned extends ForwardingAdmin {
-        Owned(Map<String, Object> configs) {
+        private final AppInfoGuard guard;
+
+        Owned(Map<String, Object> configs, AppInfoGuard guard) {
             super(configs);
+            this.guard = guard;
+        }
+
+        @Override
+        public void close(Duration timeout) {
+            Runnable stopWatching = guard.watch();
+            long start = Time.system().nanos();
+            super.close(timeout);
+            // With a timeout of zero, Admin waits for its thread without a limit.
+            long limit = timeout.toMillis();
+            boolean timedOut = limit > 0 && Duration.ofNanos(Time.system().nanos() - start).toMillis() >= limit;
+            if (!guard.isNeeded() || !(timedOut || Thread.currentThread().isInterrupted())) {
+                stopWatching.run();
+                return;
+            }
+            // The Admin's thread may still be running, and removes the MBean when it ends.
+            Thread waiting = new Thread(
+                    () -> {
+                        super.close(Duration.ZERO);
+                        stopWatching.run();
+                    },
+                    "quorate-admin-close");
+            waiting.setDaemon(true);
+            waiting.start();
         }
     }
 }

@@ -5,8 +5,8 @@ import java.util.function.Supplier;
 
 /** Jars of which an application's build may choose a version that is too old. Only the features that miss something fail. */
 public enum RequiredJar {
-    /** 2.16 lacks the separators of empty objects and arrays, and 2.15 also the limit on names. */
-    JACKSON("com.fasterxml.jackson.core:jackson-core", "2.17"),
+    /** 2.14 lacks the limits on what a parser reads. */
+    JACKSON("com.fasterxml.jackson.core:jackson-core", "2.15"),
     /** 1.5 lacks the upper limit of a backoff. */
     RESILIENCE4J("io.github.resilience4j:resilience4j-core", "1.6");
 

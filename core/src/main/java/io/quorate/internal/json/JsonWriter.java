@@ -6,8 +6,6 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.util.DefaultIndenter;
 import com.fasterxml.jackson.core.util.DefaultPrettyPrinter;
-import com.fasterxml.jackson.core.util.Separators;
-import io.quorate.internal.jar.RequiredJar;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
@@ -64,21 +62,48 @@ public final class JsonWriter {
 
     /** An element a line, and an end of line after the last. */
     public static String lines(Object value) {
-        Separators separators = RequiredJar.JACKSON.call(() -> Separators.createDefaultInstance()
-                .withObjectFieldValueSpacing(Separators.Spacing.AFTER)
-                .withObjectEmptySeparator("")
-                .withArrayEmptySeparator(""));
         StringWriter text = new StringWriter();
         try (JsonGenerator json = JSON.createGenerator(text)) {
-            json.setPrettyPrinter(new DefaultPrettyPrinter(separators)
-                    .withObjectIndenter(ELEMENT_A_LINE)
-                    .withArrayIndenter(ELEMENT_A_LINE));
+            json.setPrettyPrinter(new Lines());
             write(json, value);
             json.writeRaw('\n');
         } catch (IOException e) {
             throw new UncheckedIOException("Could not serialize JSON", e);
         }
         return text.toString();
+    }
+
+    /** No space before a colon or between empty brackets. Jackson has settings for that only since 2.17. */
+    private static final class Lines extends DefaultPrettyPrinter {
+        private static final long serialVersionUID = 1L;
+
+        Lines() {
+            indentObjectsWith(ELEMENT_A_LINE);
+            indentArraysWith(ELEMENT_A_LINE);
+        }
+
+        @Override
+        public void writeObjectFieldValueSeparator(JsonGenerator json) throws IOException {
+            json.writeRaw(": ");
+        }
+
+        @Override
+        public void writeEndObject(JsonGenerator json, int entries) throws IOException {
+            end(json, entries, '}');
+        }
+
+        @Override
+        public void writeEndArray(JsonGenerator json, int entries) throws IOException {
+            end(json, entries, ']');
+        }
+
+        private void end(JsonGenerator json, int entries, char bracket) throws IOException {
+            _nesting--;
+            if (entries > 0) {
+                ELEMENT_A_LINE.writeIndentation(json, _nesting);
+            }
+            json.writeRaw(bracket);
+        }
     }
 
     /** Writes a value in the form that the generator is set to. */

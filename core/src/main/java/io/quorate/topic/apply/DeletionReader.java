@@ -6,7 +6,6 @@ import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.Topic;
 import io.quorate.group.ConsumerGroup;
-import io.quorate.group.ConsumerGroups;
 import io.quorate.internal.ByPartition;
 import io.quorate.internal.RecordTime;
 import io.quorate.internal.admin.AdminCalls;
@@ -132,6 +131,7 @@ final class DeletionReader {
                 topic,
                 plan(cuts, Observed.of(behind, gaps)),
                 DeletionRules.active(topic, groups.orElse(Map.of()).values()),
+                new TopicReaders(groups, TopicReaders.topics(calls)).deletionWarnings(topic),
                 times.stream().filter(time -> time >= 0).max(Long::compare).map(Instant::ofEpochMilli),
                 now);
     }
@@ -157,11 +157,7 @@ final class DeletionReader {
     }
 
     private Observed<Map<String, ConsumerGroup>> groups() {
-        return ConsumerGroups.builder(calls.admin())
-                .callTimeout(calls.callTimeout())
-                .everyType()
-                .build()
-                .observe();
+        return TopicReaders.groups(calls).observe();
     }
 
     private RecordDeletionPlan plan(List<Cut> cuts, Observed<List<AffectedGroup>> affected) {

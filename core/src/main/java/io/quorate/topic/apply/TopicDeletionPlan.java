@@ -31,14 +31,16 @@ public final class TopicDeletionPlan implements Plan {
     private final String topic;
     private final RecordDeletionPlan records;
     private final List<String> activeGroups;
+    private final List<String> streamsWarnings;
     private final Optional<Instant> lastWrite;
     private final Optional<Duration> idle;
 
     TopicDeletionPlan(
-            String topic, RecordDeletionPlan records, List<String> active, Optional<Instant> lastWrite, Instant now) {
+            String topic, RecordDeletionPlan records, List<String> active, List<String> streamsWarnings, Optional<Instant> lastWrite, Instant now) {
         this.topic = topic;
         this.records = records;
         this.activeGroups = active;
+        this.streamsWarnings = streamsWarnings;
         this.lastWrite = lastWrite;
         this.idle = lastWrite.map(time -> time.isAfter(now) ? Duration.ZERO : Duration.between(time, now));
     }
@@ -47,6 +49,9 @@ public final class TopicDeletionPlan implements Plan {
         this.topic = json.get("topic").text();
         this.records = RecordDeletionPlan.read(json, false);
         this.activeGroups = List.copyOf(json.get("activeGroups").list(JsonTree::text));
+        this.streamsWarnings = json.get("streamsWarnings")
+                .ifThere(all -> List.copyOf(all.list(JsonTree::text)))
+                .orElse(List.of());
         this.lastWrite = json.get("lastWrite").ifThere(time -> time.parse(Instant::parse, "a timestamp"));
         this.idle = json.get("idle").ifThere(time -> time.parse(Duration::parse, "a duration"));
     }
@@ -115,6 +120,7 @@ public final class TopicDeletionPlan implements Plan {
         idle.ifPresent(age -> lines.add("newest record dated " + Text.duration(Duration.ofSeconds(age.toSeconds()))
                 + " ago" + (isBeingWritten() ? ": a producer may still be running" : "")));
         activeGroups.forEach(group -> lines.add("group " + group + " is active and reads it"));
+        lines.addAll(streamsWarnings);
         Map<String, Long> unread = new TreeMap<>();
         groups().orElse(List.of()).forEach(group -> unread.merge(group.groupId(), group.unread(), Long::sum));
         unread.forEach((group, count) -> lines.add("group " + group + " loses " + Text.count(count, "unread offset")));
@@ -123,13 +129,14 @@ public final class TopicDeletionPlan implements Plan {
         return String.join("\n  ", lines) + "\n";
     }
 
-    /** {@return the JSON of a {@link RecordDeletionPlan} without {@code movesGroups}, and with {@code topic}, {@code activeGroups} and {@code lastWrite}} */
+    /** {@return the JSON of a {@link RecordDeletionPlan} without {@code movesGroups}, and with {@code topic}, {@code activeGroups}, {@code lastWrite} and any {@code streamsWarnings}} */
     @Override
     public String toJson() {
         return JsonWriter.lines(records.json(this)
                 .put("idle", idle)
                 .put("topic", topic)
                 .put("activeGroups", activeGroups)
+                .put("streamsWarnings", Optional.of(streamsWarnings).filter(all -> !all.isEmpty()))
                 .put("lastWrite", lastWrite.map(Instant::toString)));
     }
 
@@ -140,8 +147,9 @@ public final class TopicDeletionPlan implements Plan {
 
     @Override
     public List<Finding> findings() {
-        List<String> readers = activeGroups.stream()
-                .map(group -> "group " + group + " is active and reads it")
+        List<String> readers = Stream.concat(
+                        activeGroups.stream().map(group -> "group " + group + " is active and reads it"),
+                        streamsWarnings.stream())
                 .toList();
         return Stream.concat(records.findings().stream(), Finding.of(List.of(), readers).stream())
                 .toList();

@@ -30,6 +30,7 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
+import org.slf4j.LoggerFactory;
 
 /** The writes of {@link TopicOperations}. */
 final class TopicEdits {
@@ -129,6 +130,9 @@ final class TopicEdits {
 
     void addPartitions(String topic, int from, int to) {
         refuseInternal("add partitions to", topic, "Kafka locates its state by the partition count, and would lose it");
+        List<String> warnings = TopicReaders.ifStreamsIsUsed(calls)
+                .map(readers -> readers.growthWarnings(topic))
+                .orElse(List.of());
         Topic seen = existing("add partitions to", topic);
         if (seen.partitionCount() != from) {
             throw new TopicOperationException(
@@ -147,6 +151,8 @@ final class TopicEdits {
                         .filter(now -> now.id().equals(seen.id()))
                         .map(now -> Recheck.of(now.partitionCount() == to, now.partitionCount() == from))
                         .orElse(Recheck.UNKNOWN));
+        warnings.forEach(warning ->
+                LoggerFactory.getLogger(TopicOperations.class).warn("Added partitions to topic {}: {}", topic, warning));
     }
 
     void delete(String topic, Uuid id) {

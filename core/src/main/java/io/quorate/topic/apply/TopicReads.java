@@ -5,15 +5,12 @@ import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.OngoingReassignment;
 import io.quorate.cluster.Topic;
-import io.quorate.group.ConsumerGroup;
-import io.quorate.group.ConsumerGroups;
 import io.quorate.internal.InheritedConfigs;
 import io.quorate.internal.NearestName;
 import io.quorate.internal.PlannedSteps;
 import io.quorate.internal.ReplicaLists;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.poll.Poller;
-import io.quorate.internal.text.Text;
 import io.quorate.observe.ClusterObserver;
 import io.quorate.observe.Section;
 import io.quorate.time.Time;
@@ -118,7 +115,8 @@ final class TopicReads {
         return withReaders(
                 full.violations().stream().anyMatch(drift -> needsBrokerDefaults(drift, mode))
                         ? policies.validate(withBrokerDefaults(full.state()))
-                        : full);
+                        : full,
+                mode);
     }
 
     /** Adds the broker configs that topics inherit. Without DESCRIBE_CONFIGS on the cluster they stay unknown. */
@@ -126,32 +124,22 @@ final class TopicReads {
         return calls().configs().withBrokerValues(state, InheritedConfigs.brokerKeys()::contains);
     }
 
-    /** Only a warning depends on the groups, so they need not be readable. A start-up check does not ask, as that takes every broker. */
-    private TopicReport withReaders(TopicReport report) {
+    /** Only a warning depends on the groups, so they need not be readable. That takes every broker, so a start-up asks only if it may add partitions. */
+    private TopicReport withReaders(TopicReport report, Mode mode) {
         List<TopicDrift> growing = report.drifts().stream()
                 .filter(drift -> drift instanceof TopicDrift.TooFewPartitions && drift.isFixableOnline())
                 .toList();
-        if (declaredOnly || growing.isEmpty()) {
+        if (growing.isEmpty() || (declaredOnly && mode.compareTo(Mode.RECONCILE) < 0)) {
             return report;
         }
-        Observed<Map<String, ConsumerGroup>> groups = ConsumerGroups.builder(calls.admin())
-                .callTimeout(calls.callTimeout())
-                .everyType()
-                .build()
-                .observe(report.state());
+        // At start-up, a slow coordinator must leave time for the change itself.
+        Optional<TopicReaders> found = declaredOnly
+                ? TopicReaders.ifStreamsIsUsed(new AdminCalls(
+                        calls.admin(), waitAtMost(calls.callTimeout()).dividedBy(4).plusMillis(1)))
+                : Optional.of(new TopicReaders(
+                        TopicReaders.groups(calls).observe(report.state()), TopicReaders.topics(calls)));
         Map<String, String> readers = new HashMap<>();
-        for (TopicDrift drift : growing) {
-            List<String> ids = groups.orElse(Map.of()).values().stream()
-                    .filter(group -> group.lagByTopic().containsKey(drift.topic())
-                            || group.assignedTopics().orElse(Set.of()).contains(drift.topic()))
-                    .map(group -> Text.printable(group.groupId()))
-                    .sorted()
-                    .toList();
-            readers.put(
-                    drift.topic(),
-                    (ids.isEmpty() ? "; no visible group reads it" : "; it is read by " + Text.named("group", ids))
-                            + (groups.isComplete() ? "" : " (not all groups could be read)"));
-        }
+        found.ifPresent(all -> growing.forEach(drift -> readers.put(drift.topic(), all.describeGrowth(drift.topic()))));
         return new TopicReport(
                 report.state(),
                 PlannedSteps.withBasis(report.drifts(), new PlannedSteps.Readers(readers)),

@@ -1,0 +1,78 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.topic.apply;
+
+import io.quorate.cluster.Observed;
+import io.quorate.group.ConsumerGroup;
+import io.quorate.group.ConsumerGroups;
+import io.quorate.internal.StreamsApplications;
+import io.quorate.internal.admin.AdminCalls;
+import io.quorate.internal.text.Text;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** The visible groups and Kafka Streams applications that depend on topics. */
+final class TopicReaders {
+    private final Observed<Map<String, ConsumerGroup>> groups;
+    private final Observed<Set<String>> topics;
+    private final StreamsApplications streams;
+
+    TopicReaders(Observed<Map<String, ConsumerGroup>> groups, Observed<Set<String>> topics) {
+        this.groups = groups;
+        this.topics = topics;
+        this.streams = new StreamsApplications(groups.orElse(Map.of()).keySet(), topics.orElse(Set.of()));
+    }
+
+    /** Needs no ACL: Kafka leaves out what the principal may not describe. */
+    static Observed<Set<String>> topics(AdminCalls calls) {
+        return calls.topics().names().observed("topics");
+    }
+
+    static ConsumerGroups groups(AdminCalls calls) {
+        return ConsumerGroups.builder(calls.admin())
+                .callTimeout(calls.callTimeout())
+                .everyType()
+                .build();
+    }
+
+    /** For callers that otherwise read no groups: does so only if a topic of Kafka Streams is visible. */
+    static Optional<TopicReaders> ifStreamsIsUsed(AdminCalls calls) {
+        Observed<Set<String>> topics = topics(calls);
+        return topics.orElse(Set.of()).stream().anyMatch(StreamsApplications::isInternal)
+                ? Optional.of(new TopicReaders(groups(calls).observe(), topics))
+                : Optional.empty();
+    }
+
+    /** The clauses that follow a step that adds partitions. */
+    String describeGrowth(String topic) {
+        List<String> ids = of(topic).stream().map(Text::printable).toList();
+        return (ids.isEmpty() ? "; no visible group reads it" : "; it is read by " + Text.named("group", ids))
+                + (groups.isComplete() ? "" : " (not all groups could be read)")
+                + growthWarnings(topic).stream().map(warning -> "; " + warning).collect(Collectors.joining());
+    }
+
+    List<String> growthWarnings(String topic) {
+        return orUnchecked(streams.ofGrowth(topic, of(topic)));
+    }
+
+    List<String> deletionWarnings(String topic) {
+        return orUnchecked(streams.ofDeletion(topic, of(topic)));
+    }
+
+    private List<String> orUnchecked(List<String> warnings) {
+        return topics.value().isPresent()
+                ? warnings
+                : List.of("the topics could not be listed, so Kafka Streams applications were not checked");
+    }
+
+    private List<String> of(String topic) {
+        return groups.orElse(Map.of()).values().stream()
+                .filter(group -> group.lagByTopic().containsKey(topic)
+                        || group.assignedTopics().orElse(Set.of()).contains(topic))
+                .map(ConsumerGroup::groupId)
+                .sorted()
+                .toList();
+    }
+}
