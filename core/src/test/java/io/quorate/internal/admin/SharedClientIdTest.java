@@ -42,6 +42,8 @@ class SharedClientIdTest {
         settings.put("bootstrap.servers", "127.0.0.1:" + silent.getLocalPort());
         settings.put("client.id", id);
         settings.put("enable.idempotence", false);
+        // A producer waits this long for its first request when it closes.
+        settings.put("request.timeout.ms", 200);
     }
 
     @AfterEach
