@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.internal.admin;
 
+import io.quorate.internal.ClientFeature;
 import io.quorate.time.Time;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -70,6 +71,7 @@ public final class KafkaClients {
 
             @Override
             public void close(CloseOptions options) {
+                ClientFeature.CLOSE_OPTIONS.require();
                 guard.close(() -> super.close(options));
             }
 
