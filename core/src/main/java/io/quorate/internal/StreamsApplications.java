@@ -15,7 +15,7 @@ import java.util.stream.Stream;
  * {@code application.id}, and the topics are named {@code ID-NAME-changelog} or {@code ID-NAME-repartition}. Immutable.
  */
 public final class StreamsApplications {
-    private static final String RESET = "reset it with kafka-streams-application-reset.sh, and delete its local state";
+    private static final String RESET = "reset it with kafka-streams-application-reset.sh --input-topics, and delete its local state";
 
     private final Map<String, List<String>> internalTopics = new TreeMap<>();
 
