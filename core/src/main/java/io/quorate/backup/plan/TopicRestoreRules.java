@@ -11,6 +11,7 @@ import io.quorate.cluster.Observed;
 import io.quorate.cluster.Topic;
 import io.quorate.internal.InheritedConfigs;
 import io.quorate.internal.ReplicaLists;
+import io.quorate.internal.StreamsApplications;
 import io.quorate.internal.text.Text;
 import io.quorate.topic.Risk;
 import java.util.List;
@@ -49,6 +50,9 @@ final class TopicRestoreRules {
             Topic there = target.state().topics().orElse(Map.of()).get(name);
             if (there != null) {
                 compare(topic, there, steps);
+                if (topic.replicas().size() > there.partitionCount()) {
+                    nameStreamsApplications(name, seen.get().keySet(), steps);
+                }
             } else if (steps.isAbsent(new RestoreItem.OfTopic(name), Observed.of(name, gapsThatMayHide(name)))) {
                 create(name, topic, steps);
             }
@@ -56,6 +60,18 @@ final class TopicRestoreRules {
         seen.get().keySet().stream()
                 .filter(name -> !saved.get().containsKey(name))
                 .forEach(name -> steps.keep(Phrases.topic(name)));
+    }
+
+    private void nameStreamsApplications(String topic, Set<String> topics, Steps steps) {
+        var groups = target.cluster().groups().orElse(Map.of());
+        List<String> readers = groups.entrySet().stream()
+                .filter(group -> group.getValue().offsets().orElse(Map.of()).keySet().stream()
+                        .anyMatch(one -> one.topic().equals(topic)))
+                .map(Map.Entry::getKey)
+                .toList();
+        new StreamsApplications(groups.keySet(), topics)
+                .ofGrowth(topic, readers)
+                .forEach(warning -> steps.keep("the state that is built from topic " + topic + ": " + warning));
     }
 
     private void create(String name, TopicBackup topic, Steps steps) {

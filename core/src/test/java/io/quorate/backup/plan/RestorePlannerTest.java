@@ -128,6 +128,18 @@ class RestorePlannerTest {
     }
 
     @Test
+    void namesTheStreamsApplicationThatMorePartitionsWouldStop() {
+        topic(source, List.of(List.of(1), List.of(2), List.of(3)), Map.of());
+        target.billed(0);
+        RestoreOptions options = RestoreOptions.builder().addPartitions().build();
+        assertThat(plan(options).describe()).doesNotContain("Streams");
+
+        target.topics.put("billing-sums-changelog", SimulatedTopic.of(List.of(List.of(1))));
+
+        assertThat(plan(options).describe()).contains("Kafka Streams application billing");
+    }
+
+    @Test
     void addsNoPartitionsToACompactedTopic() {
         topic(source, List.of(List.of(1), List.of(2)), Map.of("cleanup.policy", "compact"));
         topic(target, List.of(List.of(1)), Map.of("cleanup.policy", "compact"));
