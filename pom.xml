@@ -127,12 +127,6 @@
       </dependency>
       <dependency>
         <groupId>io.quorate</groupId>
-        <artifactId>quorate-upgrade</artifactId>
-        <version>${project.version}</version>
-        <type>test-jar</type>
-      </dependency>
-      <dependency>
-        <groupId>io.quorate</groupId>
         <artifactId>quorate-testkit</artifactId>
         <version>${project.version}</version>
       </dependency>

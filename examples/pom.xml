@@ -32,12 +32,6 @@
       <groupId>io.quorate</groupId>
       <artifactId>quorate-upgrade</artifactId>
     </dependency>
-    <!-- TestClusterMigration -->
-    <dependency>
-      <groupId>io.quorate</groupId>
-      <artifactId>quorate-upgrade</artifactId>
-      <type>test-jar</type>
-    </dependency>
     <dependency>
       <groupId>io.quorate</groupId>
       <artifactId>quorate-testkit</artifactId>

@@ -56,6 +56,7 @@ public final class Floors {
         "io.quorate",
         "io.quorate.reassignment",
         "io.quorate.upgrade",
+        "io.quorate.upgrade.testcluster",
         "io.quorate..observe..",
         "io.quorate.group..",
         "io.quorate.election",

@@ -12,6 +12,7 @@ import io.quorate.upgrade.plan.PreflightCheck;
 import io.quorate.upgrade.plan.PreflightFinding;
 import io.quorate.upgrade.plan.UpgradePlan;
 import io.quorate.upgrade.progress.UpgradeResult.Outcome;
+import io.quorate.upgrade.testcluster.StateZnodes;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -44,7 +45,7 @@ class ZooKeeperMigrationIT {
             assertThat(four.preflight().blocking())
                     .extracting(PreflightFinding::check)
                     .contains(PreflightCheck.MIGRATION);
-            migration.migration().resetZnodeVersion(AHEAD);
+            StateZnodes.resetVersion(migration.cluster(), AHEAD);
 
             migration.end(ZooKeeperMigration::rollBack, Outcome.ROLLED_BACK);
             assertThat(migration.migration().phaseByAdmin()).isEqualTo(MigrationPhase.ZOOKEEPER);

@@ -2,6 +2,7 @@
 package io.quorate.upgrade.testcluster;
 
 import io.quorate.cluster.Endpoint;
+import io.quorate.internal.admin.KafkaClients;
 import io.quorate.observe.ClientSockets;
 import io.quorate.testkit.cluster.NodeSpec;
 import io.quorate.testkit.cluster.TestCluster;
@@ -19,27 +20,27 @@ import io.quorate.upgrade.migration.state.MigrationPhase;
 import io.quorate.upgrade.plan.PreflightCheck;
 import io.quorate.upgrade.plan.RestartPolicy;
 import java.io.File;
-import java.io.IOException;
-import java.io.Writer;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.types.Password;
 
-/** What a migration needs to know of a {@link TestCluster} with ZooKeeper, and the places of the controllers beside it. */
+/**
+ * Rehearses a {@link ZooKeeperMigration} on a {@link TestCluster} whose brokers run Kafka 3.9 with ZooKeeper. It supplies the
+ * request, controllers of Kafka 3.9.2, their client and the ZooKeeper shell.
+ *
+ * <p>Pass {@link #plan()} to the migration that {@link #using(Upgrades)} returns. Create only one instance for a cluster. Not
+ * thread-safe.
+ */
 public final class TestClusterMigration {
     private static final int FIRST = 101;
     private static final String BRIDGE = "3.9.2";
@@ -55,13 +56,20 @@ public final class TestClusterMigration {
     private final Set<Integer> brokers;
 
     /**
-     * Places controllers from id 101 on, and starts none.
+     * Adds controllers with ids from 101 to the cluster, without starting them.
      *
      * @param cluster a cluster with ZooKeeper
-     * @param lifecycle hands on its nodes
-     * @param controllers how many
+     * @param lifecycle stops and starts its nodes, usually a {@link TestClusterLifecycle}
+     * @param controllers how many; with fewer than three, the plan accepts that a restart loses the quorum
+     * @throws IllegalArgumentException if the cluster has no ZooKeeper, or there is no controller
      */
     public TestClusterMigration(TestCluster cluster, BrokerLifecycle lifecycle, int controllers) {
+        if (cluster.zooKeeper().isEmpty()) {
+            throw new IllegalArgumentException("Cannot rehearse a migration: the test cluster has no ZooKeeper.");
+        }
+        if (controllers < 1) {
+            throw new IllegalArgumentException("A migration needs at least 1 controller, found " + controllers + ".");
+        }
         this.cluster = cluster;
         this.lifecycle = lifecycle;
         this.brokers =
@@ -81,7 +89,7 @@ public final class TestClusterMigration {
                             RestartPolicy.DEFAULT.level(), 0, RestartPolicy.QuorumRule.MAY_BE_LOST, Set.of()));
         }
         this.request = wanted.build();
-        this.zooKeeper = CommandZooKeeper.of(shell().toArray(String[]::new));
+        this.zooKeeper = CommandZooKeeper.of(shell(cluster).toArray(String[]::new));
     }
 
     /** The testkit gives placed controllers these settings anyway, but the plan cannot know that. */
@@ -97,7 +105,7 @@ public final class TestClusterMigration {
     }
 
     /** What zookeeper-shell.sh starts, with the jars of the release. */
-    private List<String> shell() {
+    static List<String> shell(TestCluster cluster) {
         String jars = KafkaDistribution.of(BRIDGE).jars().stream()
                 .map(Path::toString)
                 .collect(Collectors.joining(File.pathSeparator));
@@ -109,35 +117,6 @@ public final class TestClusterMigration {
                 "org.apache.zookeeper.ZooKeeperMain",
                 "-server",
                 cluster.zooKeeper().orElseThrow().address());
-    }
-
-    /**
-     * Recreates the state znode of a partition with the same data, so that its version is 0. In dual write the version falls behind
-     * the partition epoch by chance; this makes it certain.
-     *
-     * @param partition one that does not change meanwhile
-     * @throws IOException if the ZooKeeper shell cannot be started
-     * @throws InterruptedException if interrupted
-     */
-    public void resetZnodeVersion(TopicPartition partition) throws IOException, InterruptedException {
-        String path = "/brokers/topics/" + partition.topic() + "/partitions/" + partition.partition() + "/state";
-        String json = Objects.requireNonNull(
-                        zooKeeper.readPartitionStates(Set.of(partition)).get(partition))
-                .json();
-        Process process = new ProcessBuilder(shell())
-                .redirectErrorStream(true)
-                .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                .start();
-        try {
-            try (Writer script = process.outputWriter(StandardCharsets.UTF_8)) {
-                script.write("delete " + path + "\ncreate " + path + " " + json + "\n");
-            }
-            if (!process.waitFor(1, TimeUnit.MINUTES) || process.exitValue() != 0) {
-                throw new IllegalStateException("The ZooKeeper shell did not recreate " + path);
-            }
-        } finally {
-            process.destroyForcibly();
-        }
     }
 
     private Supplier<Admin> controllers() {
@@ -156,7 +135,7 @@ public final class TestClusterMigration {
                                 .value()
                                 .replace("scram.ScramLoginModule", "plain.PlainLoginModule")));
             }
-            return Admin.create(client);
+            return KafkaClients.admin("migration", client);
         };
     }
 
@@ -189,7 +168,7 @@ public final class TestClusterMigration {
     }
 
     /**
-     * Returns the migration, as the manual creates it.
+     * Returns the migration, with the lifecycle, journal and settings of an entry point.
      *
      * @param upgrades the upgrades of this cluster
      * @return the migration
