@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
@@ -72,7 +73,7 @@ final class Rig {
     }
 
     void drain() {
-        control().stop(RunControl.Stop.DRAIN);
+        new ReassignmentExecution("run", Objects.requireNonNull(running, "nothing runs"), new CompletableFuture<>()).drainAndStop();
     }
 
     void detach() {

@@ -20,6 +20,7 @@ class GrowingClusterIT {
 
             assertThat(third.state()).isEqualTo(NodeState.RUNNING);
             assertThat(cluster).hasBrokersOnline(1, 2, 3);
+            assertThat(cluster).quorum().hasObservers(2, 3);
             QuorumInfo quorum =
                     cluster.admin().describeMetadataQuorum().quorumInfo().get();
             assertThat(quorum.voters())
