@@ -180,7 +180,7 @@ public sealed interface BrokerFinding extends HealthFinding {
 
         @Override
         public String remedy() {
-            return "Unregister the brokers (ReassignmentExecutor.unregister in quorate-reassignment).";
+            return "Unregister the brokers (Reassignments.unregister in quorate-reassignment).";
         }
     }
 }

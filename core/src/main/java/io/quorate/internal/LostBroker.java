@@ -4,7 +4,7 @@ package io.quorate.internal;
 /** The remedies that work if a node never returns, as sentences. The conditions matrix follows those for brokers. */
 public final class LostBroker {
     public static final String REMOVE = "If a broker is permanently lost, move its replicas"
-            + " (ReassignmentGoal.decommission) and unregister it (ReassignmentExecutor.unregister).";
+            + " (ReassignmentGoal.decommission) and unregister it (Reassignments.unregister).";
 
     public static final String ELECT = "If those brokers are permanently lost, hold an unclean election"
             + " (elections().planUnclean), which loses the records that the new leader lacks.";

@@ -284,11 +284,11 @@ class RestartSafetyTest {
                         Unsafe:
                         - orders-0 has ISR [1], so it would go offline. Raise its replication factor, or wait until \
                         another replica is in the ISR. If a broker is permanently lost, move its replicas \
-                        (ReassignmentGoal.decommission) and unregister it (ReassignmentExecutor.unregister).
+                        (ReassignmentGoal.decommission) and unregister it (Reassignments.unregister).
                         - orders-0 has ISR [1, 2] and min.insync.replicas=2, so acks=all producers would stall. \
                         Wait until another replica has joined the ISR, raise the replication factor, or list the topic in \
                         interruptibleTopics to accept the stall. If a broker is permanently lost, move its replicas \
-                        (ReassignmentGoal.decommission) and unregister it (ReassignmentExecutor.unregister).
+                        (ReassignmentGoal.decommission) and unregister it (Reassignments.unregister).
                         - quorum would have 1 of 3 voters caught up [1], and a majority is 2. Wait until every other controller is \
                         caught up (quorate.observe().quorum()), or add controllers. If a controller is permanently lost, start a \
                         new one and run a DurabilityPolicy that retires the old one (remove-controller and add-controller), or in a \

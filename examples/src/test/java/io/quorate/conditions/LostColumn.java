@@ -7,7 +7,6 @@ import io.quorate.Quorate;
 import io.quorate.architecture.Await;
 import io.quorate.election.ElectionPlan;
 import io.quorate.reassignment.Reassignments;
-import io.quorate.reassignment.execute.ReassignmentExecutor;
 import io.quorate.reassignment.plan.ReassignmentGoal;
 import io.quorate.topic.Risk;
 import io.quorate.topic.TopicConsent;
@@ -91,9 +90,9 @@ final class LostColumn {
                 assertThat(partition.isr()).hasSameSizeAs(partition.replicas());
             });
         }
-        if (text.contains("ReassignmentExecutor.unregister")) {
+        if (text.contains("Reassignments.unregister")) {
             step(() -> Result.done(
-                    () -> ReassignmentExecutor.builder(quorate).build().unregister(LOST)));
+                    () -> Reassignments.of(quorate).unregister(LOST)));
             assertThat(fixture.oracle.registeredBrokers()).doesNotContain(LOST);
         }
     }

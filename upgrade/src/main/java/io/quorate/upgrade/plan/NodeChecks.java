@@ -62,7 +62,7 @@ final class NodeChecks {
                 .forEach(broker -> saw.add("broker " + broker.nodeId() + " is registered but fenced"));
         List<String> remedies = new ArrayList<>();
         if (!saw.isEmpty()) {
-            remedies.add("Start it, or unregister it if it was decommissioned (ReassignmentExecutor.unregister):"
+            remedies.add("Start it, or unregister it if it was decommissioned (Reassignments.unregister):"
                     + " a registered node on an old release blocks the finalization of feature levels.");
         } else if (!unseen.isEmpty()) {
             remedies.add("Make sure that no broker is down: this release does not list fenced brokers.");

@@ -198,7 +198,7 @@ public final class FeatureFinalizer {
             }
             if (role == null) {
                 return "Start that broker on the target release, or unregister it if it was decommissioned"
-                        + " (ReassignmentExecutor.unregister).";
+                        + " (Reassignments.unregister).";
             }
         }
         return "Fix the error that the controller reported.";
