@@ -290,7 +290,7 @@ public final class Quorate implements AutoCloseable {
         return assumeVisible ? configs.assumeAllTopicsVisible() : configs;
     }
 
-    /** {@return the API for individual topic operations: list, create, and read configs, partitions and offsets} */
+    /** {@return the API for individual topic operations: list, create, plan more partitions, and read configs, offsets and readers} */
     public TopicOperations topicOperations() {
         return TopicOperations.using(admin, callTimeout);
     }
@@ -307,7 +307,7 @@ public final class Quorate implements AutoCloseable {
         return records;
     }
 
-    /** {@return the API for deleting the oldest records of partitions} */
+    /** {@return the API for purging a topic, or deleting the oldest records of partitions} */
     public RecordDeletion recordDeletion() {
         RecordDeletion deletion = RecordDeletion.using(admin, callTimeout, time);
         return records == null ? deletion : deletion.checkWith(records);

@@ -33,7 +33,8 @@ import org.apache.kafka.clients.admin.FeatureMetadata;
 import org.apache.kafka.common.KafkaException;
 
 /**
- * Finds out which version of Kafka each node runs. Brokers are asked through {@code Admin}: for the features that they
+ * Reads the features and protocol versions that each node supports; {@code Upgrades.brokerVersions} in {@code quorate-upgrade}
+ * derives the Kafka release from them. Brokers are asked through {@code Admin}: for the features that they
  * support, and for {@code inter.broker.protocol.version} where there is no {@code metadata.version} among them.
  * Controllers, and brokers that answered neither, are asked for their {@code ApiVersions} on a connection of its own,
  * which needs an endpoint and no authorization.

@@ -15,12 +15,12 @@ import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Compiles the Java of the page about Kafka's scripts, with the variables and imports that the page shows. */
+/** Compiles the samples for Kafka's scripts, with their variables and imports. {@code CommonQuestionsIT} runs the rest of the page. */
 class ScriptsPageTest {
     @Test
     void everySampleCompiles(@TempDir Path directory) throws IOException {
         String page = Files.readString(Path.of("../docs/instead-of-scripts.md"));
-        List<String> blocks = found("(?s)```java\n(.*?)```", page);
+        List<String> blocks = found("(?s)```java\n(.*?)```", page.substring(page.indexOf("## Kafka's own scripts")));
         List<String> samples = new ArrayList<>();
         blocks.stream().skip(2).forEach(block -> samples.addAll(List.of(block.split("\n\n"))));
         assertThat(samples)

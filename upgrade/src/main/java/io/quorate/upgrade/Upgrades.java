@@ -18,6 +18,7 @@ import io.quorate.upgrade.plan.UpgradePlan;
 import io.quorate.upgrade.plan.UpgradePlanner;
 import io.quorate.upgrade.plan.UpgradeRequest;
 import io.quorate.upgrade.progress.UpgradeListener;
+import io.quorate.upgrade.version.DetectedVersion;
 import io.quorate.upgrade.version.KafkaVersion;
 import java.time.Duration;
 import java.util.Map;
@@ -80,6 +81,20 @@ public final class Upgrades {
                 lifecycle,
                 () -> RollingUpgradeCoordinator.builder(quorate, lifecycle, journal),
                 SocketFactory.getDefault());
+    }
+
+    /**
+     * Reads the Kafka release of each broker, such as 4.3.x: the protocol does not reveal the patch number. Changes nothing.
+     *
+     * <p>A kafka-clients release that cannot address a single broker needs a direct connection. If that is over TLS, use {@link
+     * UpgradeObserver#observeBrokerVersions} with {@link UpgradeObserver.Builder#sockets}.
+     *
+     * @param quorate the cluster
+     * @return the releases by broker id, in order; an unknown one has the reason as its evidence
+     * @throws io.quorate.observe.ClusterObservationException if no broker responds
+     */
+    public static Map<Integer, DetectedVersion> brokerVersions(Quorate quorate) {
+        return UpgradeObserver.builder(quorate).build().observeBrokerVersions();
     }
 
     /**

@@ -75,9 +75,21 @@ final class DeletionReader {
         return plan(before, stable);
     }
 
+    RecordDeletionPlan allRecords() {
+        // The end first, so that a write between the two reads does not look like an open transaction.
+        Map<TopicPartition, Long> ends = read(OffsetQuery.END, LeaderCalls.partitions(topics));
+        Map<TopicPartition, Long> stable = read(OffsetQuery.end(IsolationLevel.READ_COMMITTED), ends.keySet());
+        List<String> notes = stable.entrySet().stream()
+                .filter(cut -> cut.getValue() < Objects.requireNonNull(ends.get(cut.getKey())))
+                .map(cut -> cut.getKey() + " keeps its records from offset " + cut.getValue()
+                        + ", because a transaction is open there; plan again when it has ended")
+                .toList();
+        return plan(stable, stable).withNotes(notes);
+    }
+
     RecordDeletionPlan beforeTime(Instant time, Instant now, PrecedingRecords preceding) {
         if (time.isAfter(now)) {
-            problems.add("the time " + time + " is in the future, so every record would be deleted; correct it");
+            problems.add("the time " + time + " is in the future, so every record would be deleted; correct it, or use planPurge");
             return plan(Map.of(), Map.of());
         }
         // The end first: "no record is that young" holds only for records that were there before the search.

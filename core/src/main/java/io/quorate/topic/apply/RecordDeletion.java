@@ -105,6 +105,19 @@ public final class RecordDeletion {
     }
 
     /**
+     * Plans to delete every record that a topic has now, whatever its timestamp. Changes nothing.
+     *
+     * <p>Records that are written after this call are kept, also if the plan is stored and applied later. So are those from the
+     * start of an open transaction onwards, and the plan warns of that.
+     *
+     * @param topic the topic
+     * @return what would be deleted, who has not read it, and everything that stands against it
+     */
+    public RecordDeletionPlan planPurge(String topic) {
+        return new DeletionReader(calls, Set.of(topic)).allRecords();
+    }
+
+    /**
      * Plans what an {@code --offset-json-file} of {@code kafka-delete-records.sh} says, as {@link #plan(Map)} does. Changes nothing.
      *
      * @param offsetJsonFile the file

@@ -7,18 +7,29 @@ import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.Topic;
+import io.quorate.group.ConsumerGroup;
+import io.quorate.group.ConsumerGroups;
 import io.quorate.internal.RecordTime;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.OffsetQuery;
 import io.quorate.observe.Section;
+import io.quorate.topic.Mode;
+import io.quorate.topic.Risk;
+import io.quorate.topic.TopicChanges;
+import io.quorate.topic.TopicConsent;
+import io.quorate.topic.TopicPolicies;
+import io.quorate.topic.TopicPolicy;
+import io.quorate.topic.TopicReport;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
@@ -29,7 +40,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 
 /**
- * Operations on single topics: list, read and create. To change topics, use {@link TopicReconciler} or
+ * Operations on single topics: list, read, create, and plan more partitions. To change topics, use {@link TopicReconciler} or
  * {@code Quorate.configs()}; to delete one, {@link TopicDeletion}.
  *
  * <p>Returned topics include the targets of their reassignments if the principal has DESCRIBE on the cluster.
@@ -182,6 +193,54 @@ public final class TopicOperations {
     }
 
     /**
+     * Finds the groups of any type that have a committed offset in a topic, or a member that is assigned to it. A consumer that
+     * neither joins a group nor commits cannot be seen. Needs DESCRIBE on the topic and the groups. Changes nothing.
+     *
+     * @param topic its name
+     * @return the groups by id, each with all of its topics; partial if groups may be hidden or could not be read
+     * @throws TopicOperationException if the topic does not exist or could not be read
+     * @throws io.quorate.observe.ClusterObservationException if no broker responds
+     */
+    public Observed<Map<String, ConsumerGroup>> readers(String topic) {
+        if (lookup.find(topic).isEmpty()) {
+            throw lookup.absent("find the readers of", topic);
+        }
+        return ConsumerGroups.builder(calls.admin()).callTimeout(calls.callTimeout()).everyType().build().observe().map(all -> {
+            Map<String, ConsumerGroup> readers = new TreeMap<>(all);
+            readers.values().removeIf(group -> !group.lagByTopic().containsKey(topic)
+                    && !group.assignedTopics().orElse(Set.of()).contains(topic));
+            return Collections.unmodifiableMap(readers);
+        });
+    }
+
+    /**
+     * Plans to raise the partition count of an existing topic, with the checks and ACLs of a declared one. Changes nothing.
+     * Pass the plan to {@link TopicReconciler#applyPlan}, which fails if a consent is missing or the topic has more partitions.
+     *
+     * @param topic its name
+     * @param total the partition count afterwards; the plan is empty if the topic has that many
+     * @param accepted {@link Risk#ORDERING}, because keys map to other partitions; a compacted topic needs {@link Risk#DATA_LOSS}
+     * @return the step, or why it is left out; it never creates a topic
+     * @throws TopicOperationException if the topic does not exist or could not be read
+     * @throws IllegalArgumentException if the name or the count is invalid
+     * @throws io.quorate.observe.ClusterObservationException if no broker responds
+     */
+    public TopicChanges planPartitions(String topic, int total, Risk... accepted) {
+        TopicReconciler reconciler = TopicReconciler.builder(calls.admin()).callTimeout(calls.callTimeout()).build();
+        TopicReport report = reconciler.observe(
+                TopicPolicies.builder().topic(TopicPolicy.named(topic).partitions(total).build()).build());
+        if (report.state().topic(topic).isEmpty()) {
+            // Throws if the topic is denied or unreadable, and not missing.
+            var unused = lookup.read(topic, "add partitions to topic " + topic);
+            throw lookup.absent("add partitions to", topic);
+        }
+        return reconciler.plan(
+                report,
+                Mode.RECONCILE,
+                Stream.of(accepted).distinct().map(risk -> new TopicConsent(topic, risk)).toArray(TopicConsent[]::new));
+    }
+
+    /**
      * Adds partitions. Keys then map to different partitions, and this cannot be rolled back. Needs ALTER on the topic.
      *
      * <p>Refuses while a reassignment could give the new partitions a wrong replication factor: Kafka copies the length
@@ -194,7 +253,7 @@ public final class TopicOperations {
      * @param to the new count
      * @throws TopicOperationException if the current count differs, a reassignment interferes, or the brokers reject
      *     the change
-     * @deprecated asks for no consent; declare the count, and use {@link TopicReconciler#plan} and {@code applyPlan}
+     * @deprecated asks for no consent; use {@link #planPartitions}
      */
     @Deprecated
     public void addPartitions(String topic, int from, int to) {

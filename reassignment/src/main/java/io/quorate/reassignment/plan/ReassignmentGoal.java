@@ -310,6 +310,15 @@ public sealed interface ReassignmentGoal {
     }
 
     /**
+     * {@return the goal to change the replication factor of one topic, and of no other}
+     * @param topic its name
+     * @param replicationFactor 1 or more
+     */
+    static ChangeReplicationFactor changeReplicationFactor(String topic, int replicationFactor) {
+        return new ChangeReplicationFactor(0, Map.of(topic, replicationFactor));
+    }
+
+    /**
      * {@return the goal {@link RelieveBrokers}}
      *
      * @param maxShare 1.2 allows a broker 20 % more bytes than its share

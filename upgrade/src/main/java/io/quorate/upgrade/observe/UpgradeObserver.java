@@ -17,6 +17,7 @@ import io.quorate.internal.Durations;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.observe.ClusterObserver;
 import io.quorate.observe.KafkaVersionProbe;
+import io.quorate.observe.Section;
 import io.quorate.upgrade.internal.FormerControllers;
 import io.quorate.upgrade.lifecycle.BrokerLifecycle;
 import io.quorate.upgrade.lifecycle.ConfigChange;
@@ -32,6 +33,7 @@ import io.quorate.upgrade.version.KafkaVersion;
 import io.quorate.upgrade.version.ReleaseTable;
 import io.quorate.upgrade.version.VersionDetection;
 import java.time.Duration;
+import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -179,6 +181,18 @@ public final class UpgradeObserver {
             }
         }
         return all;
+    }
+
+    /**
+     * Reads only the Kafka release of each broker. Changes nothing.
+     *
+     * @return the releases by broker id, in order; an unknown one has the reason as its evidence
+     * @throws io.quorate.observe.ClusterObservationException if no broker responds
+     */
+    public Map<Integer, DetectedVersion> observeBrokerVersions() {
+        ClusterState state = ClusterObserver.builder(admin).callTimeout(callTimeout).sections(EnumSet.noneOf(Section.class)).build().observe();
+        Nodes nodes = nodes(state);
+        return versions(state, nodes.probe().observe(nodes.brokers(), Set.of()), new HostReader(lifecycle, target));
     }
 
     /** Who can be asked through {@code Admin}, and who on a connection of its own. */
