@@ -7,6 +7,8 @@ import io.quorate.Quorate;
 import io.quorate.backup.ClusterBackup;
 import io.quorate.backup.ConfigBackup;
 import io.quorate.backup.ConfigScope;
+import io.quorate.backup.cutover.SeenLog;
+import io.quorate.backup.cutover.observe.CutoverObserver;
 import io.quorate.client.AuditReport;
 import io.quorate.client.ClientAudit;
 import io.quorate.client.ClientRole;
@@ -17,13 +19,18 @@ import io.quorate.observe.Live;
 import io.quorate.records.RecordQuery;
 import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.testkit.junit.TestClusterExtension;
+import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -89,6 +96,102 @@ class ConsumerGroupsIT {
                         new GroupPartition(
                                 Optional.of(new CommittedOffset(3, Optional.empty(), "")),
                                 new PartitionLag.BelowLogStart(2, 5)));
+    }
+
+    @Test
+    void aGroupThatCommitsAndPurgesWhileItIsReadHasLostNothing() {
+        assertThat(purging("purged", 1, 15).groups().observe("purged").value().orElseThrow().partitions().orElse(Map.of()).values())
+                .extracting(GroupPartition::lag)
+                .containsExactly(new PartitionLag.Lag(5));
+        assertThat(purging("overtaken", 1, 12).groups().observe("overtaken").value().orElseThrow().partitions().orElse(Map.of()).values())
+                .extracting(GroupPartition::lag)
+                .containsExactly(new PartitionLag.BelowLogStart(3, 5));
+    }
+
+    @Test
+    void aResetPlanSeesTheCommitThatPrecededAPurge() {
+        ResetPlan plan = purging("exported", 1, 15)
+                .groupChanges()
+                .plan(ResetRequest.builder("exported", new ResetTarget.Current()).build());
+
+        assertThat(plan.changes()).extracting(OffsetChange::to).containsExactly(15L);
+        assertThat(plan.describe()).doesNotContain("outside the log");
+    }
+
+    @Test
+    void aBackupSavesTheCommitThatPrecededAPurge() {
+        var groups = purging("backed-up", 2, 15).backup().groups().orElse(Map.of());
+
+        assertThat(Objects.requireNonNull(groups.get("backed-up")).offsets().orElse(Map.of()).values())
+                .singleElement()
+                .satisfies(offset -> {
+                    assertThat(offset.commit().offset()).isEqualTo(15);
+                    assertThat(offset.recordTime()).isPresent();
+                });
+    }
+
+    @Test
+    void aCutoverCheckSeesTheCommitThatPrecededAPurge() {
+        var seen = CutoverObserver.builder(purging("moved", 2, 15).admin())
+                .topics("moved"::equals)
+                .groups("moved"::equals)
+                .settle(Duration.ofMillis(1))
+                .build()
+                .observe();
+
+        TopicPartition partition = new TopicPartition("moved", 0);
+        SeenLog log = Objects.requireNonNull(seen.logs().partitions().orElse(Map.of()).get(partition));
+        ConsumerGroup group = Objects.requireNonNull(seen.groups().orElse(Map.of()).get("moved"));
+        assertThat(group.partitions().orElse(Map.of()).values())
+                .singleElement()
+                .satisfies(one -> assertThat(one.commit().orElseThrow().offset()).isBetween(log.start(), log.end()));
+    }
+
+    @Test
+    void theSavedTimeOfAGroupAtTheEndSkipsNoRecordThatArrivesDuringTheBackup() {
+        records("growing", 5);
+        TopicPartition partition = new TopicPartition("growing", 0);
+        commit(partition, 5);
+        Quorate quorate = before(OffsetSpec.MaxTimestampSpec.class, partition, 1, () -> {
+            live.produce("growing", 1, Live.LONG_ENOUGH);
+            live.produce("growing", 1, Live.LONG_ENOUGH);
+        });
+
+        var group = Objects.requireNonNull(quorate.backup().groups().orElse(Map.of()).get("growing"));
+
+        var saved = Objects.requireNonNull(group.offsets().orElse(Map.of()).get(partition));
+        OffsetSpec byTime = OffsetSpec.forTimestamp(saved.recordTime().orElseThrow().toEpochMilli());
+        assertThat(Live.get(live.admin().listOffsets(Map.of(partition, byTime)).partitionResult(partition)).offset())
+                .isBetween(0L, 5L);
+    }
+
+    /** A group is at offset 3 of 20. Just before the nth request for the log start, it commits, and 15 records are deleted. */
+    private Quorate purging(String name, int nth, long commit) {
+        records(name, 20);
+        TopicPartition partition = new TopicPartition(name, 0);
+        commit(partition, 3);
+        return before(OffsetSpec.EarliestSpec.class, partition, nth, () -> {
+            commit(partition, commit);
+            Live.get(live.admin().deleteRecords(Map.of(partition, RecordsToDelete.beforeOffset(15))).all());
+        });
+    }
+
+    /** Commits for the group that is named like the topic. */
+    private static void commit(TopicPartition partition, long offset) {
+        Live.get(live.admin().alterConsumerGroupOffsets(partition.topic(), Map.of(partition, new OffsetAndMetadata(offset))).all());
+    }
+
+    private static Quorate before(Class<? extends OffsetSpec> request, TopicPartition partition, int nth, Runnable action) {
+        AtomicInteger requests = new AtomicInteger();
+        return Quorate.using((Admin) Proxy.newProxyInstance(
+                Admin.class.getClassLoader(), new Class<?>[] {Admin.class}, (proxy, method, arguments) -> {
+                    if (method.getName().equals("listOffsets")
+                            && request.isInstance(((Map<?, ?>) arguments[0]).get(partition))
+                            && requests.incrementAndGet() == nth) {
+                        action.run();
+                    }
+                    return method.invoke(live.admin(), arguments);
+                }));
     }
 
     @Test
