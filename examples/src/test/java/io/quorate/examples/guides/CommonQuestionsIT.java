@@ -251,7 +251,6 @@ class CommonQuestionsIT {
             assertThat(code.chars().filter(character -> character == ';')).as("statements").hasSizeLessThanOrEqualTo(3);
         }
         String printed = new Guide(page.substring(0, page.indexOf("\n## ")) + answer).run(code, Map.of("Quorate quorate", quorate), directory);
-        System.err.println("@@ " + question + "\n" + printed); //TMP
         assertThat(printed).doesNotContainPattern("[A-Z]\\w+\\[");
         return printed.strip();
     }
