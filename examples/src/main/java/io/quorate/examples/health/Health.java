@@ -106,7 +106,7 @@ public final class Health implements Callable<Integer> {
                 throw bad("--fault kills brokers of the embedded cluster only: omit --bootstrap-servers");
             }
             // The monitor makes its client later, and continues where it cannot: here a typing mistake is told at once.
-            connection.open().close();
+            connection.connect().close();
             return serve(connection.settings(), policy().build(), null);
         }
         try (TestCluster cluster = TestCluster.builder().nodes(3).start()) {
