@@ -67,7 +67,8 @@ public final class ConfigPlan implements Plan {
                     .filter(one -> one.risk() != Risk.SAFE)
                     .forEach(one -> reasons.putIfAbsent(one.risk(), one.reason()));
             this.risks = Collections.unmodifiableMap(reasons);
-            this.warnings = judged.stream().flatMap(one -> one.warning().stream()).toList();
+            this.warnings =
+                    judged.stream().flatMap(one -> one.warning().stream()).toList();
         }
 
         List<String> warnings() {

@@ -151,7 +151,8 @@ final class PlanBasis {
         irreversible().forEach(back::remove);
         Set<String> unchecked = new TreeSet<>(back.keySet());
         if (Resources.isTopic(change.resource())) {
-            // An unchecked key is also a consent. Only a removed one may no longer be described, and must skip the check.
+            // An unchecked key is also a consent. Only a removed one may no longer be described, and must skip the
+            // check.
             unchecked.removeIf(key -> !change.isUnchecked(key)
                     && writes.getOrDefault(key, Optional.empty()).isPresent());
         }

@@ -101,7 +101,8 @@ final class GroupReader {
         for (SeenGroup group : seen) {
             groups.put(group.id(), group.with(Objects.requireNonNull(ends.get(isolation(group.id()))), counts));
         }
-        // A group may commit and then delete what it has read, as Kafka Streams does. Only a commit that was read after the log start
+        // A group may commit and then delete what it has read, as Kafka Streams does. Only a commit that was read after
+        // the log start
         // proves a loss, and it must in turn be compared with a later end.
         List<SeenGroup> suspects = seen.stream()
                 .filter(group -> isBelowLogStart(Objects.requireNonNull(groups.get(group.id()))))

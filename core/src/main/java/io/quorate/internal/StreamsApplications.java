@@ -15,7 +15,8 @@ import java.util.stream.Stream;
  * {@code application.id}, and the topics are named {@code ID-NAME-changelog} or {@code ID-NAME-repartition}. Immutable.
  */
 public final class StreamsApplications {
-    private static final String RESET = "reset it with kafka-streams-application-reset.sh --input-topics, and delete its local state";
+    private static final String RESET =
+            "reset it with kafka-streams-application-reset.sh --input-topics, and delete its local state";
 
     private final Map<String, List<String>> internalTopics = new TreeMap<>();
 
@@ -27,7 +28,9 @@ public final class StreamsApplications {
                 end = topic.lastIndexOf('-', end - 1);
             } while (end > 0 && !groups.contains(topic.substring(0, end)));
             if (end > 0) {
-                internalTopics.computeIfAbsent(topic.substring(0, end), id -> new ArrayList<>()).add(topic);
+                internalTopics
+                        .computeIfAbsent(topic.substring(0, end), id -> new ArrayList<>())
+                        .add(topic);
             }
         });
     }
@@ -39,15 +42,17 @@ public final class StreamsApplications {
     /** A clause for each application that more partitions may stop; {@code readers} are the groups that read the topic. */
     public List<String> ofGrowth(String topic, Collection<String> readers) {
         return dependents(topic, readers)
-                .map(application -> application + " and stops if the partition counts no longer match; to start it again, "
-                        + RESET + " (its state is rebuilt only from input that is still retained)")
+                .map(application ->
+                        application + " and stops if the partition counts no longer match; to start it again, " + RESET
+                                + " (its state is rebuilt only from input that is still retained)")
                 .toList();
     }
 
     /** The same for the deletion of a topic. */
     public List<String> ofDeletion(String topic, Collection<String> readers) {
         return dependents(topic, readers)
-                .map(application -> application + " and stops or loses state without it; retire or change the application first")
+                .map(application ->
+                        application + " and stops or loses state without it; retire or change the application first")
                 .toList();
     }
 

@@ -199,7 +199,8 @@ final class AddressProbe {
 
     private SaslHandshakeResponse handshake(ProbeChannel channel, String mechanism) throws IOException {
         return (SaslHandshakeResponse) channel.ask(
-                new SaslHandshakeRequest(new SaslHandshakeRequestData().setMechanism(mechanism), (short) 1), settings.clientId());
+                new SaslHandshakeRequest(new SaslHandshakeRequestData().setMechanism(mechanism), (short) 1),
+                settings.clientId());
     }
 
     private static String enabled(SaslHandshakeResponse response) {

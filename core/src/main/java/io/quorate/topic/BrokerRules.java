@@ -41,7 +41,8 @@ final class BrokerRules {
         boolean admitsMore = (rises && key.contains("max.connection")) || (OFFERS.contains(base) && onlyAdds(from, to));
         if (CONNECTIONS.matcher(key).matches() && !admitsMore) {
             return wanted.orElse(0L) >= AMPLE_LIMITS.getOrDefault(base, Long.MAX_VALUE)
-                    ? ConfigRules.warning("connections beyond the limit wait or are closed; compare it with the brokers' metrics")
+                    ? ConfigRules.warning(
+                            "connections beyond the limit wait or are closed; compare it with the brokers' metrics")
                     : risk(Risk.AVAILABILITY, "clients or other brokers may no longer be able to connect");
         }
         long lowered = rises ? Long.MAX_VALUE : wanted.orElse(Long.MAX_VALUE);
@@ -53,8 +54,7 @@ final class BrokerRules {
                     Risk.PRODUCER_BREAK,
                     "brokers may expire idempotent producers while they retry, which duplicates records");
         }
-        return BrokerKeys.isKnownToAnyRelease(base)
-                        || THROTTLES.matcher(key).matches()
+        return BrokerKeys.isKnownToAnyRelease(base) || THROTTLES.matcher(key).matches()
                 ? List.of()
                 : ConfigRules.warning("Quorate does not know this config, so it has not checked its effect");
     }

@@ -135,9 +135,10 @@ record ConfigRules(Topic topic, EffectiveConfigs before, EffectiveConfigs after)
         if (mayShrinkLog
                 && retained.isPresent()
                 && retained.getAsLong() < before.limit(SEGMENT_BYTES).orElse(Integer.MAX_VALUE)) {
-            risks.add(new ConfigRisk(
-                    Risk.DATA_LOSS,
-                    "retention.bytes is smaller than the current segments, and deletes their records once they close early"));
+            risks.add(
+                    new ConfigRisk(
+                            Risk.DATA_LOSS,
+                            "retention.bytes is smaller than the current segments, and deletes their records once they close early"));
         }
         if (key.equals(SEGMENT_BYTES)
                 && mayBeLower(key)
@@ -151,7 +152,8 @@ record ConfigRules(Topic topic, EffectiveConfigs before, EffectiveConfigs after)
             return risks;
         }
         return mayShrinkLog && retained.isEmpty()
-                ? warning("retention.bytes is unknown; if it is smaller than the current segments, it takes effect sooner")
+                ? warning(
+                        "retention.bytes is unknown; if it is smaller than the current segments, it takes effect sooner")
                 : safe("it only changes when segments are closed");
     }
 

@@ -53,7 +53,11 @@ final class PlanEntries {
     }
 
     private static Entry entry(DriftRisks risks, TopicDrift drift, Status status, String text) {
-        return new Entry(drift.topic(), risks.describe(drift) + risks.warnings(drift), risks.of(drift).get(0), new Decision(status, text));
+        return new Entry(
+                drift.topic(),
+                risks.describe(drift) + risks.warnings(drift),
+                risks.of(drift).get(0),
+                new Decision(status, text));
     }
 
     /** What a step does about a difference; nothing if it is about another one. */

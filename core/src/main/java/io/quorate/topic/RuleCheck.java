@@ -184,9 +184,7 @@ final class RuleCheck {
         rules.namePattern()
                 .filter(pattern -> !pattern.matcher(topic.name()).matches())
                 .ifPresent(pattern -> drifts.add(new TopicDrift.RuleBroken(
-                        topic.name(),
-                        "the name does not match the required pattern /" + pattern + "/",
-                        RENAME)));
+                        topic.name(), "the name does not match the required pattern /" + pattern + "/", RENAME)));
         rules.partitions()
                 .filter(range -> topic.partitionCount() < range.minimum() || topic.partitionCount() > range.maximum())
                 .ifPresent(range -> drifts.add(new TopicDrift.RuleBroken(

@@ -74,7 +74,9 @@ public final class TopicPolicies {
      */
     public static TopicPolicies merge(List<TopicPolicies> declarations) {
         TopicPolicies merged = JoinedPolicies.of(declarations);
-        return !declarations.isEmpty() && declarations.stream().allMatch(one -> one.onlyIfUnsafe) ? merged.failingIfUnsafe() : merged;
+        return !declarations.isEmpty() && declarations.stream().allMatch(one -> one.onlyIfUnsafe)
+                ? merged.failingIfUnsafe()
+                : merged;
     }
 
     /**

@@ -306,8 +306,10 @@ class ConfigPlannerTest {
         assertThat(checked.risks()).containsExactly(Risk.DATA_LOSS);
         assertThat(scene.objection(unchecked)).isEmpty();
         assertThat(scene.objection(unchecked, Risk.DATA_LOSS)).isEmpty();
-        assertThat(scene.objection(scene.plan(BROKER.setUnchecked("plugin.key", "1")))).isEmpty();
-        assertThat(scene.plan(BROKER.setUnchecked("log.retention.ms", "1")).risks()).containsExactly(Risk.DATA_LOSS);
+        assertThat(scene.objection(scene.plan(BROKER.setUnchecked("plugin.key", "1"))))
+                .isEmpty();
+        assertThat(scene.plan(BROKER.setUnchecked("log.retention.ms", "1")).risks())
+                .containsExactly(Risk.DATA_LOSS);
 
         scene.described = new Config(List.of(entry("vendor.key", "2", DYNAMIC_TOPIC_CONFIG)));
         assertThat(scene.plan(checked.basis().undo()).risks()).containsExactly(Risk.DATA_LOSS);
@@ -334,9 +336,11 @@ class ConfigPlannerTest {
                 entry("ssl.enabled.protocols", "TLSv1.2", STATIC_BROKER_CONFIG),
                 entry("ssl.cipher.suites", "", STATIC_BROKER_CONFIG));
 
-        assertThat(scene.objection(scene.plan(BROKER.set(protocols, "TLSv1.3, TLSv1.2")))).isEmpty();
+        assertThat(scene.objection(scene.plan(BROKER.set(protocols, "TLSv1.3, TLSv1.2"))))
+                .isEmpty();
         assertThat(scene.plan(BROKER.set(protocols, "TLSv1.3")).risks()).containsExactly(Risk.AVAILABILITY);
-        assertThat(scene.plan(BROKER.set("listener.name.outside.ssl.cipher.suites", "TLS_AES_128_GCM_SHA256")).risks())
+        assertThat(scene.plan(BROKER.set("listener.name.outside.ssl.cipher.suites", "TLS_AES_128_GCM_SHA256"))
+                        .risks())
                 .containsExactly(Risk.AVAILABILITY);
     }
 

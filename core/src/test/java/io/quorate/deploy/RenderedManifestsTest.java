@@ -174,12 +174,16 @@ class RenderedManifestsTest {
 
     @Test
     void clientsNeedCertificatesOnlyIfTheTopologyRequiresThem() {
-        var topology = base("mutual").combined(1, 2, 3).listener(Listener.clients("CLIENT", 9092, SecurityProtocol.SSL));
+        var topology =
+                base("mutual").combined(1, 2, 3).listener(Listener.clients("CLIENT", 9092, SecurityProtocol.SSL));
         var security = TopologySecurity.builder("/etc/kafka/secrets");
 
         assertThat(ServerProperties.of(topology.security(security.build()).build(), 1))
                 .containsEntry("listener.name.client.ssl.client.auth", "none");
-        assertThat(ServerProperties.of(topology.security(security.requireClientCertificates().build()).build(), 1))
+        assertThat(ServerProperties.of(
+                        topology.security(security.requireClientCertificates().build())
+                                .build(),
+                        1))
                 .containsEntry("listener.name.client.ssl.client.auth", "required");
     }
 

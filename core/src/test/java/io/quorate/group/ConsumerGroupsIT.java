@@ -100,10 +100,24 @@ class ConsumerGroupsIT {
 
     @Test
     void aGroupThatCommitsAndPurgesWhileItIsReadHasLostNothing() {
-        assertThat(purging("purged", 1, 15).groups().observe("purged").value().orElseThrow().partitions().orElse(Map.of()).values())
+        assertThat(purging("purged", 1, 15)
+                        .groups()
+                        .observe("purged")
+                        .value()
+                        .orElseThrow()
+                        .partitions()
+                        .orElse(Map.of())
+                        .values())
                 .extracting(GroupPartition::lag)
                 .containsExactly(new PartitionLag.Lag(5));
-        assertThat(purging("overtaken", 1, 12).groups().observe("overtaken").value().orElseThrow().partitions().orElse(Map.of()).values())
+        assertThat(purging("overtaken", 1, 12)
+                        .groups()
+                        .observe("overtaken")
+                        .value()
+                        .orElseThrow()
+                        .partitions()
+                        .orElse(Map.of())
+                        .values())
                 .extracting(GroupPartition::lag)
                 .containsExactly(new PartitionLag.BelowLogStart(3, 5));
     }
@@ -112,7 +126,8 @@ class ConsumerGroupsIT {
     void aResetPlanSeesTheCommitThatPrecededAPurge() {
         ResetPlan plan = purging("exported", 1, 15)
                 .groupChanges()
-                .plan(ResetRequest.builder("exported", new ResetTarget.Current()).build());
+                .plan(ResetRequest.builder("exported", new ResetTarget.Current())
+                        .build());
 
         assertThat(plan.changes()).extracting(OffsetChange::to).containsExactly(15L);
         assertThat(plan.describe()).doesNotContain("outside the log");
@@ -122,7 +137,10 @@ class ConsumerGroupsIT {
     void aBackupSavesTheCommitThatPrecededAPurge() {
         var groups = purging("backed-up", 2, 15).backup().groups().orElse(Map.of());
 
-        assertThat(Objects.requireNonNull(groups.get("backed-up")).offsets().orElse(Map.of()).values())
+        assertThat(Objects.requireNonNull(groups.get("backed-up"))
+                        .offsets()
+                        .orElse(Map.of())
+                        .values())
                 .singleElement()
                 .satisfies(offset -> {
                     assertThat(offset.commit().offset()).isEqualTo(15);
@@ -140,11 +158,13 @@ class ConsumerGroupsIT {
                 .observe();
 
         TopicPartition partition = new TopicPartition("moved", 0);
-        SeenLog log = Objects.requireNonNull(seen.logs().partitions().orElse(Map.of()).get(partition));
-        ConsumerGroup group = Objects.requireNonNull(seen.groups().orElse(Map.of()).get("moved"));
-        assertThat(group.partitions().orElse(Map.of()).values())
-                .singleElement()
-                .satisfies(one -> assertThat(one.commit().orElseThrow().offset()).isBetween(log.start(), log.end()));
+        SeenLog log =
+                Objects.requireNonNull(seen.logs().partitions().orElse(Map.of()).get(partition));
+        ConsumerGroup group =
+                Objects.requireNonNull(seen.groups().orElse(Map.of()).get("moved"));
+        assertThat(group.partitions().orElse(Map.of()).values()).singleElement().satisfies(one -> assertThat(
+                        one.commit().orElseThrow().offset())
+                .isBetween(log.start(), log.end()));
     }
 
     @Test
@@ -157,11 +177,14 @@ class ConsumerGroupsIT {
             live.produce("growing", 1, Live.LONG_ENOUGH);
         });
 
-        var group = Objects.requireNonNull(quorate.backup().groups().orElse(Map.of()).get("growing"));
+        var group = Objects.requireNonNull(
+                quorate.backup().groups().orElse(Map.of()).get("growing"));
 
         var saved = Objects.requireNonNull(group.offsets().orElse(Map.of()).get(partition));
-        OffsetSpec byTime = OffsetSpec.forTimestamp(saved.recordTime().orElseThrow().toEpochMilli());
-        assertThat(Live.get(live.admin().listOffsets(Map.of(partition, byTime)).partitionResult(partition)).offset())
+        OffsetSpec byTime =
+                OffsetSpec.forTimestamp(saved.recordTime().orElseThrow().toEpochMilli());
+        assertThat(Live.get(live.admin().listOffsets(Map.of(partition, byTime)).partitionResult(partition))
+                        .offset())
                 .isBetween(0L, 5L);
     }
 
@@ -172,16 +195,21 @@ class ConsumerGroupsIT {
         commit(partition, 3);
         return before(OffsetSpec.EarliestSpec.class, partition, nth, () -> {
             commit(partition, commit);
-            Live.get(live.admin().deleteRecords(Map.of(partition, RecordsToDelete.beforeOffset(15))).all());
+            Live.get(live.admin()
+                    .deleteRecords(Map.of(partition, RecordsToDelete.beforeOffset(15)))
+                    .all());
         });
     }
 
     /** Commits for the group that is named like the topic. */
     private static void commit(TopicPartition partition, long offset) {
-        Live.get(live.admin().alterConsumerGroupOffsets(partition.topic(), Map.of(partition, new OffsetAndMetadata(offset))).all());
+        Live.get(live.admin()
+                .alterConsumerGroupOffsets(partition.topic(), Map.of(partition, new OffsetAndMetadata(offset)))
+                .all());
     }
 
-    private static Quorate before(Class<? extends OffsetSpec> request, TopicPartition partition, int nth, Runnable action) {
+    private static Quorate before(
+            Class<? extends OffsetSpec> request, TopicPartition partition, int nth, Runnable action) {
         AtomicInteger requests = new AtomicInteger();
         return Quorate.using((Admin) Proxy.newProxyInstance(
                 Admin.class.getClassLoader(), new Class<?>[] {Admin.class}, (proxy, method, arguments) -> {

@@ -98,7 +98,8 @@ class FindingsDocumentedTest {
                 "health-findings", ALL.stream().map(HealthFinding::describe).collect(Collectors.joining("\n")));
         assertGolden(
                 "health-report", report + "\n\n" + Seen.check(Seen.healthy()).describe());
-        assertThat(Files.readString(Path.of("../docs/health.md"))).contains(report.replace("cluster cluster", "cluster CLUSTER_ID"));
+        assertThat(Files.readString(Path.of("../docs/health.md")))
+                .contains(report.replace("cluster cluster", "cluster CLUSTER_ID"));
     }
 
     @Test

@@ -160,7 +160,9 @@ final class Matrix implements AutoCloseable {
     private boolean isTold(MatrixFault fault, Look look) {
         return look.health().status() == fault.status(layout, cluster.node(1).release())
                 && look.health().isStale() == fault.isStale()
-                && look.health().findingIds().containsAll(fault.findings(layout, cluster.node(1).release()));
+                && look.health()
+                        .findingIds()
+                        .containsAll(fault.findings(layout, cluster.node(1).release()));
     }
 
     @Override

@@ -91,7 +91,8 @@ enum MatrixFault {
             case REPLICAS_LOST -> Set.of("partitions-offline");
             case LOG_DIR_FAILED -> Set.of("log-dirs-failed", "partitions-under-replicated");
             case THROTTLE_LEFT -> Set.of("throttles-left-behind");
-            case MIN_ISR_RAISED -> Set.of(release.isAtLeast(3, 7) ? "min-isr-without-spare" : "partitions-under-min-isr");
+            case MIN_ISR_RAISED ->
+                Set.of(release.isAtLeast(3, 7) ? "min-isr-without-spare" : "partitions-under-min-isr");
             case TOPIC_RECREATED -> Set.of();
         };
     }

@@ -100,8 +100,7 @@ class HarmTest {
                 "owns: 'scr*' | true"
             })
     void aRuleStopsOnlyTheApplicationWhoseTopicBreaksIt(String declared, boolean own) {
-        TopicPolicies durable =
-                TopicPolicyFile.parse("rules: {uncleanLeaderElection: false}\n" + declared, "test");
+        TopicPolicies durable = TopicPolicyFile.parse("rules: {uncleanLeaderElection: false}\n" + declared, "test");
         TopicPolicies wide = TopicPolicyFile.parse("rules: {partitions: 2..}\n" + declared, "test");
         Seen unclean = new Seen().topic("scratch", 1, Map.of("unclean.leader.election.enable", Seen.set(true)));
 
@@ -120,7 +119,8 @@ class HarmTest {
     void aPatternDoesNotMakeKafkasTopicsTheApplications() {
         TopicPolicies all = TopicPolicyFile.parse("rules: {minReplicationFactor: 4}\ntopics: [{matching: .*}]", "test");
 
-        assertThat(fails(all, new Seen().topic("__consumer_offsets", 1, Map.of()).state()))
+        assertThat(fails(
+                        all, new Seen().topic("__consumer_offsets", 1, Map.of()).state()))
                 .isFalse();
     }
 

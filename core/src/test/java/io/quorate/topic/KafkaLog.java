@@ -79,7 +79,9 @@ final class KafkaLog {
     static boolean uses(LogConfig config, String key) {
         return key.startsWith("retention.")
                 ? kept(config, 0) == 0
-                : config.compact || !Set.of("delete.retention.ms", "min.compaction.lag.ms").contains(key);
+                : config.compact
+                        || !Set.of("delete.retention.ms", "min.compaction.lag.ms")
+                                .contains(key);
     }
 
     private static long kept(LogConfig config, long limit) {

@@ -95,7 +95,9 @@ class RiskByEffectTest {
 
         assertThat(plan(report, Risk.ORDERING).steps()).isEmpty();
         assertThat(plan(report, Risk.DATA_LOSS).steps()).hasSize(1);
-        assertThat(plan(report).describe()).contains("maps keys to different partitions").doesNotContain("delete");
+        assertThat(plan(report).describe())
+                .contains("maps keys to different partitions")
+                .doesNotContain("delete");
     }
 
     @Test
@@ -107,16 +109,20 @@ class RiskByEffectTest {
         TopicReport report = TopicValidationTest.report(
                 new Seen().topic("a", 1, found).state(), TopicPolicy.named("a").config("segment.ms", "3600000"));
 
-        assertThat(((TopicStep.AlterConfigs) plan(report).steps().get(0)).before()).containsOnlyKeys(found.keySet());
+        assertThat(((TopicStep.AlterConfigs) plan(report).steps().get(0)).before())
+                .containsOnlyKeys(found.keySet());
     }
 
     @Test
     void aPlanShowsTheWarningOfASafeChange() {
         String key = "remote.log.copy.disable";
         Seen tiered = new Seen().topic("a", 1, Map.of("remote.storage.enable", Seen.set(true), key, Seen.set(false)));
-        TopicReport report = TopicValidationTest.report(tiered.state(), TopicPolicy.named("a").config(key, "true"));
+        TopicReport report = TopicValidationTest.report(
+                tiered.state(), TopicPolicy.named("a").config(key, "true"));
 
-        assertThat(plan(report).explain(report).describe()).contains("[SAFE]").containsOnlyOnce("warning: new segments");
+        assertThat(plan(report).explain(report).describe())
+                .contains("[SAFE]")
+                .containsOnlyOnce("warning: new segments");
         assertThat(report.describe()).containsOnlyOnce("warning: new segments");
     }
 

@@ -70,7 +70,10 @@ class RiskTableTest {
         return TABLE.lines()
                 .map(line -> line.split(" \\| ", -1))
                 .map(cells -> new Row(
-                        cells[0], Stream.of(cells[1].split(" ", -1)).map(Risk::valueOf).toList(), cells[2], cells[3]));
+                        cells[0],
+                        Stream.of(cells[1].split(" ", -1)).map(Risk::valueOf).toList(),
+                        cells[2],
+                        cells[3]));
     }
 
     @Test
@@ -81,12 +84,14 @@ class RiskTableTest {
                 .map(line -> line.substring(2).replace("`", ""))
                 .toList();
 
-        assertThat(documented).allMatch(line -> rows().anyMatch(row -> line.startsWith(row.start())), "has a neighbour");
+        assertThat(documented)
+                .allMatch(line -> rows().anyMatch(row -> line.startsWith(row.start())), "has a neighbour");
         assertThat(rows()).allSatisfy(row -> assertThat(documented)
                 .filteredOn(line -> line.startsWith(row.start()))
                 .singleElement()
                 .asString()
-                .matches(line -> line.endsWith("| both |") || row.risks().stream().map(Risk::name).anyMatch(line::contains)));
+                .matches(line -> line.endsWith("| both |")
+                        || row.risks().stream().map(Risk::name).anyMatch(line::contains)));
     }
 
     @ParameterizedTest
@@ -95,9 +100,12 @@ class RiskTableTest {
         TopicReport report = report(row.change());
         DriftRisks risks = new DriftRisks(report.state(), report.drifts());
 
-        assertThat(DriftRisks.inOrder(report.violations().stream().flatMap(drift -> risks.of(drift).stream()).toList()))
+        assertThat(DriftRisks.inOrder(report.violations().stream()
+                        .flatMap(drift -> risks.of(drift).stream())
+                        .toList()))
                 .isEqualTo(row.risks());
-        assertThat(report.plan(Mode.RECONCILE, Set.of()).leftOut().isEmpty()).isEqualTo(row.risks().contains(Risk.SAFE));
+        assertThat(report.plan(Mode.RECONCILE, Set.of()).leftOut().isEmpty())
+                .isEqualTo(row.risks().contains(Risk.SAFE));
     }
 
     @ParameterizedTest

@@ -91,8 +91,7 @@ final class LostColumn {
             });
         }
         if (text.contains("Reassignments.unregister")) {
-            step(() -> Result.done(
-                    () -> Reassignments.of(quorate).unregister(LOST)));
+            step(() -> Result.done(() -> Reassignments.of(quorate).unregister(LOST)));
             assertThat(fixture.oracle.registeredBrokers()).doesNotContain(LOST);
         }
     }

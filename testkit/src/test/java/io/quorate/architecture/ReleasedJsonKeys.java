@@ -102,7 +102,8 @@ public abstract class ReleasedJsonKeys {
             }
         }
         assertThat(unwritten).as("types that need one of samples()").isEmpty();
-        // The subjects of facts are data, and here depend on the generated values. The stored tickets of a release pin them.
+        // The subjects of facts are data, and here depend on the generated values. The stored tickets of a release pin
+        // them.
         keys.removeIf(key -> key.contains(".facts."));
         ReleasedFile.assertLinesKept("json-keys.txt", List.copyOf(keys));
     }

@@ -148,14 +148,12 @@ final class TopicCheck {
 
     private StartUpResult ensure(Connections connections, TopicPolicies policies, Mode mode) {
         boolean brief = !admin.autoCreates() && hasOnlyBeans();
-        return connections.check(
-                admin.admin(),
-                (topics, timeout) -> topics.ensure(
+        return connections.check(admin.admin(), (topics, timeout) -> topics.ensure(
                         policies,
                         mode,
                         brief ? Collections.min(List.of(timeout, WITHOUT_AUTO_CREATE)) : timeout,
                         consents())
-                        .failingOn(drift -> policies.isHarmful(drift) || (isStrict() && Connections.isUnreachable(drift))));
+                .failingOn(drift -> policies.isHarmful(drift) || (isStrict() && Connections.isUnreachable(drift))));
     }
 
     /** The key of a consent may come from a variable, too. */
@@ -208,8 +206,7 @@ final class TopicCheck {
         }
         // The application may call initialize() itself.
         boolean comesLater = onlyBean && drift instanceof TopicDrift.Missing && !admin.autoCreates();
-        return isStrict()
-                || (!comesLater && !isHiddenBean(drift) && all.isHarmful(drift));
+        return isStrict() || (!comesLater && !isHiddenBean(drift) && all.isHarmful(drift));
     }
 
     /** The clients may have another principal than {@code KafkaAdmin}, which would only log this. */

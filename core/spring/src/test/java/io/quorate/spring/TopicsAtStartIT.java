@@ -169,7 +169,10 @@ class TopicsAtStartIT {
     void replicasInOneRackBreakTheRule() {
         create(new NewTopic("in-one-rack", Map.of(0, List.of(1, 2))));
 
-        assertThat(Application.on(KAFKA.cluster(), "quorate.rules.racks-spanned: true", "quorate.topics.in-one-rack.partitions: 1")
+        assertThat(Application.on(
+                                KAFKA.cluster(),
+                                "quorate.rules.racks-spanned: true",
+                                "quorate.topics.in-one-rack.partitions: 1")
                         .refusal())
                 .contains("in-one-rack", "span as many racks as possible");
     }

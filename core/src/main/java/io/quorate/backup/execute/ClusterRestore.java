@@ -141,7 +141,8 @@ public final class ClusterRestore {
                         : write(plan, steps);
                 for (RestoreStep step : steps) {
                     Gap gap = failed.get(step);
-                    results.put(step.item(), gap == null ? new StepResult.Done(step) : new StepResult.Failed(step, gap));
+                    results.put(
+                            step.item(), gap == null ? new StepResult.Done(step) : new StepResult.Failed(step, gap));
                 }
             }
         }
@@ -178,7 +179,9 @@ public final class ClusterRestore {
                             now,
                             step.scope().resource(step.name()),
                             step.values().keySet())
-                    .filter(risk -> !options.acceptedRisks(new RestoreItem.OfConfigs(step.scope(), step.name(), Optional.of(ElrImpact.CONFIG))).contains(risk.risk()))
+                    .filter(risk -> !options.acceptedRisks(
+                                    new RestoreItem.OfConfigs(step.scope(), step.name(), Optional.of(ElrImpact.CONFIG)))
+                            .contains(risk.risk()))
                     .ifPresent(risk -> losses.put(
                             step, new Gap(step.subject(), Gap.Kind.FAILED, risk.reason() + "; plan again"))));
         }

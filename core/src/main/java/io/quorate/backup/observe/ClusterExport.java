@@ -90,7 +90,10 @@ public final class ClusterExport {
         return recordTimes.isZero()
                 ? backup
                 : backup.toBuilder()
-                        .groups(new CommittedRecords(leaders, time, recordTimes).in(backup.groups(), ids -> withGroups(state, ids::contains).groups().orElse(Map.of())))
+                        .groups(new CommittedRecords(leaders, time, recordTimes)
+                                .in(backup.groups(), ids -> withGroups(state, ids::contains)
+                                        .groups()
+                                        .orElse(Map.of())))
                         .build();
     }
 

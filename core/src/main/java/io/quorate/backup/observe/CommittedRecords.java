@@ -44,7 +44,8 @@ final class CommittedRecords {
         Map<String, GroupBackup> all = new TreeMap<>(groups.value().get());
         var ranges = ranges(all.values());
         Map<TopicPartition, LogRange> first = known(ranges);
-        // A group may have committed and purged its log since. Its commit must be read after the start, and before the end.
+        // A group may have committed and purged its log since. Its commit must be read after the start, and before the
+        // end.
         Map<String, GroupBackup> suspects = new HashMap<>(all);
         suspects.values().removeIf(group -> positions(List.of(group)).stream().noneMatch(position -> {
             LogRange log = first.get(position.partition());
@@ -56,8 +57,11 @@ final class CommittedRecords {
             all.putAll(later);
             var laterRanges = ranges(later.values());
             ranges.putAll(laterRanges);
-            known(laterRanges).forEach((partition, log) -> ranges.put(
-                    partition, Observed.present(new LogRange(first.getOrDefault(partition, log).start(), log.end()))));
+            known(laterRanges)
+                    .forEach((partition, log) -> ranges.put(
+                            partition,
+                            Observed.present(new LogRange(
+                                    first.getOrDefault(partition, log).start(), log.end()))));
         }
         var found = times.of(positions(all.values()), known(ranges));
         all.replaceAll((id, group) -> with(group, ranges, found));

@@ -69,7 +69,8 @@ final class AccessRules {
         return new RestoreItem.OfQuota(quota.entity(), key);
     }
 
-    private static void limits(QuotaBackup quota, Map<String, Double> now, Predicate<RestoreItem> mayLower, Steps steps) {
+    private static void limits(
+            QuotaBackup quota, Map<String, Double> now, Predicate<RestoreItem> mayLower, Steps steps) {
         Map<String, Double> set = new TreeMap<>();
         Map<String, Double> before = new TreeMap<>();
         LimitChange.of(quota.limits(), now).forEach((key, change) -> {

@@ -189,7 +189,9 @@ final class ConfigRestoreRules {
                                                 .distinct()
                                                 .collect(Collectors.joining("; ")),
                                 Steps.consent(item, needed)
-                                        + (key.equals(ElrImpact.CONFIG) ? ", or pass " + needed + " to minIsrRisks" : ""));
+                                        + (key.equals(ElrImpact.CONFIG)
+                                                ? ", or pass " + needed + " to minIsrRisks"
+                                                : ""));
                         return;
                     }
                     set.put(key, value);

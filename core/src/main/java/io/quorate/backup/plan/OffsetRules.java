@@ -160,8 +160,8 @@ final class OffsetRules {
         } else if (isActive(there)) {
             steps.refuse(
                     commit.item(),
-                    "the group is " + there.orElseThrow().phase() + ", and its active members would ignore or overwrite the offsets: "
-                            + commit.detail(),
+                    "the group is " + there.orElseThrow().phase()
+                            + ", and its active members would ignore or overwrite the offsets: " + commit.detail(),
                     "stop its members, and plan again");
         } else {
             steps.add(commit);
@@ -208,7 +208,10 @@ final class OffsetRules {
             return !byTime && current != null && current.offset() >= offset
                     ? new Reached(current.offset() > offset)
                     : new Not(
-                            "its log could not be read" + (log == null ? "" : ": " + log.gaps().get(0).describe()),
+                            "its log could not be read"
+                                    + (log == null
+                                            ? ""
+                                            : ": " + log.gaps().get(0).describe()),
                             "plan again when it has a leader; if its brokers are lost, elect one (elections().planUnclean)");
         }
         LogRange range = log.value().get();
@@ -241,7 +244,9 @@ final class OffsetRules {
                 current == null && range.start() < range.end() ? Not::new : Inapplicable::new;
         if (saved.recordTime().isEmpty()) {
             String reason = "the backup has no timestamp for this offset";
-            boolean wasOutside = saved.log().filter(log -> !log.contains(saved.commit().offset())).isPresent();
+            boolean wasOutside = saved.log()
+                    .filter(log -> !log.contains(saved.commit().offset()))
+                    .isPresent();
             return wasOutside ? new Inapplicable(reason, RESET) : notFound.apply(reason, RESET);
         }
         Observed<Long> found = target.byTime()

@@ -95,7 +95,8 @@ public record RestorePlan(
                 && now instanceof RestoreStep.CommitOffsets rest
                 && all.commits().entrySet().containsAll(rest.commits().entrySet())
                 && rest.commits().keySet().stream()
-                        .allMatch(one -> Objects.equals(all.before().get(one), rest.before().get(one)));
+                        .allMatch(one -> Objects.equals(
+                                all.before().get(one), rest.before().get(one)));
     }
 
     private boolean isOfPlannedCommit(RestoreStep refused) {
@@ -103,7 +104,9 @@ public record RestorePlan(
                 && steps.stream()
                         .anyMatch(step -> step instanceof RestoreStep.CommitOffsets commit
                                 && commit.group().equals(one.groupId())
-                                && one.partition().map(commit.commits()::containsKey).orElse(true));
+                                && one.partition()
+                                        .map(commit.commits()::containsKey)
+                                        .orElse(true));
     }
 
     /**

@@ -52,8 +52,7 @@ public final class RestorePlanner {
             case CLUSTER -> steps -> IdentityRules.decide(backup, target, steps);
             case TOPICS -> new TopicRestoreRules(backup, target, options)::decide;
             case CONFIGS -> new ConfigRestoreRules(backup, target, options)::decide;
-            case QUOTAS ->
-                steps -> AccessRules.quotas(backup.access(), target, options, steps);
+            case QUOTAS -> steps -> AccessRules.quotas(backup.access(), target, options, steps);
             case ACLS ->
                 steps -> AccessRules.acls(backup.access(), target.cluster().access(), steps);
             case SCRAM_USERS ->

@@ -34,7 +34,8 @@ final class Steps {
         if (options.skips(item)) {
             notPossible(item, "skipped as requested: " + reason);
         } else {
-            String skip = "; to restore the rest without it, use RestoreOptions.Builder.skipIfRefused(" + literal(item) + ")";
+            String skip =
+                    "; to restore the rest without it, use RestoreOptions.Builder.skipIfRefused(" + literal(item) + ")";
             steps.add(new RestoreStep.Refused(item, reason, remedy + skip));
         }
     }

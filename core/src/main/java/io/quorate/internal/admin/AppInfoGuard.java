@@ -82,7 +82,8 @@ final class AppInfoGuard implements NotificationListener {
                     .filter(this::isShared)
                     .forEach(this::remember);
         });
-        return () -> attempt(() -> server.removeNotificationListener(MBeanServerDelegate.DELEGATE_NAME, this, null, null));
+        return () ->
+                attempt(() -> server.removeNotificationListener(MBeanServerDelegate.DELEGATE_NAME, this, null, null));
     }
 
     private boolean isShared(ObjectName name) {

@@ -96,7 +96,8 @@ public final class KafkaClients {
         });
     }
 
-    private static <T> Producer<T, T> guardedProducer(Map<String, Object> own, Serializer<T> format, AppInfoGuard guard) {
+    private static <T> Producer<T, T> guardedProducer(
+            Map<String, Object> own, Serializer<T> format, AppInfoGuard guard) {
         return new KafkaProducer<>(own, format, format) {
             @Override
             public void close(Duration timeout) {
@@ -167,7 +168,8 @@ public final class KafkaClients {
             super.close(timeout);
             // With a timeout of zero, Admin waits for its thread without a limit.
             long limit = timeout.toMillis();
-            boolean timedOut = limit > 0 && Duration.ofNanos(Time.system().nanos() - start).toMillis() >= limit;
+            boolean timedOut =
+                    limit > 0 && Duration.ofNanos(Time.system().nanos() - start).toMillis() >= limit;
             if (!guard.isNeeded() || !(timedOut || Thread.currentThread().isInterrupted())) {
                 stopWatching.run();
                 return;

@@ -88,7 +88,8 @@ final class DeletionReader {
 
     RecordDeletionPlan beforeTime(Instant time, Instant now, PrecedingRecords preceding) {
         if (time.isAfter(now)) {
-            problems.add("the time " + time + " is in the future, so every record would be deleted; correct it, or use planPurge");
+            problems.add("the time " + time
+                    + " is in the future, so every record would be deleted; correct it, or use planPurge");
             return plan(Map.of(), Map.of());
         }
         // The end first: "no record is that young" holds only for records that were there before the search.

@@ -157,7 +157,8 @@ public final class StartUpResult implements OperationResult {
                 .filter(drift -> drift instanceof TopicDrift.RuleBroken && !declared.contains(drift.topic()))
                 .skip(MOST_RULE_WARNINGS)
                 .collect(Collectors.toSet());
-        warnings.stream().filter(drift -> !unlisted.contains(drift)).forEach(drift -> byTopic.computeIfAbsent(drift.topic(), topic -> new StringBuilder(topic))
+        warnings.stream().filter(drift -> !unlisted.contains(drift)).forEach(drift -> byTopic.computeIfAbsent(
+                        drift.topic(), topic -> new StringBuilder(topic))
                 .append("\n    warning: ")
                 .append(drift.describe())
                 .append(suggestion(drift).map(text -> "; " + text).orElse("")));

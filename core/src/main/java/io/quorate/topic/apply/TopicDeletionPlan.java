@@ -36,7 +36,12 @@ public final class TopicDeletionPlan implements Plan {
     private final Optional<Duration> idle;
 
     TopicDeletionPlan(
-            String topic, RecordDeletionPlan records, List<String> active, List<String> streamsWarnings, Optional<Instant> lastWrite, Instant now) {
+            String topic,
+            RecordDeletionPlan records,
+            List<String> active,
+            List<String> streamsWarnings,
+            Optional<Instant> lastWrite,
+            Instant now) {
         this.topic = topic;
         this.records = records;
         this.activeGroups = active;

@@ -151,8 +151,8 @@ final class TopicEdits {
                         .filter(now -> now.id().equals(seen.id()))
                         .map(now -> Recheck.of(now.partitionCount() == to, now.partitionCount() == from))
                         .orElse(Recheck.UNKNOWN));
-        warnings.forEach(warning ->
-                LoggerFactory.getLogger(TopicOperations.class).warn("Added partitions to topic {}: {}", topic, warning));
+        warnings.forEach(warning -> LoggerFactory.getLogger(TopicOperations.class)
+                .warn("Added partitions to topic {}: {}", topic, warning));
     }
 
     void delete(String topic, Uuid id) {

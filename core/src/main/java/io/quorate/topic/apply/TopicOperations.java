@@ -205,12 +205,18 @@ public final class TopicOperations {
         if (lookup.find(topic).isEmpty()) {
             throw lookup.absent("find the readers of", topic);
         }
-        return ConsumerGroups.builder(calls.admin()).callTimeout(calls.callTimeout()).everyType().build().observe().map(all -> {
-            Map<String, ConsumerGroup> readers = new TreeMap<>(all);
-            readers.values().removeIf(group -> !group.lagByTopic().containsKey(topic)
-                    && !group.assignedTopics().orElse(Set.of()).contains(topic));
-            return Collections.unmodifiableMap(readers);
-        });
+        return ConsumerGroups.builder(calls.admin())
+                .callTimeout(calls.callTimeout())
+                .everyType()
+                .build()
+                .observe()
+                .map(all -> {
+                    Map<String, ConsumerGroup> readers = new TreeMap<>(all);
+                    readers.values()
+                            .removeIf(group -> !group.lagByTopic().containsKey(topic)
+                                    && !group.assignedTopics().orElse(Set.of()).contains(topic));
+                    return Collections.unmodifiableMap(readers);
+                });
     }
 
     /**
@@ -226,9 +232,12 @@ public final class TopicOperations {
      * @throws io.quorate.observe.ClusterObservationException if no broker responds
      */
     public TopicChanges planPartitions(String topic, int total, Risk... accepted) {
-        TopicReconciler reconciler = TopicReconciler.builder(calls.admin()).callTimeout(calls.callTimeout()).build();
-        TopicReport report = reconciler.observe(
-                TopicPolicies.builder().topic(TopicPolicy.named(topic).partitions(total).build()).build());
+        TopicReconciler reconciler = TopicReconciler.builder(calls.admin())
+                .callTimeout(calls.callTimeout())
+                .build();
+        TopicReport report = reconciler.observe(TopicPolicies.builder()
+                .topic(TopicPolicy.named(topic).partitions(total).build())
+                .build());
         if (report.state().topic(topic).isEmpty()) {
             // Throws if the topic is denied or unreadable, and not missing.
             var unused = lookup.read(topic, "add partitions to topic " + topic);
@@ -237,7 +246,10 @@ public final class TopicOperations {
         return reconciler.plan(
                 report,
                 Mode.RECONCILE,
-                Stream.of(accepted).distinct().map(risk -> new TopicConsent(topic, risk)).toArray(TopicConsent[]::new));
+                Stream.of(accepted)
+                        .distinct()
+                        .map(risk -> new TopicConsent(topic, risk))
+                        .toArray(TopicConsent[]::new));
     }
 
     /**

@@ -135,7 +135,8 @@ final class TopicReads {
         // At start-up, a slow coordinator must leave time for the change itself.
         Optional<TopicReaders> found = declaredOnly
                 ? TopicReaders.ifStreamsIsUsed(new AdminCalls(
-                        calls.admin(), waitAtMost(calls.callTimeout()).dividedBy(4).plusMillis(1)))
+                        calls.admin(),
+                        waitAtMost(calls.callTimeout()).dividedBy(4).plusMillis(1)))
                 : Optional.of(new TopicReaders(
                         TopicReaders.groups(calls).observe(report.state()), TopicReaders.topics(calls)));
         Map<String, String> readers = new HashMap<>();

@@ -96,7 +96,8 @@ final class DeclarationReader {
                             + " remove the key. If an empty policy is meant, write '[]' with the quotes");
             return Optional.empty();
         }
-        boolean isEmptyList = value.items().filter(List::isEmpty).isPresent() || value.text().filter("[]"::equals).isPresent();
+        boolean isEmptyList = value.items().filter(List::isEmpty).isPresent()
+                || value.text().filter("[]"::equals).isPresent();
         return isEmptyList ? Optional.of("") : text(value, key);
     }
 

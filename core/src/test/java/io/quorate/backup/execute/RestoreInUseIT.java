@@ -27,7 +27,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** Restores of a cluster whose applications keep running. */
 class RestoreInUseIT {
     @RegisterExtension
-    static final TestClusterExtension KAFKA = TestClusterExtension.of(TestCluster.builder().nodes(1));
+    static final TestClusterExtension KAFKA =
+            TestClusterExtension.of(TestCluster.builder().nodes(1));
 
     private static final String LIMIT = "max.connections.per.ip";
 
@@ -70,7 +71,9 @@ class RestoreInUseIT {
         TopicPartition other = new TopicPartition(ClusterInUse.TRUNCATED, 0);
         OffsetAndMetadata six = new OffsetAndMetadata(6);
         OffsetAndMetadata nine = new OffsetAndMetadata(9);
-        admin.alterConsumerGroupOffsets("batch", Map.of(passed, six, other, six)).all().get();
+        admin.alterConsumerGroupOffsets("batch", Map.of(passed, six, other, six))
+                .all()
+                .get();
         ClusterBackup backup = quorate.backup();
         admin.deleteConsumerGroups(List.of("batch")).all().get();
         RestorePlan plan = restore.plan(backup, RestoreOptions.defaults());
@@ -78,14 +81,18 @@ class RestoreInUseIT {
 
         restore.apply(plan).requireSuccess();
 
-        assertThat(admin.listConsumerGroupOffsets("batch").partitionsToOffsetAndMetadata().get())
+        assertThat(admin.listConsumerGroupOffsets("batch")
+                        .partitionsToOffsetAndMetadata()
+                        .get())
                 .isEqualTo(Map.of(passed, nine, other, six));
     }
 
     @Test
     void aNewClusterGetsTopicsAndLimitsAndIsToldWhichOffsetsDoNotApply() throws Exception {
         AlterConfigOp limit = new AlterConfigOp(new ConfigEntry(LIMIT, "500"), AlterConfigOp.OpType.SET);
-        admin.incrementalAlterConfigs(Map.of(Configs.cluster(), List.of(limit))).all().get();
+        admin.incrementalAlterConfigs(Map.of(Configs.cluster(), List.of(limit)))
+                .all()
+                .get();
         awaitLimit(admin);
         ClusterBackup backup = quorate.backup();
 
@@ -94,15 +101,20 @@ class RestoreInUseIT {
             RestoreResult result = there.apply(there.plan(backup, RestoreOptions.defaults()));
 
             result.requireSuccess();
-            assertThat(result.describe()).contains("not possible: group billing in orders-0", "offset 0 does not apply");
+            assertThat(result.describe())
+                    .contains("not possible: group billing in orders-0", "offset 0 does not apply");
             awaitLimit(fresh.admin());
-            assertThat(fresh.admin().listTopics().names().get()).isEqualTo(admin.listTopics().names().get());
+            assertThat(fresh.admin().listTopics().names().get())
+                    .isEqualTo(admin.listTopics().names().get());
             there.apply(there.plan(backup, RestoreOptions.defaults())).requireSuccess();
         }
     }
 
     private static void awaitLimit(Admin admin) throws Exception {
-        Await.until(() -> assertThat(admin.describeConfigs(List.of(Configs.cluster())).all().get().values())
+        Await.until(() -> assertThat(admin.describeConfigs(List.of(Configs.cluster()))
+                        .all()
+                        .get()
+                        .values())
                 .flatExtracting(Config::entries)
                 .anyMatch(entry -> entry.name().equals(LIMIT) && "500".equals(entry.value())));
     }

@@ -56,7 +56,9 @@ class OffsetRulesTest {
                 .singleElement()
                 .asString()
                 .contains("offset 6 may refer to a different record", "if you know that it is the same topic");
-        RestoreOptions sure = RestoreOptions.builder().consent("group billing in orders-0", Risk.DATA_LOSS).build();
+        RestoreOptions sure = RestoreOptions.builder()
+                .consent("group billing in orders-0", Risk.DATA_LOSS)
+                .build();
         assertThat(plan(sure).writes()).hasSize(1);
         for (long offset : List.of(6L, 7L)) {
             target.standing(GroupPhase.STABLE, offset);
@@ -80,7 +82,8 @@ class OffsetRulesTest {
         target.topics.put("orders", SimulatedTopic.of(List.of(List.of(1))));
         assertThat(warnings(plan(byTime))).singleElement().asString().contains("no record has a timestamp at or after");
         target.topics.put(
-                "orders", new SimulatedTopic(copy.id(), copy.replicas(), List.of(new SimulatedCluster.Log(0, List.of(95L)))));
+                "orders",
+                new SimulatedTopic(copy.id(), copy.replicas(), List.of(new SimulatedCluster.Log(0, List.of(95L)))));
         assertThat(refusals(plan(byTime))).singleElement().asString().contains("no record has a timestamp at or after");
         source.topics.put(
                 "orders",
@@ -151,7 +154,10 @@ class OffsetRulesTest {
         for (GroupPhase phase : List.of(GroupPhase.EMPTY, GroupPhase.STABLE)) {
             target.standing(phase, 7);
             assertThat(warnings(plan(RestoreOptions.defaults()))).isEmpty();
-            assertThat(plan(RestoreOptions.defaults()).kept()).singleElement().asString().contains("ahead of the backup");
+            assertThat(plan(RestoreOptions.defaults()).kept())
+                    .singleElement()
+                    .asString()
+                    .contains("ahead of the backup");
         }
     }
 
@@ -171,12 +177,18 @@ class OffsetRulesTest {
     void anUnreadableTopicIsNotTakenForAMissingOne() {
         source.billed(6);
         ClusterBackup backup = source.backup();
-        RestoreOptions offsets = RestoreOptions.builder().sections(Set.of(RestoreSection.OFFSETS)).build();
+        RestoreOptions offsets = RestoreOptions.builder()
+                .sections(Set.of(RestoreSection.OFFSETS))
+                .build();
         assertThat(warnings(plan(offsets))).singleElement().asString().contains("offset 6 does not apply");
 
-        ClusterBackup denied = target.backup().toBuilder().topics(Observed.unavailable(DENIED)).build();
+        ClusterBackup denied =
+                target.backup().toBuilder().topics(Observed.unavailable(DENIED)).build();
         RestoreTarget blind = new RestoreTarget(target.state(), denied, Map.of(), Map.of());
-        assertThat(refusals(RestorePlanner.plan(backup, blind, offsets))).singleElement().asString().contains("DENIED");
+        assertThat(refusals(RestorePlanner.plan(backup, blind, offsets)))
+                .singleElement()
+                .asString()
+                .contains("DENIED");
     }
 
     private RestorePlan plan(RestoreOptions options) {
@@ -186,7 +198,9 @@ class OffsetRulesTest {
     private static List<String> warnings(RestorePlan plan) {
         assertThat(refusals(plan)).isEmpty();
         assertThat(plan.writes()).isEmpty();
-        return plan.steps(Outcome.NOT_POSSIBLE).stream().map(RestoreStep::describe).toList();
+        return plan.steps(Outcome.NOT_POSSIBLE).stream()
+                .map(RestoreStep::describe)
+                .toList();
     }
 
     private static List<String> refusals(RestorePlan plan) {

@@ -124,7 +124,10 @@ class RestorePlannerTest {
         var id = Objects.requireNonNull(source.topics.get("orders")).id();
         target.topics.put("orders", new SimulatedTopic(id, grown.replicas(), grown.logs()));
 
-        assertThat(warnings(plan(RestoreOptions.defaults()))).singleElement().asString().contains("grown from 1 to 2");
+        assertThat(warnings(plan(RestoreOptions.defaults())))
+                .singleElement()
+                .asString()
+                .contains("grown from 1 to 2");
     }
 
     @Test
@@ -396,7 +399,9 @@ class RestorePlannerTest {
     private static List<String> warnings(RestorePlan plan) {
         assertThat(refusals(plan)).isEmpty();
         assertThat(plan.writes()).isEmpty();
-        return plan.steps(Outcome.NOT_POSSIBLE).stream().map(RestoreStep::describe).toList();
+        return plan.steps(Outcome.NOT_POSSIBLE).stream()
+                .map(RestoreStep::describe)
+                .toList();
     }
 
     private static List<String> refusals(RestorePlan plan) {

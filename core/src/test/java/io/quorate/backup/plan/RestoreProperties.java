@@ -76,7 +76,9 @@ class RestoreProperties {
 
         assertNothingIsLess(before, target.backup());
         if (before.topics().orElse(Map.of()).isEmpty()) {
-            assertThat(plan.steps(RestoreStep.Outcome.REFUSED)).as("an empty target has nothing to lose").isEmpty();
+            assertThat(plan.steps(RestoreStep.Outcome.REFUSED))
+                    .as("an empty target has nothing to lose")
+                    .isEmpty();
         } else {
             assertNoLimitIsLower(before, target.backup());
         }
@@ -135,7 +137,9 @@ class RestoreProperties {
                     .filter(risk -> refused.detail().contains("Risk." + risk.name()))
                     .toArray(Risk[]::new);
             if (named.length > 0) {
-                RestoreOptions consent = RestoreOptions.builder().consent(refused.subject(), named).build();
+                RestoreOptions consent = RestoreOptions.builder()
+                        .consent(refused.subject(), named)
+                        .build();
                 assertThat(target.plan(backup, consent).steps(RestoreStep.Outcome.REFUSED))
                         .as(refused.describe())
                         .noneMatch(step -> step.item().equals(refused.item()));

@@ -72,14 +72,18 @@ class RestoredConfigsTest {
                 .topics(Observed.of(Map.of(), List.of(new Gap("topics", Gap.Kind.DENIED, "hidden"))))
                 .build();
         RestoreTarget blind = new RestoreTarget(hidden, target.backup(), Map.of(), Map.of());
-        assertThat(RestorePlanner.plan(source.backup(), blind, RestoreOptions.defaults()).writes()).isEmpty();
+        assertThat(RestorePlanner.plan(source.backup(), blind, RestoreOptions.defaults())
+                        .writes())
+                .isEmpty();
     }
 
     @ParameterizedTest
     @CsvSource({"orders, DATA_LOSS, 1", "orders, ORDERING, 0", "audit, DATA_LOSS, 0"})
     void aConsentCoversOnlyItsStepAndItsRisks(String topic, Risk risk, int writes) {
         set(source, ConfigScope.TOPIC, "orders", Map.of("retention.ms", "1000"));
-        RestoreOptions options = RestoreOptions.builder().consent("configs of topic " + topic + " retention.ms", risk).build();
+        RestoreOptions options = RestoreOptions.builder()
+                .consent("configs of topic " + topic + " retention.ms", risk)
+                .build();
 
         assertThat(target.plan(source.backup(), options).writes()).hasSize(writes);
     }

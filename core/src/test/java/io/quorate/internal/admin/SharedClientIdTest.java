@@ -105,7 +105,9 @@ class SharedClientIdTest {
         assertThat(beans()).isEmpty();
         List<AutoCloseable> application = theirs();
         Map<ObjectName, Object> before = beans();
-        assertThat(before.keySet()).filteredOn(name -> name.getKeyProperty("id") != null).hasSize(3);
+        assertThat(before.keySet())
+                .filteredOn(name -> name.getKeyProperty("id") != null)
+                .hasSize(3);
 
         close(earlier);
         settings.put("metric.reporters", JmxReporter.class.getName());

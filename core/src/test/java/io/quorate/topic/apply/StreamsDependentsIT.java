@@ -38,7 +38,8 @@ class StreamsDependentsIT {
                     .doesNotContain("Streams");
 
             TopicDeletion deletion = quorate.topicDeletion();
-            TopicDeletionPlan stored = deletion.restorePlan(deletion.plan(CLICKS).toJson());
+            TopicDeletionPlan stored =
+                    deletion.restorePlan(deletion.plan(CLICKS).toJson());
             assertThat(stored.describe()).contains(NAMED);
             assertThat(stored.findings().toString()).contains(NAMED);
             assertThat(stored.facts().toString()).doesNotContain("Streams");

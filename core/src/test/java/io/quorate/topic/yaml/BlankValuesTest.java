@@ -19,8 +19,7 @@ class BlankValuesTest {
     private static final List<String> HARMLESS = List.of("owner", "verbatim", "compression");
 
     static Stream<String> blanks() {
-        List<String> configs =
-                List.of("cleanup.policy", "retention.ms", "preallocate");
+        List<String> configs = List.of("cleanup.policy", "retention.ms", "preallocate");
         return Stream.of(
                         each("@: ", PolicyReader.SECTIONS),
                         each("rules: {@: }", PolicyReader.RULE_KEYS),

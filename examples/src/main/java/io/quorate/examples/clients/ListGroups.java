@@ -21,8 +21,7 @@ final class ListGroups implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         try (Quorate quorate = connection.connect()) {
-            Observed<Map<String, ListedGroup>> groups =
-                    quorate.groups().list();
+            Observed<Map<String, ListedGroup>> groups = quorate.groups().list();
             groups.orElse(Map.of())
                     .values()
                     .forEach(group -> System.out.printf(

@@ -114,7 +114,8 @@ final class UpgradeUnderLoad {
         return met;
     }
 
-    private boolean upgrade(TestCluster cluster, Quorate quorate, Workload load, TestClusterLifecycle lifecycle, KafkaVersion target)
+    private boolean upgrade(
+            TestCluster cluster, Quorate quorate, Workload load, TestClusterLifecycle lifecycle, KafkaVersion target)
             throws IOException {
         UpgradeObserver observer = UpgradeObserver.builder(quorate)
                 .lifecycle(lifecycle)
@@ -148,9 +149,11 @@ final class UpgradeUnderLoad {
         }
     }
 
-    private RollingUpgradeCoordinator coordinator(TestCluster cluster, Quorate quorate, Workload load, TestClusterLifecycle lifecycle) {
+    private RollingUpgradeCoordinator coordinator(
+            TestCluster cluster, Quorate quorate, Workload load, TestClusterLifecycle lifecycle) {
         return RollingUpgradeCoordinator.builder(
-                        quorate, lifecycle,
+                        quorate,
+                        lifecycle,
                         FileUpgradeJournal.in(cluster.directory().resolve("upgrade-journal")))
                 .canarySoak(Duration.ofSeconds(3))
                 .canary("upgrade-canary", cluster.clientConfig())

@@ -94,7 +94,8 @@ final class FourthBroker {
         }
     }
 
-    private boolean grow(TestCluster cluster, Quorate quorate, List<Workload> workloads) throws IOException, InterruptedException {
+    private boolean grow(TestCluster cluster, Quorate quorate, List<Workload> workloads)
+            throws IOException, InterruptedException {
         say("Starting broker 4");
         cluster.addNode(NodeSpec.combined(NEW_BROKER));
         ClusterObserver observer = ClusterObserver.using(cluster.admin());

@@ -82,7 +82,8 @@ public final class ExportTopics implements Callable<Integer> {
         try (Quorate quorate = connection.connect(visibility.connector())) {
             return write(
                     ExistingTopics.of(quorate.observe(), owners),
-                    ExistingAccess.of(AccessReconciler.using(quorate.admin()).observe().access()));
+                    ExistingAccess.of(
+                            AccessReconciler.using(quorate.admin()).observe().access()));
         }
     }
 

@@ -135,8 +135,7 @@ public final class UpgradePlanScenario implements Callable<Integer> {
     public Integer call() throws IOException {
         UpgradeRequest request = request();
         try (Quorate quorate = connection.connect(visibility.connector())) {
-            UpgradeObserver.Builder observer =
-                    UpgradeObserver.builder(quorate);
+            UpgradeObserver.Builder observer = UpgradeObserver.builder(quorate);
             request.target().ifPresent(observer::target);
             controllers.forEach(text -> named(observer, text));
 

@@ -60,7 +60,8 @@ class CommonQuestionsIT {
     @BeforeAll
     void start(@TempDir Path temporary) throws Exception {
         directory = temporary;
-        cluster = TestCluster.builder().nodes(3).timeouts(Timeouts.KAFKA_DEFAULTS).start();
+        cluster =
+                TestCluster.builder().nodes(3).timeouts(Timeouts.KAFKA_DEFAULTS).start();
         admin = cluster.admin();
         quorate = Quorate.connect(cluster.bootstrapServers());
         inUse = ClusterInUse.on(cluster);
@@ -75,13 +76,18 @@ class CommonQuestionsIT {
     @Test
     @Order(1)
     void topicsAreListedCreatedDescribedAndDeleted() throws Exception {
-        assertThat(run("List all topics").lines()).hasSameElementsAs(admin.listTopics(new ListTopicsOptions().listInternal(true)).names().get());
+        assertThat(run("List all topics").lines())
+                .hasSameElementsAs(admin.listTopics(new ListTopicsOptions().listInternal(true))
+                        .names()
+                        .get());
         assertThat(run("Check if a topic exists")).isEqualTo("true");
         assertThat(run("Check if a topic exists", "orders", "ordres")).isEqualTo("false");
         assertThat(run("Describe a topic")).contains(partitions("orders").size() + " partitions", "LEADER");
 
         assertThat(run("Create a topic")).contains("payments");
-        Await.until(() -> assertThat(partitions("payments")).hasSize(6).allMatch(one -> one.replicas().size() == 3));
+        Await.until(() -> assertThat(partitions("payments"))
+                .hasSize(6)
+                .allMatch(one -> one.replicas().size() == 3));
         assertThat(run("Delete a topic")).contains("payments");
         Await.until(() -> assertThat(admin.listTopics().names().get()).doesNotContain("payments", "ordres"));
     }
@@ -89,16 +95,21 @@ class CommonQuestionsIT {
     @Test
     void recordsAreCountedMeasuredAndRead() throws Exception {
         int before = read("orders").size();
-        assertThat(Integer.parseInt(run("Count the messages in a topic"))).isBetween(before, read("orders").size());
-        assertThat(run("Read the last messages of a topic", "orders", ClusterInUse.TRUNCATED).lines())
-                .containsExactlyElementsOf(read(ClusterInUse.TRUNCATED).stream().map(one -> one.key() + ": " + one.value()).toList());
+        assertThat(Integer.parseInt(run("Count the messages in a topic")))
+                .isBetween(before, read("orders").size());
+        assertThat(run("Read the last messages of a topic", "orders", ClusterInUse.TRUNCATED)
+                        .lines())
+                .containsExactlyElementsOf(read(ClusterInUse.TRUNCATED).stream()
+                        .map(one -> one.key() + ": " + one.value())
+                        .toList());
         long bytes = admin.describeLogDirs(List.of(1, 2, 3)).allDescriptions().get().values().stream()
                 .flatMap(dirs -> dirs.values().stream())
                 .flatMap(dir -> dir.replicaInfos().entrySet().stream())
                 .filter(replica -> replica.getKey().topic().equals(ClusterInUse.COMPACTED))
                 .mapToLong(replica -> replica.getValue().size())
                 .sum();
-        assertThat(run("Get the size of a topic", "orders", ClusterInUse.COMPACTED)).isEqualTo(bytes + " bytes");
+        assertThat(run("Get the size of a topic", "orders", ClusterInUse.COMPACTED))
+                .isEqualTo(bytes + " bytes");
     }
 
     @Test
@@ -128,28 +139,41 @@ class CommonQuestionsIT {
 
     @Test
     void onlyTheNamedTopicGetsMoreReplicas() throws Exception {
-        assertThat(run("Change the replication factor of a topic", "orders", ClusterInUse.SCRATCH)).isNotEmpty();
-        Await.until(() -> assertThat(partitions(ClusterInUse.SCRATCH).get(0).isr()).hasSize(3));
+        assertThat(run("Change the replication factor of a topic", "orders", ClusterInUse.SCRATCH))
+                .isNotEmpty();
+        Await.until(
+                () -> assertThat(partitions(ClusterInUse.SCRATCH).get(0).isr()).hasSize(3));
         assertThat(partitions(ClusterInUse.COMPACTED).get(0).replicas()).hasSize(2);
     }
 
     @Test
     void groupsAreReadResetAndDeleted() throws Exception {
-        assertThat(run("List consumer groups").lines().map(line -> line.replaceFirst(":.*", ""))).hasSameElementsAs(groups());
+        assertThat(run("List consumer groups").lines().map(line -> line.replaceFirst(":.*", "")))
+                .hasSameElementsAs(groups());
         assertThat(run("Find the consumers of a topic").lines().map(line -> line.replaceFirst(":.*", "")))
                 .containsExactly("group billing", "group shipping");
-        assertThatThrownBy(() -> quorate.topicOperations().readers("order")).hasMessageContaining("Did you mean orders?");
+        assertThatThrownBy(() -> quorate.topicOperations().readers("order"))
+                .hasMessageContaining("Did you mean orders?");
         assertThat(run("Show consumer lag")).contains("LAG", "orders");
         long before = offsets("orders", OffsetSpec.latest());
-        assertThat(Long.parseLong(run("Get consumer lag as a number"))).isBetween(before, offsets("orders", OffsetSpec.latest()));
+        assertThat(Long.parseLong(run("Get consumer lag as a number")))
+                .isBetween(before, offsets("orders", OffsetSpec.latest()));
         assertThat(run("Get consumer lag as a number", "billing", "biling")).contains("does not exist");
 
-        long time = read("orders").stream().mapToLong(ConsumerRecord::timestamp).max().orElseThrow();
+        long time = read("orders").stream()
+                .mapToLong(ConsumerRecord::timestamp)
+                .max()
+                .orElseThrow();
         for (int i = 0; i < 3; i++) {
             TopicPartition partition = new TopicPartition("orders", i);
-            Await.until(() -> assertThat(offset(partition, OffsetSpec.forTimestamp(time))).isNotNegative());
+            Await.until(() ->
+                    assertThat(offset(partition, OffsetSpec.forTimestamp(time))).isNotNegative());
         }
-        assertThat(run("Reset offsets to a timestamp", "2026-03-01T08:00:00Z", Instant.ofEpochMilli(time).toString())).contains("billing");
+        assertThat(run(
+                        "Reset offsets to a timestamp",
+                        "2026-03-01T08:00:00Z",
+                        Instant.ofEpochMilli(time).toString()))
+                .contains("billing");
         assertThat(inUse.committed("billing")).isPositive().isEqualTo(offsets("orders", OffsetSpec.forTimestamp(time)));
         assertThat(run("Reset offsets to the beginning")).contains("billing");
         assertThat(inUse.committed("billing")).isZero();
@@ -160,9 +184,12 @@ class CommonQuestionsIT {
     @Test
     void brokersAreListedWithTheirRelease() throws Exception {
         assertThat(run("List the brokers").lines())
-                .hasSameElementsAs(admin.describeCluster().nodes().get().stream().map(node -> node.id() + " " + node.host() + ":" + node.port()).toList());
+                .hasSameElementsAs(admin.describeCluster().nodes().get().stream()
+                        .map(node -> node.id() + " " + node.host() + ":" + node.port())
+                        .toList());
         String release = cluster.node(1).release().toString().replaceFirst("\\d+$", "x");
-        assertThat(run("Find the Kafka version").lines()).containsExactly("broker 1: " + release, "broker 2: " + release, "broker 3: " + release);
+        assertThat(run("Find the Kafka version").lines())
+                .containsExactly("broker 1: " + release, "broker 2: " + release, "broker 3: " + release);
     }
 
     @Test
@@ -171,17 +198,23 @@ class CommonQuestionsIT {
         var deletion = quorate.recordDeletion();
         String ticket;
         try (var producer = producer(Map.of())) {
-            producer.send(new ProducerRecord<>("audit", 0, Instant.now().plusSeconds(1800).toEpochMilli(), "a", "future")).get();
+            producer.send(new ProducerRecord<>(
+                            "audit", 0, Instant.now().plusSeconds(1800).toEpochMilli(), "a", "future"))
+                    .get();
             producer.send(new ProducerRecord<>("audit", "present")).get();
             assertThat(deletion.planPurge("audit").findings()).isEmpty();
-            Await.until(() -> admin.alterConsumerGroupOffsets("auditor", Map.of(new TopicPartition("audit", 0), new OffsetAndMetadata(0))).all().get());
+            Await.until(() -> admin.alterConsumerGroupOffsets(
+                            "auditor", Map.of(new TopicPartition("audit", 0), new OffsetAndMetadata(0)))
+                    .all()
+                    .get());
             ticket = deletion.planPurge("audit").movingGroups().toJson();
             producer.send(new ProducerRecord<>("audit", "later")).get();
         }
 
         assertThat(deletion.apply(deletion.restorePlan(ticket)).isSuccess()).isFalse();
         assertThat(read("audit")).hasSize(3);
-        deletion.apply(deletion.restorePlan(ticket), new TopicConsent("audit", Risk.DATA_LOSS)).requireSuccess();
+        deletion.apply(deletion.restorePlan(ticket), new TopicConsent("audit", Risk.DATA_LOSS))
+                .requireSuccess();
         assertThat(read("audit")).extracting(ConsumerRecord::value).containsExactly("later");
         assertThat(inUse.committed("auditor")).isEqualTo(2);
 
@@ -193,22 +226,29 @@ class CommonQuestionsIT {
             producer.commitTransaction();
         }
         assertThat(offsets("audit", OffsetSpec.earliest())).isEqualTo(3);
-        assertThat(List.of("audot", ClusterInUse.COMPACTED, "__consumer_offsets")).noneMatch(topic -> deletion.planPurge(topic).isExecutable());
+        assertThat(List.of("audot", ClusterInUse.COMPACTED, "__consumer_offsets"))
+                .noneMatch(topic -> deletion.planPurge(topic).isExecutable());
     }
 
     @Test
     void partitionsAreAddedOnlyToAnExistingTopicWithConsent() throws Exception {
         // Its min.insync.replicas is wrong, which is no reason to refuse partitions.
-        create(new NewTopic("accounts", 2, (short) 1).configs(Map.of("cleanup.policy", "compact", "min.insync.replicas", "2")));
+        create(new NewTopic("accounts", 2, (short) 1)
+                .configs(Map.of("cleanup.policy", "compact", "min.insync.replicas", "2")));
         var topics = quorate.topicOperations();
-        assertThatThrownBy(() -> topics.planPartitions("acounts", 4, Risk.ORDERING)).hasMessageContaining("Did you mean accounts?");
+        assertThatThrownBy(() -> topics.planPartitions("acounts", 4, Risk.ORDERING))
+                .hasMessageContaining("Did you mean accounts?");
         for (var refused : List.of(
                 topics.planPartitions("orders", 4),
                 topics.planPartitions("accounts", 4, Risk.ORDERING),
                 topics.planPartitions("accounts", 1, Risk.DATA_LOSS))) {
-            assertThat(quorate.topics().applyPlan(refused).isSuccess()).as(refused.describe()).isFalse();
+            assertThat(quorate.topics().applyPlan(refused).isSuccess())
+                    .as(refused.describe())
+                    .isFalse();
         }
-        assertThatThrownBy(() -> quorate.topics().applyPlan(topics.planPartitions("__consumer_offsets", 99, Risk.DATA_LOSS)).requireSuccess())
+        assertThatThrownBy(() -> quorate.topics()
+                        .applyPlan(topics.planPartitions("__consumer_offsets", 99, Risk.DATA_LOSS))
+                        .requireSuccess())
                 .hasMessageContaining("internal");
         assertThat(partitions("accounts")).hasSize(2);
 
@@ -248,9 +288,12 @@ class CommonQuestionsIT {
         String answer = page.substring(start, page.indexOf("\n#", start));
         String code = new Guide(answer).blocks("java").get(0).replace(literal, replacement);
         if (!question.matches("(Rename|Reduce) .*")) {
-            assertThat(code.chars().filter(character -> character == ';')).as("statements").hasSizeLessThanOrEqualTo(3);
+            assertThat(code.chars().filter(character -> character == ';'))
+                    .as("statements")
+                    .hasSizeLessThanOrEqualTo(3);
         }
-        String printed = new Guide(page.substring(0, page.indexOf("\n## ")) + answer).run(code, Map.of("Quorate quorate", quorate), directory);
+        String printed = new Guide(page.substring(0, page.indexOf("\n## ")) + answer)
+                .run(code, Map.of("Quorate quorate", quorate), directory);
         assertThat(printed).doesNotContainPattern("[A-Z]\\w+\\[");
         return printed.strip();
     }
@@ -265,16 +308,31 @@ class CommonQuestionsIT {
     }
 
     private List<TopicPartitionInfo> partitions(String topic) throws Exception {
-        return admin.describeTopics(List.of(topic)).allTopicNames().get().values().iterator().next().partitions();
+        return admin.describeTopics(List.of(topic))
+                .allTopicNames()
+                .get()
+                .values()
+                .iterator()
+                .next()
+                .partitions();
     }
 
     private String config(String topic, String key) throws Exception {
         var resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
-        return admin.describeConfigs(List.of(resource)).all().get().values().iterator().next().get(key).value();
+        return admin.describeConfigs(List.of(resource))
+                .all()
+                .get()
+                .values()
+                .iterator()
+                .next()
+                .get(key)
+                .value();
     }
 
     private List<String> groups() throws Exception {
-        return admin.listGroups().all().get().stream().map(GroupListing::groupId).toList();
+        return admin.listGroups().all().get().stream()
+                .map(GroupListing::groupId)
+                .toList();
     }
 
     private long offsets(String topic, OffsetSpec spec) throws Exception {
@@ -286,7 +344,10 @@ class CommonQuestionsIT {
     }
 
     private long offset(TopicPartition partition, OffsetSpec spec) throws Exception {
-        return admin.listOffsets(Map.of(partition, spec)).partitionResult(partition).get().offset();
+        return admin.listOffsets(Map.of(partition, spec))
+                .partitionResult(partition)
+                .get()
+                .offset();
     }
 
     private KafkaProducer<String, String> producer(Map<String, String> more) {
@@ -297,14 +358,18 @@ class CommonQuestionsIT {
 
     private List<ConsumerRecord<String, String>> read(String topic) throws Exception {
         Map<String, Object> settings = new HashMap<>(cluster.clientConfig());
-        settings.putAll(Map.of("isolation.level", "read_committed", "auto.offset.reset", "earliest", "fetch.max.wait.ms", "50"));
+        settings.putAll(Map.of(
+                "isolation.level", "read_committed", "auto.offset.reset", "earliest", "fetch.max.wait.ms", "50"));
         List<ConsumerRecord<String, String>> records = new ArrayList<>();
         try (var consumer = new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
-            consumer.assign(partitions(topic).stream().map(one -> new TopicPartition(topic, one.partition())).toList());
+            consumer.assign(partitions(topic).stream()
+                    .map(one -> new TopicPartition(topic, one.partition()))
+                    .toList());
             Map<TopicPartition, Long> ends = consumer.endOffsets(consumer.assignment());
             Await.until(() -> {
                 consumer.poll(Duration.ofMillis(100)).forEach(records::add);
-                ends.forEach((partition, end) -> assertThat(consumer.position(partition)).isGreaterThanOrEqualTo(end));
+                ends.forEach((partition, end) ->
+                        assertThat(consumer.position(partition)).isGreaterThanOrEqualTo(end));
             });
         }
         return records;

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.micrometer.core.instrument.Metrics;
-import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.quorate.Quorate;
 import io.quorate.architecture.Await;
 import io.quorate.fixture.ClusterInUse;
@@ -98,7 +97,8 @@ class FirstSamplesIT {
         run("health/metrics");
 
         Await.until(() -> assertThat(Metrics.globalRegistry.getMeters())
-                .anyMatch(meter -> ClusterInUse.WORKING_GROUP.equals(meter.getId().getTag("group"))));
+                .anyMatch(
+                        meter -> ClusterInUse.WORKING_GROUP.equals(meter.getId().getTag("group"))));
     }
 
     @Test
@@ -111,7 +111,11 @@ class FirstSamplesIT {
     @Test
     void onlyTheOvertakenGroupHasLostRecords() throws Exception {
         assertThat(run("groups"))
-                .contains(ClusterInUse.WORKING_GROUP, ClusterInUse.IDLE_GROUP, ClusterInUse.ABANDONED_GROUP, ClusterInUse.STREAMS_APPLICATION)
+                .contains(
+                        ClusterInUse.WORKING_GROUP,
+                        ClusterInUse.IDLE_GROUP,
+                        ClusterInUse.ABANDONED_GROUP,
+                        ClusterInUse.STREAMS_APPLICATION)
                 .contains("3 lost")
                 .doesNotContainPattern("(?<! 3) lost")
                 .doesNotContain("Not seen");
@@ -133,11 +137,16 @@ class FirstSamplesIT {
 
     @Test
     void accessIsGranted() throws Exception {
-        Files.writeString(directory.resolve("shop.yaml"), Guide.of("access").blocks("yaml").get(0));
+        Files.writeString(
+                directory.resolve("shop.yaml"),
+                Guide.of("access").blocks("yaml").get(0));
 
         run("access");
 
-        Await.until(() -> assertThat(cluster.admin().describeAcls(AclBindingFilter.ANY).values().get())
+        Await.until(() -> assertThat(cluster.admin()
+                        .describeAcls(AclBindingFilter.ANY)
+                        .values()
+                        .get())
                 .anyMatch(acl -> acl.entry().principal().equals("User:shop")));
     }
 
@@ -146,7 +155,8 @@ class FirstSamplesIT {
         run("configs");
 
         var orders = List.of(new ConfigResource(ConfigResource.Type.TOPIC, ClusterInUse.ORDERS));
-        Await.until(() -> assertThat(cluster.admin().describeConfigs(orders).all().get().values())
+        Await.until(() -> assertThat(
+                        cluster.admin().describeConfigs(orders).all().get().values())
                 .map(config -> config.get("retention.ms").value())
                 .containsExactly("86400000"));
     }
@@ -155,12 +165,18 @@ class FirstSamplesIT {
     void preferredLeadersAreElected() throws Exception {
         List<Integer> replicas = new ArrayList<>();
         firstPartition(ClusterInUse.CLICKS).replicas().forEach(node -> replicas.add(0, node.id()));
-        cluster.admin().alterPartitionReassignments(Map.of(new TopicPartition(ClusterInUse.CLICKS, 0), Optional.of(new NewPartitionReassignment(replicas)))).all().get();
+        cluster.admin()
+                .alterPartitionReassignments(Map.of(
+                        new TopicPartition(ClusterInUse.CLICKS, 0),
+                        Optional.of(new NewPartitionReassignment(replicas))))
+                .all()
+                .get();
         inUse.assertWorking();
 
         run("elections");
 
-        Await.until(() -> assertThat(firstPartition(ClusterInUse.CLICKS).leader().id()).isEqualTo(replicas.get(0)));
+        Await.until(() ->
+                assertThat(firstPartition(ClusterInUse.CLICKS).leader().id()).isEqualTo(replicas.get(0)));
     }
 
     @Test
@@ -223,22 +239,34 @@ class FirstSamplesIT {
     /** {@code meanwhile} happens where the sample says "Later". */
     private String run(String page, Executable meanwhile) throws Exception {
         Guide guide = Guide.of(page);
-        String sample = guide.blocks("java").get(0).replace("// Later", "org.junit.jupiter.api.Assertions.assertDoesNotThrow(meanwhile); // Later")
+        String sample = guide.blocks("java")
+                .get(0)
+                .replace("// Later", "org.junit.jupiter.api.Assertions.assertDoesNotThrow(meanwhile); // Later")
                 .replaceAll("\"[\\w.,:-]+:909\\d\"", '"' + cluster.bootstrapServers() + '"')
                 .replaceAll("HealthMonitor monitor = .*;", "$0 testCluster.closeFirst(monitor);")
-.replaceAll("CommandLifecycle\\.overSsh.*;", "testNodes;");
+                .replaceAll("CommandLifecycle\\.overSsh.*;", "testNodes;");
         assertThat(sample).as("a sample must reach only the test cluster").doesNotContainPattern(":909\\d\\b|Ssh");
         Map<String, Object> given = new HashMap<>(Map.of(
-                "io.quorate.Quorate quorate", quorate, "io.quorate.testkit.cluster.TestCluster testCluster", cluster, "org.junit.jupiter.api.function.Executable meanwhile", meanwhile,
-                "io.quorate.reassignment.Reassignments moves", Reassignments.of(quorate),
-                "Map<String, Object> settings", cluster.clientConfig(),
-                "io.quorate.upgrade.lifecycle.BrokerLifecycle testNodes", new TestClusterLifecycle(cluster)));
-        given.keySet().removeIf(declaration -> sample.contains(declaration.substring(declaration.lastIndexOf(' ')) + " ="));
+                "io.quorate.Quorate quorate",
+                quorate,
+                "io.quorate.testkit.cluster.TestCluster testCluster",
+                cluster,
+                "org.junit.jupiter.api.function.Executable meanwhile",
+                meanwhile,
+                "io.quorate.reassignment.Reassignments moves",
+                Reassignments.of(quorate),
+                "Map<String, Object> settings",
+                cluster.clientConfig(),
+                "io.quorate.upgrade.lifecycle.BrokerLifecycle testNodes",
+                new TestClusterLifecycle(cluster)));
+        given.keySet()
+                .removeIf(declaration -> sample.contains(declaration.substring(declaration.lastIndexOf(' ')) + " ="));
         return guide.run(sample, given, directory);
     }
 
     private short metadataVersion() throws Exception {
-        var features = cluster.admin().describeFeatures().featureMetadata().get().finalizedFeatures();
+        var features =
+                cluster.admin().describeFeatures().featureMetadata().get().finalizedFeatures();
         return Objects.requireNonNull(features.get("metadata.version")).maxVersionLevel();
     }
 
@@ -247,6 +275,10 @@ class FirstSamplesIT {
     }
 
     private TopicDescription topic(String name) throws Exception {
-        return Objects.requireNonNull(cluster.admin().describeTopics(List.of(name)).allTopicNames().get().get(name));
+        return Objects.requireNonNull(cluster.admin()
+                .describeTopics(List.of(name))
+                .allTopicNames()
+                .get()
+                .get(name));
     }
 }

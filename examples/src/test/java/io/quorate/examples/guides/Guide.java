@@ -23,7 +23,8 @@ import javax.tools.ToolProvider;
 /** A page of the manual, whose samples are compiled from its text with the imports that it prints. */
 record Guide(String text) {
     private static final Pattern IMPORT = Pattern.compile("(?m)^import .*\n");
-    private static final String JDK_IMPORTS = "import java.io.*; import java.nio.file.*; import java.time.*; import java.util.*;\n";
+    private static final String JDK_IMPORTS =
+            "import java.io.*; import java.nio.file.*; import java.time.*; import java.util.*;\n";
 
     /** Reads a page such as {@code health/metrics}. */
     static Guide of(String name) throws IOException {
@@ -32,7 +33,9 @@ record Guide(String text) {
 
     /** Returns the code blocks of a language, without imports. */
     List<String> blocks(String language) {
-        return Pattern.compile("```" + language + "\n(.*?)```", Pattern.DOTALL).matcher(text).results()
+        return Pattern.compile("```" + language + "\n(.*?)```", Pattern.DOTALL)
+                .matcher(text)
+                .results()
                 .map(block -> IMPORT.matcher(block.group(1)).replaceAll(""))
                 .filter(code -> !code.isBlank())
                 .toList();
@@ -48,8 +51,17 @@ record Guide(String text) {
         Path classes = Files.createTempDirectory(directory, "sample");
         Path source = Files.writeString(classes.resolve("Sample.java"), source(statements, variables.keySet()));
         ByteArrayOutputStream output = new ByteArrayOutputStream();
-        int exitCode = ToolProvider.getSystemJavaCompiler().run(null, output, output,
-                "-proc:none", "-encoding", "UTF-8", "-cp", System.getProperty("java.class.path"), source.toString());
+        int exitCode = ToolProvider.getSystemJavaCompiler()
+                .run(
+                        null,
+                        output,
+                        output,
+                        "-proc:none",
+                        "-encoding",
+                        "UTF-8",
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        source.toString());
         assertThat(exitCode).as(output.toString(StandardCharsets.UTF_8)).isZero();
 
         output.reset();
@@ -60,7 +72,8 @@ record Guide(String text) {
         try (var loader = new URLClassLoader(new URL[] {classes.toUri().toURL()}, Guide.class.getClassLoader())) {
             loader.loadClass("Sample").getConstructors()[0].newInstance(arguments.toArray());
         } catch (InvocationTargetException e) {
-            throw new AssertionError(statements + "failed after printing:\n" + output.toString(StandardCharsets.UTF_8), e.getCause());
+            throw new AssertionError(
+                    statements + "failed after printing:\n" + output.toString(StandardCharsets.UTF_8), e.getCause());
         } finally {
             System.setOut(console);
         }

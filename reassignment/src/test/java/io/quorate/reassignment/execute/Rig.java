@@ -73,7 +73,8 @@ final class Rig {
     }
 
     void drain() {
-        new ReassignmentExecution("run", Objects.requireNonNull(running, "nothing runs"), new CompletableFuture<>()).drainAndStop();
+        new ReassignmentExecution("run", Objects.requireNonNull(running, "nothing runs"), new CompletableFuture<>())
+                .drainAndStop();
     }
 
     void detach() {

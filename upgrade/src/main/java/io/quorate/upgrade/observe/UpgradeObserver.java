@@ -190,7 +190,11 @@ public final class UpgradeObserver {
      * @throws io.quorate.observe.ClusterObservationException if no broker responds
      */
     public Map<Integer, DetectedVersion> observeBrokerVersions() {
-        ClusterState state = ClusterObserver.builder(admin).callTimeout(callTimeout).sections(EnumSet.noneOf(Section.class)).build().observe();
+        ClusterState state = ClusterObserver.builder(admin)
+                .callTimeout(callTimeout)
+                .sections(EnumSet.noneOf(Section.class))
+                .build()
+                .observe();
         Nodes nodes = nodes(state);
         return versions(state, nodes.probe().observe(nodes.brokers(), Set.of()), new HostReader(lifecycle, target));
     }

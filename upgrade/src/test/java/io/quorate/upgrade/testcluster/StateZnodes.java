@@ -26,7 +26,8 @@ public final class StateZnodes {
      * @throws IOException if the ZooKeeper shell cannot be started
      * @throws InterruptedException if interrupted
      */
-    public static void resetVersion(TestCluster cluster, TopicPartition partition) throws IOException, InterruptedException {
+    public static void resetVersion(TestCluster cluster, TopicPartition partition)
+            throws IOException, InterruptedException {
         List<String> shell = TestClusterMigration.shell(cluster);
         ZooKeeperNodes zooKeeper = CommandZooKeeper.of(shell.toArray(String[]::new));
         String path = "/brokers/topics/" + partition.topic() + "/partitions/" + partition.partition() + "/state";

@@ -37,7 +37,9 @@ final class LogReader {
 
     /** The second look: what was not seen at the first is not seen. */
     Observed<Map<TopicPartition, SeenLog>> again(
-            Observed<Map<TopicPartition, Long>> before, Observed<Map<TopicPartition, Long>> starts, RecordReader records) {
+            Observed<Map<TopicPartition, Long>> before,
+            Observed<Map<TopicPartition, Long>> starts,
+            RecordReader records) {
         Observed<Map<TopicPartition, Long>> ends = ends();
         List<Gap> gaps = new ArrayList<>(before.gaps());
         gaps.addAll(starts.gaps());
