@@ -38,7 +38,7 @@ class SharedClientIdTest {
     private final Map<String, Object> settings = new HashMap<>();
 
     SharedClientIdTest() throws IOException {
-        silent = new ServerSocket(0, 50, InetAddress.getByName("127.0.0.1"));
+        silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
         settings.put("bootstrap.servers", "127.0.0.1:" + silent.getLocalPort());
         settings.put("client.id", id);
         settings.put("enable.idempotence", false);

@@ -81,10 +81,11 @@ class NamesInTextsTest {
             }
         }
 
-        // Two run on a node. No call upgrades kraft.version alone, or replaces the directory of a voter.
+        // Two run on a node. No call upgrades kraft.version alone, replaces the directory of a voter, or resets a
+        // Streams application.
         assertThat(named)
                 .isSubsetOf(
-                        "kafka-storage.sh", "kafka-server-start.sh", "kafka-features.sh", "kafka-metadata-quorum.sh");
+                        "kafka-storage.sh", "kafka-server-start.sh", "kafka-features.sh", "kafka-metadata-quorum.sh", "kafka-streams-application-reset.sh");
     }
 
     private static boolean isSentence(String text) {
