@@ -114,7 +114,7 @@ final class OffsetRules {
             if (wanted instanceof Not not) {
                 steps.refuse(item, not.reason(), not.remedy());
             } else if (wanted instanceof Inapplicable not) {
-                steps.notPossible(item, not.reason() + "; " + not.remedy());
+                steps.notPossible(item, not.reason() + "; " + not.remedy() + stalePosition(partition, there));
             } else if (wanted instanceof Reached reached) {
                 anySame = true;
                 ahead += reached.passed() ? 1 : 0;
@@ -138,6 +138,20 @@ final class OffsetRules {
                 ? new RestoreStep.CommitOffsets(id, commits, before, SHARE)
                 : new RestoreStep.CommitOffsets(id, commits, before);
         finish(step, there, anySame, steps);
+    }
+
+    /**
+     * Deleting a topic deletes its commits, but a running consumer keeps its position in memory, and resets it only if it fetches
+     * while the new log is still shorter. The positions of a share group are on the brokers, by topic id.
+     */
+    private String stalePosition(TopicPartition partition, Optional<GroupBackup> there) {
+        Topic topic = target.state().topics().orElse(Map.of()).get(partition.topic());
+        boolean wasDeleted = sameCluster
+                && (topic == null || (hasIds(topic) && !IdentityRules.isSameTopic(backup, target, topic)));
+        return wasDeleted && isActive(there) && !isShare(there.orElseThrow())
+                ? ". Members that have run since the topic was deleted may keep their old position and skip that many"
+                        + " new records: first stop them, and reset the group to earliest in this topic (GroupChanges)"
+                : "";
     }
 
     private void withoutCommit(String id, GroupBackup saved, Optional<GroupBackup> there, Steps steps) {
@@ -197,7 +211,7 @@ final class OffsetRules {
                     : new Not("its topic could not be read: " + gaps.get(0).describe(), Steps.SEE);
         }
         boolean sameTopic = IdentityRules.isSameTopic(backup, target, topic);
-        boolean unidentified = sameCluster && !sameTopic && (topic.id().equals(Uuid.ZERO_UUID) || hasNoSavedId(topic));
+        boolean unidentified = sameCluster && !sameTopic && !hasIds(topic);
         boolean byTime = !sameTopic && options.offsets() == OffsetRestore.BY_TIMESTAMP;
         if (!sameTopic && !unidentified && !byTime) {
             return new Inapplicable(
@@ -232,9 +246,9 @@ final class OffsetRules {
                                 + BY_TIME);
     }
 
-    private boolean hasNoSavedId(Topic topic) {
+    private boolean hasIds(Topic topic) {
         TopicBackup saved = backup.topics().orElse(Map.of()).get(topic.name());
-        return saved == null || saved.id().equals(Uuid.ZERO_UUID);
+        return saved != null && !saved.id().equals(Uuid.ZERO_UUID) && !topic.id().equals(Uuid.ZERO_UUID);
     }
 
     private Wanted byTime(

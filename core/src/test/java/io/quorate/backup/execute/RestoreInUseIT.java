@@ -10,16 +10,27 @@ import io.quorate.backup.plan.RestoreOptions;
 import io.quorate.backup.plan.RestorePlan;
 import io.quorate.config.Configs;
 import io.quorate.fixture.ClusterInUse;
+import io.quorate.group.ResetRequest;
+import io.quorate.group.ResetTarget;
 import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.testkit.junit.TestClusterExtension;
+import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.StringDeserializer;
+import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -66,6 +77,36 @@ class RestoreInUseIT {
     }
 
     @Test
+    void aRunningReaderOfADeletedTopicIsWarnedOfAndGetsItsRecordsAfterAReset() throws Exception {
+        String topic = "payments";
+        quorate.topicOperations().create(new NewTopic(topic, 1, (short) 1));
+        send(topic, "old");
+        try (var consumer = subscribe(topic)) {
+            assertThat(nextValue(consumer)).isEqualTo("old");
+            consumer.commitSync();
+            ClusterBackup backup = quorate.backup();
+            admin.deleteTopics(List.of(topic)).all().get();
+            Await.until(() -> assertThat(admin.listTopics().names().get()).doesNotContain(topic));
+
+            RestoreResult result = restore.apply(restore.plan(backup, RestoreOptions.defaults()));
+
+            result.requireSuccess();
+            assertThat(result.describe()).containsOnlyOnce("may keep their old position");
+            send(topic, "skipped");
+            send(topic, "read");
+            assertThat(nextValue(consumer)).isEqualTo("read");
+            consumer.commitSync();
+        }
+        ResetRequest reset = ResetRequest.builder(topic, new ResetTarget.Earliest())
+                .topics(Set.of(topic))
+                .build();
+        quorate.groupChanges().apply(quorate.groupChanges().plan(reset)).requireSuccess();
+        try (var consumer = subscribe(topic)) {
+            assertThat(nextValue(consumer)).isEqualTo("skipped");
+        }
+    }
+
+    @Test
     void aGroupThatPassesOnePlannedOffsetKeepsItAndGetsTheOthers() throws Exception {
         TopicPartition passed = new TopicPartition(ClusterInUse.COMPACTED, 0);
         TopicPartition other = new TopicPartition(ClusterInUse.TRUNCATED, 0);
@@ -108,6 +149,26 @@ class RestoreInUseIT {
                     .isEqualTo(admin.listTopics().names().get());
             there.apply(there.plan(backup, RestoreOptions.defaults())).requireSuccess();
         }
+    }
+
+    private static void send(String topic, String value) throws Exception {
+        try (var producer =
+                new KafkaProducer<>(KAFKA.cluster().clientConfig(), new StringSerializer(), new StringSerializer())) {
+            producer.send(new ProducerRecord<>(topic, value)).get();
+        }
+    }
+
+    /** The group has the name of the topic. */
+    private static KafkaConsumer<String, String> subscribe(String topic) {
+        Map<String, Object> config = new HashMap<>(KAFKA.cluster().clientConfig());
+        config.putAll(Map.of("group.id", topic, "auto.offset.reset", "earliest", "allow.auto.create.topics", false));
+        var consumer = new KafkaConsumer<>(config, new StringDeserializer(), new StringDeserializer());
+        consumer.subscribe(List.of(topic));
+        return consumer;
+    }
+
+    private static String nextValue(KafkaConsumer<String, String> consumer) {
+        return consumer.poll(Duration.ofMinutes(1)).iterator().next().value();
     }
 
     private static void awaitLimit(Admin admin) throws Exception {

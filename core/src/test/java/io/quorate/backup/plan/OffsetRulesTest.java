@@ -28,6 +28,24 @@ class OffsetRulesTest {
     private final SimulatedCluster target = new SimulatedCluster("one", 3);
 
     @Test
+    void warnsThatRunningMembersKeepTheirPositionInADeletedTopic() {
+        String warning = "may keep their old position";
+        RestoreOptions options = RestoreOptions.defaults();
+        source.billed(6);
+        target.standing(GroupPhase.STABLE, 6);
+        target.topics.put("orders", SimulatedTopic.of(List.of(List.of(1))));
+        assertThat(warnings(plan(options))).singleElement().asString().contains(warning);
+
+        target.standing(GroupPhase.EMPTY, 6);
+        assertThat(plan(options).describe()).doesNotContain(warning);
+
+        SimulatedCluster other = new SimulatedCluster("two", 3);
+        other.topics.putAll(target.topics);
+        other.standing(GroupPhase.STABLE, 6);
+        assertThat(other.plan(source.backup(), options).describe()).doesNotContain(warning);
+    }
+
+    @Test
     void restoresOffsetsExactlyInTheSameTopicOnly() {
         source.billed(6);
         target.topics.putAll(source.topics);
