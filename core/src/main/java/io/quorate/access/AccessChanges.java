@@ -14,6 +14,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -114,9 +115,17 @@ public record AccessChanges(String clusterId, List<AccessStep> steps, List<LeftO
             return "Nothing to change.";
         }
         return Stream.concat(
-                        steps.stream().map(step -> "will " + step.describe()),
+                        steps.stream().map(step -> "will " + text(step)),
                         leftOut.stream().map(LeftOut::text))
                 .collect(Collectors.joining("\n"));
+    }
+
+    String text(AccessStep step) {
+        return step.describe() + warning(step).map("; warning: "::concat).orElse("");
+    }
+
+    private Optional<String> warning(AccessStep step) {
+        return PlannedSteps.basis(steps, PlanBasis.class).map(basis -> basis.warnings().get(step));
     }
 
     /**
@@ -128,7 +137,7 @@ public record AccessChanges(String clusterId, List<AccessStep> steps, List<LeftO
     public String toJson() {
         return JsonWriter.lines(PlanFacts.json(isExecutable(), facts())
                 .put("clusterId", clusterId)
-                .put("steps", JsonParts.each(steps, step -> JsonObject.of("text", step.describe())))
+                .put("steps", JsonParts.each(steps, step -> JsonObject.of("text", text(step))))
                 .put("leftOut", JsonParts.each(leftOut, left -> JsonObject.of(
                                 "subject", left.drift().subject())
                         .put("risk", left.drift().risk())
@@ -143,7 +152,8 @@ public record AccessChanges(String clusterId, List<AccessStep> steps, List<LeftO
 
     @Override
     public List<Finding> findings() {
-        return Finding.of(List.of(), leftOut.stream().map(LeftOut::text).toList());
+        Stream<String> ofSteps = steps.stream().flatMap(step -> warning(step).stream());
+        return Finding.of(List.of(), Stream.concat(leftOut.stream().map(LeftOut::text), ofSteps).toList());
     }
 
     @Override

@@ -33,7 +33,7 @@ final class AccessEntries {
                 if (steps.contains(step)) {
                     Decision outcome = outcomes.getOrDefault(step, new Decision(Status.PLANNED, ""));
                     String detail = outcome.text().isEmpty() ? "" : " (" + outcome.text() + ")";
-                    entries.add(entry(drift, new Decision(outcome.status(), step.describe() + detail)));
+                    entries.add(entry(drift, new Decision(outcome.status(), changes.text(step) + detail)));
                 }
             }
         }

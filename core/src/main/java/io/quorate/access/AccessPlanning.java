@@ -6,8 +6,10 @@ import io.quorate.topic.Mode;
 import io.quorate.topic.Risk;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -53,7 +55,19 @@ final class AccessPlanning {
         List<AccessStep> ordered = new ArrayList<>(steps);
         // Nobody is without a right for a moment because it is given by another ACL from now on.
         ordered.sort(java.util.Comparator.comparing(AccessStep.RemoveAcl.class::isInstance));
-        return new AccessChanges(report.state().clusterId(), PlannedSteps.withBasis(ordered, basis), leftOut);
+        PlanBasis warned = basis.withWarnings(warnings(report.state(), ordered));
+        return new AccessChanges(report.state().clusterId(), PlannedSteps.withBasis(ordered, warned), leftOut);
+    }
+
+    private static Map<AccessStep, String> warnings(AccessState state, List<AccessStep> steps) {
+        QuotaEffect effect = new QuotaEffect(state.access().quotas().orElse(List.of()), steps);
+        Map<AccessStep, String> warnings = new HashMap<>();
+        for (AccessStep step : steps) {
+            if (step instanceof AccessStep.ChangeLimit limit) {
+                effect.overriding(limit).ifPresent(warning -> warnings.put(step, warning));
+            }
+        }
+        return warnings;
     }
 
     private static Set<AccessStep> steps(List<AccessDrift> drifts) {

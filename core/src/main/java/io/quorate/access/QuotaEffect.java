@@ -7,6 +7,7 @@ import static org.apache.kafka.common.quota.ClientQuotaEntity.USER;
 
 import io.quorate.access.AccessStep.ChangeLimit;
 import io.quorate.backup.QuotaBackup;
+import io.quorate.internal.text.Text;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -55,6 +56,10 @@ final class QuotaEffect {
         private final Map<List<Part>, Optional<Double>> changed = new HashMap<>();
         private final Map<String, Set<String>> names = new HashMap<>();
 
+        boolean willHave(List<Part> entity) {
+            return changed.containsKey(entity) ? changed.get(entity).isPresent() : before.containsKey(entity);
+        }
+
         /** One name for each class of clients that the entity matches. */
         Collection<String> matching(Map<String, Optional<String>> entity, String type) {
             return entity.getOrDefault(type, Optional.empty())
@@ -82,6 +87,34 @@ final class QuotaEffect {
                 .computeIfAbsent(part.type(), any -> new TreeSet<>(Set.of(UNNAMED)))
                 .add(name)));
         return limits;
+    }
+
+    /**
+     * Warns if the step sets a quota of a client id that the default user's quota overrides, or creates that overriding quota. Unlike
+     * {@link #tightening}, this assumes that all steps are applied.
+     */
+    Optional<String> overriding(ChangeLimit step) {
+        Limits limits = limits(step.key(), List.of());
+        List<Part> entity = parts(step.entity());
+        Part anybody = new Part(USER, Optional.empty());
+        List<List<Part>> defaults = List.of(List.of(anybody), List.of(new Part(CLIENT_ID, Optional.empty()), anybody));
+        if (step.to().isEmpty() || defaults.stream().noneMatch(limits::willHave)) {
+            return Optional.empty();
+        }
+        Set<List<Part>> affected =
+                defaults.contains(entity) && step.from().isEmpty() ? limits.before.keySet() : Set.of(entity);
+        List<String> clientIds = affected.stream()
+                .filter(each -> each.size() == 1 && limits.willHave(each))
+                .map(each -> each.get(0))
+                .filter(part -> part.type().equals(CLIENT_ID) && !limits.willHave(List.of(part, anybody)))
+                .map(part -> part.name().orElse("<default>"))
+                .sorted()
+                .toList();
+        return clientIds.isEmpty()
+                ? Optional.empty()
+                : Optional.of("the " + step.key() + " of " + Text.named("client-id", clientIds)
+                        + " will have no effect, because the quota of user <default> takes precedence;"
+                        + " declare it for both the client id and user <default>");
     }
 
     /** How the step would tighten a client's limit; empty if it does so for none. */

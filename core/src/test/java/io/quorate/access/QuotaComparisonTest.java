@@ -67,6 +67,27 @@ class QuotaComparisonTest {
 
     @ParameterizedTest
     @CsvSource({
+        "client-id=app, user=<default>, producer_byte_rate, 1",
+        "client-id=app, user=<default> client-id=<default>, producer_byte_rate, 1",
+        "user=<default>, client-id=app, producer_byte_rate, 1",
+        "client-id=app, user=<default>, consumer_byte_rate, 0",
+        "client-id=app, user=shop, producer_byte_rate, 0",
+        "client-id=app, client-id=<default>, producer_byte_rate, 0",
+        "user=<default>, user=shop, producer_byte_rate, 0",
+        "user=<default> client-id=app, user=<default>, producer_byte_rate, 0"
+    })
+    void aPlanWarnsIfTheDefaultUserOverridesAClientId(String declared, String existing, String key, int warnings) {
+        QuotaBackup quota = quota(declared, BYTES, 100);
+        AccessChanges changes = compare(quota, quota(existing, key, 200))
+                .plan(Mode.RECONCILE, Set.of(new AccessConsent(quota.subject(), Risk.AVAILABILITY)), Caller.unknown());
+
+        assertThat(changes.steps()).hasSize(1);
+        assertThat(changes.findings()).hasSize(warnings);
+        assertThat(changes.describe().contains("client-id app will have no effect")).isEqualTo(warnings > 0);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
         "user=a, connection_creation_rate, 5, can only have producer_byte_rate",
         "user=a, producer_bytes, 5, can only have producer_byte_rate",
         "user=a, producer_byte_rate, 0, greater than 0",
