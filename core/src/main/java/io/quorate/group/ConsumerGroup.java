@@ -119,7 +119,14 @@ public record ConsumerGroup(
     public String describe() {
         return "group " + Text.printable(groupId) + ": " + phase + ", "
                 + (members.isPresent() ? Text.count(members.getAsInt(), "member") : "members unknown") + ", lag "
-                + lag().map(LagSum::describe).orElse("unknown");
+                + lag().map(sum -> sum.describe(lossText())).orElse("unknown");
+    }
+
+    /** A group that has read every record of a transaction may commit the offset of its marker, which expires later. */
+    private String lossText() {
+        boolean moreThanAMarker = partitions.orElse(Map.of()).values().stream()
+                .anyMatch(one -> one.lag() instanceof PartitionLag.BelowLogStart below && below.lost() > 1);
+        return moreThanAMarker ? LagSum.LOST : "expired (possibly only transaction markers)";
     }
 
     /**

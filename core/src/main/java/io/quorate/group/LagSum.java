@@ -14,6 +14,8 @@ import java.util.Collection;
  * @param beyondEnd partitions whose log ends before the group's commit
  */
 public record LagSum(long offsets, long lost, int withoutCommit, int unknown, int beyondEnd) {
+    static final String LOST = "lost to retention";
+
     /**
      * A lag where no log ends before a commit.
      *
@@ -70,8 +72,12 @@ public record LagSum(long offsets, long lost, int withoutCommit, int unknown, in
      * @return for example {@code 12, and 1 partition without a commit}
      */
     public String describe() {
+        return describe(LOST);
+    }
+
+    String describe(String lossText) {
         return offsets
-                + (lost > 0 ? ", " + lost + " lost to retention" : "")
+                + (lost > 0 ? ", " + lost + " " + lossText : "")
                 + (withoutCommit > 0
                         ? ", " + Text.count(withoutCommit, "partition") + " without a committed offset"
                         : "")

@@ -14,6 +14,23 @@ import org.junit.jupiter.api.Test;
 
 class LagSumTest {
     @Test
+    void oneExpiredOffsetInEachPartitionIsNotCalledALoss() {
+        assertThat(belowLogStart(1, 1).describe()).endsWith("lag 0, 2 expired (possibly only transaction markers)");
+        assertThat(belowLogStart(1, 2).describe()).endsWith("lag 0, 3 lost to retention");
+    }
+
+    private static ConsumerGroup belowLogStart(long first, long second) {
+        return new ConsumerGroup(
+                "g",
+                GroupType.CLASSIC,
+                GroupPhase.STABLE,
+                OptionalInt.of(1),
+                Observed.present(Map.of(
+                        new TopicPartition("a", 0), partition(new PartitionLag.BelowLogStart(first, 0)),
+                        new TopicPartition("a", 1), partition(new PartitionLag.BelowLogStart(second, 0)))));
+    }
+
+    @Test
     void sumsKeepWhatIsUnknownApart() {
         ConsumerGroup group = new ConsumerGroup(
                 "g",
