@@ -22,6 +22,9 @@ import java.util.stream.Stream;
  * enables it. A change without a likely victim is safe, at most with a warning.
  */
 record ConfigRules(Topic topic, EffectiveConfigs before, EffectiveConfigs after) {
+    static final String NO_CLEANUP = "an empty cleanup.policy turns off compaction and, without tiered storage,"
+            + " retention, so the topic can fill the disks";
+
     static final String UNKNOWN = "Quorate does not know this config, so it assumes the worst";
 
     private static final Set<String> HARMLESS = Set.of(
@@ -192,7 +195,12 @@ record ConfigRules(Topic topic, EffectiveConfigs before, EffectiveConfigs after)
                     new ConfigRisk(Risk.DATA_LOSS, "compaction keeps only the latest record of each key"),
                     new ConfigRisk(Risk.PRODUCER_BREAK, "records without a key are rejected"));
         }
-        return beginsToExpire() ? expiry() : safe("no currently retained record is deleted");
+        if (beginsToExpire()) {
+            return expiry();
+        }
+        return after.is(CLEANUP_POLICY, "") && !before.is(CLEANUP_POLICY, "")
+                ? warning(NO_CLEANUP)
+                : safe("no currently retained record is deleted");
     }
 
     private boolean beginsToExpire() {

@@ -55,7 +55,10 @@ public sealed interface TopicStep {
                         default -> "replication factor " + replicationFactor;
                     };
             return "create topic " + topic + " with " + Text.count(partitions, "partition") + ", " + factor
-                    + (configs.isEmpty() ? "" : ", " + new TreeMap<>(configs));
+                    + (configs.isEmpty() ? "" : ", " + new TreeMap<>(configs))
+                    + ("".equals(configs.get(EffectiveConfigs.CLEANUP_POLICY))
+                            ? "; warning: " + ConfigRules.NO_CLEANUP
+                            : "");
         }
     }
 

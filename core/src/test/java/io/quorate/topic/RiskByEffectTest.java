@@ -114,6 +114,21 @@ class RiskByEffectTest {
     }
 
     @Test
+    void aPlanWarnsOfAnEmptyCleanupPolicy() {
+        Seen seen = new Seen().topic("a", 1, Map.of("cleanup.policy", Seen.set("compact,delete")));
+        for (String topic : List.of("a", "missing")) {
+            for (String policy : List.of("", "delete")) {
+                TopicReport report = TopicValidationTest.report(
+                        seen.state(), TopicPolicy.named(topic).partitions(1).config("cleanup.policy", policy));
+                String text = plan(report).explain(report).describe();
+
+                assertThat(plan(report).steps()).hasSize(1);
+                assertThat(text.contains("warning: an empty cleanup.policy")).as(text).isEqualTo(policy.isEmpty());
+            }
+        }
+    }
+
+    @Test
     void aPlanShowsTheWarningOfASafeChange() {
         String key = "remote.log.copy.disable";
         Seen tiered = new Seen().topic("a", 1, Map.of("remote.storage.enable", Seen.set(true), key, Seen.set(false)));

@@ -84,7 +84,8 @@ final class AccessSections {
 
     private void owns(Declared value) {
         for (Declared name : list(value, "owns")) {
-            values.text(name, "owns", text -> Slips.name(ResourceType.ANY, text).filter(any -> !text.contains("=")))
+            values.text(name, "owns", text -> Slips.name(ResourceType.ANY, text)
+                            .filter(any -> !text.isEmpty() && !text.contains("=")))
                     .ifPresent(text -> values.checked(name, text, t -> {
                         claims.owns(t, name);
                         owned.add(t);

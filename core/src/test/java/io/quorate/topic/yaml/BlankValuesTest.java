@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -52,6 +53,13 @@ class BlankValuesTest {
         assertThatThrownBy(() -> ClusterPolicyFile.parse(text, "f"), "%s", text)
                 .isInstanceOf(TopicPolicyFileException.class)
                 .hasMessageFindingMatch("f:\\d");
+    }
+
+    @Test
+    void verbatimIsNotSuggestedForABlankOwnedNameBecauseItWouldNotHelp() {
+        assertThatThrownBy(() -> ClusterPolicyFile.parse("owns:", "f"))
+                .hasMessageContaining("must not be empty")
+                .hasMessageNotContaining("verbatim");
     }
 
     @ParameterizedTest
