@@ -63,6 +63,7 @@ final class ChangePlanning {
         }
         planning.risks.editsByTopic(planning.configs).forEach(planning::addConfigs);
         planning.steps.addAll(planning.reassigned.values());
+        planning.dropRepairedRules();
         return new TopicChanges(
                 report.state().clusterId(),
                 PlannedSteps.of(planning.steps, planning.uncompacted, planning.elrRisks, planning.warnings),
@@ -196,6 +197,14 @@ final class ChangePlanning {
         if (!made.isEmpty()) {
             steps.add(new TopicStep.AlterConfigs(topic, seen(topic).id(), set, removed, effects.premises(made)));
         }
+    }
+
+    /** A broken rule has no step of its own, but the steps for the topic's declaration may repair it. */
+    private void dropRepairedRules() {
+        Map<String, List<TopicStep>> byTopic = steps.stream().collect(Collectors.groupingBy(TopicStep::topic));
+        leftOut.removeIf(left -> left.drift() instanceof TopicDrift.RuleBroken rule
+                && byTopic.containsKey(rule.topic())
+                && RuleCheck.isKeptAfter(rule, seen(rule.topic()), byTopic.get(rule.topic())));
     }
 
     private Topic seen(String topic) {

@@ -13,6 +13,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /** Checks one set of {@link TopicRules} against policies and against topics. */
 final class RuleCheck {
@@ -20,6 +21,10 @@ final class RuleCheck {
     private static final String UNCLEAN = "unclean.leader.election.enable";
     private static final String RENAME = "migrate its clients to a topic with a valid name";
     private static final String RESIZE = "declare it with an allowed partition count, or change the rule";
+    private static final String FEW_REPLICAS = "the rules require a replication factor of at least ";
+    private static final String WRONG_MIN_ISR = "the rules require " + MIN_INSYNC_REPLICAS + " to be at least ";
+    private static final String UNCLEAN_ENABLED = "the rules require " + UNCLEAN + "=false, found true";
+    private static final Pattern NUMBER = Pattern.compile("\\d+");
 
     private final TopicRules rules;
     private final MinIsr minIsr;
@@ -74,6 +79,47 @@ final class RuleCheck {
         return drift.remedy().equals(RENAME) || drift.remedy().equals(RESIZE);
     }
 
+    /** Whether a topic keeps a broken rule after its steps. A report has no rules, so the limits come from this class's text. */
+    static boolean isKeptAfter(TopicDrift.RuleBroken drift, Topic topic, List<TopicStep> steps) {
+        int partitions = topic.partitionCount();
+        int replicas = fewestReplicas(topic);
+        Map<String, String> set = Map.of();
+        boolean inheritsMinIsr = false;
+        for (TopicStep step : steps) {
+            if (step instanceof TopicStep.GrowPartitions grow) {
+                partitions = grow.to();
+            } else if (step instanceof TopicStep.ChangeReplicationFactor change) {
+                replicas = change.to();
+            } else if (step instanceof TopicStep.AlterConfigs alter) {
+                set = alter.set();
+                inheritsMinIsr = alter.removed().contains(MIN_INSYNC_REPLICAS);
+            }
+        }
+        String text = drift.describe();
+        if (text.startsWith(FEW_REPLICAS)) {
+            return replicas >= numbers(text)[0];
+        }
+        if (text.startsWith(WRONG_MIN_ISR)) {
+            int[] leastAndFound = numbers(text);
+            String next = set.get(MIN_INSYNC_REPLICAS);
+            int value = next == null ? leastAndFound[1] : Integer.parseInt(next.trim());
+            return !inheritsMinIsr && value >= leastAndFound[0] && value < replicas;
+        }
+        if (drift.remedy().equals(RESIZE)) {
+            int[] limitsAndFound = numbers(text);
+            int most = text.contains("at least") ? Integer.MAX_VALUE : limitsAndFound[limitsAndFound.length - 2];
+            return partitions >= limitsAndFound[0] && partitions <= most;
+        }
+        return text.equals(UNCLEAN_ENABLED) && "false".equals(set.get(UNCLEAN));
+    }
+
+    private static int[] numbers(String text) {
+        return NUMBER.matcher(text)
+                .results()
+                .mapToInt(number -> Integer.parseInt(number.group()))
+                .toArray();
+    }
+
     /** An open range leaves the upper limit to the rule. */
     private static int mostRequired(PartitionRange declared) {
         return declared.maximum() == Integer.MAX_VALUE ? declared.minimum() : declared.maximum();
@@ -108,8 +154,7 @@ final class RuleCheck {
                 && fewest < rules.minReplicationFactor().getAsInt()) {
             drifts.add(new TopicDrift.RuleBroken(
                     topic.name(),
-                    "the rules require a replication factor of at least "
-                            + rules.minReplicationFactor().getAsInt() + ", found " + fewest,
+                    FEW_REPLICAS + rules.minReplicationFactor().getAsInt() + ", found " + fewest,
                     "raise it with ReassignmentGoal.ChangeReplicationFactor (quorate-reassignment)"));
         }
         if (unspread >= 0) {
@@ -162,7 +207,7 @@ final class RuleCheck {
                     if (fewest > 0 && (seen < least || seen >= fewest)) {
                         drifts.add(new TopicDrift.RuleBroken(
                                 topic.name(),
-                                "the rules require " + MIN_INSYNC_REPLICAS + " to be at least " + least
+                                WRONG_MIN_ISR + least
                                         + " and less than the replication factor, found " + seen
                                         + " with replication factor " + fewest,
                                 seen < least && least < fewest
@@ -175,7 +220,7 @@ final class RuleCheck {
                 && "true".equals(values.value(UNCLEAN).orElse("false"))) {
             drifts.add(new TopicDrift.RuleBroken(
                     topic.name(),
-                    "the rules require " + UNCLEAN + "=false, found true",
+                    UNCLEAN_ENABLED,
                     "set it to false on the topic, or on all brokers"));
         }
     }

@@ -12,6 +12,7 @@ import io.quorate.cluster.Observed;
 import io.quorate.cluster.Topic;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class TopicRulesTest {
@@ -130,6 +131,62 @@ class TopicRulesTest {
         assertThat(check(TopicRules.builder().minReplicationFactor(1).build(), seen)
                         .isAsDeclared())
                 .isTrue();
+    }
+
+    @Test
+    void aRuleIsLeftOutOnlyIfThePlanDoesNotRepairIt() {
+        Seen seen = new Seen()
+                .topic(
+                        "a",
+                        1,
+                        Map.of("min.insync.replicas", Seen.set(1), "unclean.leader.election.enable", Seen.set("true")));
+        TopicPolicy repairing = TopicPolicy.named("a")
+                .partitions(4)
+                .minInSyncReplicas(2)
+                .config("unclean.leader.election.enable", "false")
+                .build();
+        TopicPolicy withoutSpare = TopicPolicy.named("a").minInSyncReplicas(3).build();
+
+        for (List<Integer> range : List.of(List.of(4, 4), List.of(2, 6), List.of(2, Integer.MAX_VALUE))) {
+            TopicRules rules = TopicRules.builder()
+                    .minInSyncReplicas(2)
+                    .noUncleanLeaderElection()
+                    .partitionsBetween(range.get(0), range.get(1))
+                    .build();
+            assertThat(rulesLeftOut(rules, repairing, seen, Mode.RECONCILE)).isZero();
+            assertThat(rulesLeftOut(rules, repairing, seen, Mode.CREATE_MISSING))
+                    .isEqualTo(3);
+            assertThat(rulesLeftOut(rules, withoutSpare, seen, Mode.RECONCILE)).isEqualTo(3);
+        }
+    }
+
+    @Test
+    void moreReplicasRepairTheRulesForReplicasAndMinIsr() {
+        Topic topic = Topic.builder("a")
+                .partition(Clusters.partition(0, List.of(1, 2), List.of(1, 2)))
+                .build();
+        Seen seen = new Seen().topic(topic, GOOD);
+        TopicRules rules = TopicRules.builder()
+                .minReplicationFactor(3)
+                .minInSyncReplicas(2)
+                .build();
+        TopicPolicy policy =
+                TopicPolicy.named("a").partitions(2).replicationFactor(3).build();
+
+        assertThat(rulesLeftOut(rules, policy, seen, Mode.REASSIGN)).isZero();
+        assertThat(rulesLeftOut(rules, policy, seen, Mode.RECONCILE)).isEqualTo(2);
+    }
+
+    private static long rulesLeftOut(TopicRules rules, TopicPolicy policy, Seen seen, Mode mode) {
+        Set<TopicConsent> consents = Set.of(
+                new TopicConsent("a", Risk.ORDERING),
+                new TopicConsent("a", Risk.DATA_LOSS),
+                new TopicConsent("a", Risk.AVAILABILITY));
+        TopicReport report =
+                TopicPolicies.builder().rules(rules).topic(policy).build().validate(seen.state());
+        return report.plan(mode, consents).leftOut().stream()
+                .filter(left -> left.drift() instanceof TopicDrift.RuleBroken)
+                .count();
     }
 
     private static TopicReport check(TopicRules rules, Seen seen) {
