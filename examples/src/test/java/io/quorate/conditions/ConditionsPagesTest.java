@@ -60,6 +60,9 @@ class ConditionsPagesTest {
     }
 
     private static String acls(Operation row) {
+        if (row.acls.isEmpty()) {
+            return "none";
+        }
         Map<Acl.Scope, String> byScope = new TreeMap<>();
         row.acls.forEach(
                 acl -> byScope.merge(acl.scope(), "`" + acl.operation() + "`", (one, other) -> one + ", " + other));

@@ -71,8 +71,9 @@ final class FaultColumns {
 
     private static Condition withoutBroker(String id, String description) {
         return new Condition(id, description)
-                .partial("broker 3", "backup", "sweep-throttles")
+                .partial("broker 3", "backup", "sweep-throttles", "broker-versions")
                 .refuses("shop-orders", "restart-safety")
+                .refuses("only 2 brokers.*Start offline brokers", "add-replicas")
                 .refuses("DATA_LOSS.*broker 3 is down", "cluster-config")
                 .refuses("\\b3\\b", "durability", "plan-restart", "plan-upgrade", "rolling-restart");
     }

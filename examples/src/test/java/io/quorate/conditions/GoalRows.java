@@ -51,6 +51,17 @@ final class GoalRows {
                                 .all()
                                 .get())
                         .achieves(GoalRows::assertOffBrokerThree),
+                new Operation("add-replicas", "ReassignmentGoal.ChangeReplicationFactor")
+                        .needsToObserve()
+                        .needs(Acl.Scope.CLUSTER, ALTER)
+                        .with(Operation.Trait.JOB)
+                        .onlyIn("least-privilege", "denied", "hidden", "dead", "zookeeper")
+                        .plans(ofTheTopic(topic ->
+                                ReassignmentRequest.builder(ReassignmentGoal.changeReplicationFactor(topic, 3))))
+                        .achieves(f -> {
+                            assertThat(f.oracle.replicas(f.names.topic())).allMatch(replicas -> replicas.size() == 3);
+                            f.assertRecordsIntact(1);
+                        }),
                 ReassignmentRows.job("drain-topic", "ReassignmentGoal.Decommission")
                         .with(Operation.Trait.SELF_HOSTED)
                         .onlyIn("least-privilege", "killed")

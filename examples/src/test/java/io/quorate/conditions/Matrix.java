@@ -20,6 +20,7 @@ final class Matrix implements AutoCloseable {
                     TopicRows.deprecated(),
                     StartUpRows.all(),
                     RecordRows.all(),
+                    QuestionRows.all(),
                     SettingRows.all(),
                     GroupRows.all(),
                     TrafficRows.all(),

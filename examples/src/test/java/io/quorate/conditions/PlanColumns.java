@@ -29,11 +29,12 @@ final class PlanColumns {
                                 "restore",
                                 "reset-offsets",
                                 "delete-by-id",
+                                "expand-topic",
                                 "sweep-throttles",
                                 "throttled-move",
                                 "durability")
                         .fails("shop-orders", "apply-topics")
-                        .refuses("recreated", "abort-transaction", "delete-records", "delete-topic"),
+                        .refuses("recreated", "abort-transaction", "purge-topic", "delete-records", "delete-topic"),
                 new Condition(
                                 "stale",
                                 "Another client makes a conflicting change between plan and apply. Remedy: plan again.")

@@ -36,7 +36,7 @@ final class PrincipalColumns {
                                             .toList());
                         })
                         .partial(HIDDEN, "observe", "health", "monitor", "backup", "export", "sweep-throttles")
-                        .partial("DESCRIBE", "lag", "sample-traffic")
+                        .partial("DESCRIBE", "lag", "topic-readers", "sample-traffic")
                         .refuses("DESCRIBE", "cutover")
                         .refuses(
                                 HIDDEN + ".*Grant DESCRIBE",
@@ -59,6 +59,10 @@ final class PrincipalColumns {
                         cell,
                         cell.operation().acls.subList(0, cell.operation().acls.size() - 1)));
         for (Operation row : Matrix.rows()) {
+            if (row.acls.isEmpty()) {
+                column.notApplicable(row.id);
+                continue;
+            }
             String cause = "\\b" + row.acls.get(row.acls.size() - 1).operation() + " on";
             if (Set.of("observe", "health", "monitor", "backup", "export", "sample-traffic")
                     .contains(row.id)) {

@@ -197,7 +197,8 @@ public final class TopicOperations {
      * neither joins a group nor commits cannot be seen. Needs DESCRIBE on the topic and the groups. Changes nothing.
      *
      * @param topic its name
-     * @return the groups by id, each with all of its topics; partial if groups may be hidden or could not be read
+     * @return the groups by id, each with all of its topics; partial if groups or their other topics may be hidden or could not
+     *     be read
      * @throws TopicOperationException if the topic does not exist or could not be read
      * @throws io.quorate.observe.ClusterObservationException if no broker responds
      */
