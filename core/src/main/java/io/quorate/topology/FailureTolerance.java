@@ -198,7 +198,7 @@ public final class FailureTolerance {
                 "writes",
                 "data safe without the lost disks",
                 "quorum",
-                "with one broker already down: writes, data, quorum"));
+                "with one broker already down"));
         text.append("|---|---|---|---|---|\n");
         rows().forEach((losses, outcome) -> {
             Outcome degraded = after(losses.withOneBrokerDown());
@@ -207,7 +207,7 @@ public final class FailureTolerance {
                     word(outcome.writes()),
                     outcome.data().describe(),
                     outcome.quorumKept() ? "kept" : "lost",
-                    word(degraded.writes()) + "; " + degraded.data().describe() + "; "
+                    "writes " + word(degraded.writes()) + "; " + words(degraded.data()) + "; quorum "
                             + (degraded.quorumKept() ? "kept" : "lost")));
         });
         return text.toString();
@@ -215,6 +215,14 @@ public final class FailureTolerance {
 
     private static String word(Outcome.Writes writes) {
         return writes == Outcome.Writes.ACCEPTED ? "accepted" : "refused";
+    }
+
+    private static String words(DataSafety data) {
+        return switch (data) {
+            case SAFE -> "data safe";
+            case SAFE_IF_ISR_WAS_FULL -> "data safe if every ISR was full";
+            case ON_LOST_NODES -> "some data only on the lost disks";
+        };
     }
 
     private static String line(String... cells) {
