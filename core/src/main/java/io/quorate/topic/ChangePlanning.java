@@ -204,7 +204,7 @@ final class ChangePlanning {
         Map<String, List<TopicStep>> byTopic = steps.stream().collect(Collectors.groupingBy(TopicStep::topic));
         leftOut.removeIf(left -> left.drift() instanceof TopicDrift.RuleBroken rule
                 && byTopic.containsKey(rule.topic())
-                && RuleCheck.isKeptAfter(rule, seen(rule.topic()), byTopic.get(rule.topic())));
+                && RuleCheck.isRepairedBy(rule, byTopic.get(rule.topic()), report.state()));
     }
 
     private Topic seen(String topic) {

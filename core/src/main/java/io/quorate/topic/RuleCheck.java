@@ -13,7 +13,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Pattern;
 
 /** Checks one set of {@link TopicRules} against policies and against topics. */
 final class RuleCheck {
@@ -24,7 +23,7 @@ final class RuleCheck {
     private static final String FEW_REPLICAS = "the rules require a replication factor of at least ";
     private static final String WRONG_MIN_ISR = "the rules require " + MIN_INSYNC_REPLICAS + " to be at least ";
     private static final String UNCLEAN_ENABLED = "the rules require " + UNCLEAN + "=false, found true";
-    private static final Pattern NUMBER = Pattern.compile("\\d+");
+    private static final String NO_SPARE = "raise the replication factor, or lower min.insync.replicas if the rules allow that";
 
     private final TopicRules rules;
     private final MinIsr minIsr;
@@ -79,45 +78,33 @@ final class RuleCheck {
         return drift.remedy().equals(RENAME) || drift.remedy().equals(RESIZE);
     }
 
-    /** Whether a topic keeps a broken rule after its steps. A report has no rules, so the limits come from this class's text. */
-    static boolean isKeptAfter(TopicDrift.RuleBroken drift, Topic topic, List<TopicStep> steps) {
-        int partitions = topic.partitionCount();
-        int replicas = fewestReplicas(topic);
-        Map<String, String> set = Map.of();
-        boolean inheritsMinIsr = false;
-        for (TopicStep step : steps) {
-            if (step instanceof TopicStep.GrowPartitions grow) {
-                partitions = grow.to();
-            } else if (step instanceof TopicStep.ChangeReplicationFactor change) {
-                replicas = change.to();
-            } else if (step instanceof TopicStep.AlterConfigs alter) {
-                set = alter.set();
-                inheritsMinIsr = alter.removed().contains(MIN_INSYNC_REPLICAS);
-            }
+    /**
+     * Whether a topic's steps repair a broken rule. Steps set declared values, and {@link #declared} has checked those against the
+     * rules' limits. So it is enough that a step changes what the rule is about, except that min ISR must also leave a replica spare.
+     */
+    static boolean isRepairedBy(TopicDrift.RuleBroken drift, List<TopicStep> steps, ClusterState state) {
+        Optional<Integer> factor = find(steps, TopicStep.ChangeReplicationFactor.class).map(step -> step.to());
+        Optional<TopicStep.AlterConfigs> alter = find(steps, TopicStep.AlterConfigs.class);
+        Map<String, String> set = alter.map(step -> step.set()).orElse(Map.of());
+        if (drift.describe().startsWith(WRONG_MIN_ISR)) {
+            boolean staysHighEnough = drift.remedy().equals(NO_SPARE)
+                    && alter.filter(step -> step.removed().contains(MIN_INSYNC_REPLICAS)).isEmpty();
+            Optional<String> kept = state.topicConfigs().value().map(all -> all.get(drift.topic()))
+                    .flatMap(configs -> configs.value(MIN_INSYNC_REPLICAS))
+                    .filter(value -> staysHighEnough);
+            int replicas = factor.orElse(fewestReplicas(state.topic(drift.topic()).orElseThrow()));
+            return Optional.ofNullable(set.get(MIN_INSYNC_REPLICAS))
+                    .or(() -> kept)
+                    .filter(value -> Integer.parseInt(value.trim()) < replicas)
+                    .isPresent();
         }
-        String text = drift.describe();
-        if (text.startsWith(FEW_REPLICAS)) {
-            return replicas >= numbers(text)[0];
-        }
-        if (text.startsWith(WRONG_MIN_ISR)) {
-            int[] leastAndFound = numbers(text);
-            String next = set.get(MIN_INSYNC_REPLICAS);
-            int value = next == null ? leastAndFound[1] : Integer.parseInt(next.trim());
-            return !inheritsMinIsr && value >= leastAndFound[0] && value < replicas;
-        }
-        if (drift.remedy().equals(RESIZE)) {
-            int[] limitsAndFound = numbers(text);
-            int most = text.contains("at least") ? Integer.MAX_VALUE : limitsAndFound[limitsAndFound.length - 2];
-            return partitions >= limitsAndFound[0] && partitions <= most;
-        }
-        return text.equals(UNCLEAN_ENABLED) && "false".equals(set.get(UNCLEAN));
+        return (drift.describe().startsWith(FEW_REPLICAS) && factor.isPresent())
+                || (drift.remedy().equals(RESIZE) && find(steps, TopicStep.GrowPartitions.class).isPresent())
+                || (drift.describe().equals(UNCLEAN_ENABLED) && "false".equals(set.get(UNCLEAN)));
     }
 
-    private static int[] numbers(String text) {
-        return NUMBER.matcher(text)
-                .results()
-                .mapToInt(number -> Integer.parseInt(number.group()))
-                .toArray();
+    private static <T> Optional<T> find(List<TopicStep> steps, Class<T> type) {
+        return steps.stream().filter(type::isInstance).map(type::cast).findFirst();
     }
 
     /** An open range leaves the upper limit to the rule. */
@@ -210,10 +197,7 @@ final class RuleCheck {
                                 WRONG_MIN_ISR + least
                                         + " and less than the replication factor, found " + seen
                                         + " with replication factor " + fewest,
-                                seen < least && least < fewest
-                                        ? "set it to " + least
-                                                + " once all replicas are in sync (reassign those of a lost broker)"
-                                        : "raise the replication factor first, then set it to " + least));
+                                seen >= least ? NO_SPARE : raiseMinIsr(least, fewest)));
                     }
                 }));
         if (rules.forbidsUncleanLeaderElection()
@@ -223,6 +207,12 @@ final class RuleCheck {
                     UNCLEAN_ENABLED,
                     "set it to false on the topic, or on all brokers"));
         }
+    }
+
+    private static String raiseMinIsr(int least, int replicas) {
+        return least < replicas
+                ? "set it to " + least + " once all replicas are in sync (reassign those of a lost broker)"
+                : "raise the replication factor first, then set it to " + least;
     }
 
     private void names(Topic topic, List<TopicDrift> drifts) {

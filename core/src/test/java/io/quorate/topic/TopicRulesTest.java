@@ -175,6 +175,8 @@ class TopicRulesTest {
 
         assertThat(rulesLeftOut(rules, policy, seen, Mode.REASSIGN)).isZero();
         assertThat(rulesLeftOut(rules, policy, seen, Mode.RECONCILE)).isEqualTo(2);
+        Seen tooLow = new Seen().topic(topic, Map.of("min.insync.replicas", Seen.set(1)));
+        assertThat(rulesLeftOut(rules, policy, tooLow, Mode.REASSIGN)).isEqualTo(1);
     }
 
     private static long rulesLeftOut(TopicRules rules, TopicPolicy policy, Seen seen, Mode mode) {
