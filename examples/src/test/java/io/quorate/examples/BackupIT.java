@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -40,6 +41,23 @@ class BackupIT {
         Examples.Ended done = Examples.call("restore", file.toString(), "--bootstrap-servers", servers, "--yes");
         assertThat(done.exitCode()).as(done.out()).isZero();
         assertThat(done.out()).contains("done: create topic orders");
+
+        Files.writeString(file, Files.readString(file).replace("\"compact\"", "\"delete\""));
+        String subject = "configs of topic orders cleanup.policy";
+        List<String> restore = List.of("restore", file.toString(), "--bootstrap-servers", servers, "--yes");
+        assertEnds(1, "--consent 'SUBJECT=RISK'", restore, "--allow-partial");
+        assertEnds(1, "refused: " + subject, restore, "--consent", subject + "=ORDERING");
+        assertEnds(1, "Add --allow-partial", restore, "--skip-if-refused", subject);
+        assertEnds(0, "skipped as requested", restore, "--skip-if-refused", subject, "--allow-partial");
+        assertEnds(0, "done: change configs of topic orders", restore, "--consent", subject + "=ORDERING,data-loss");
+    }
+
+    private static void assertEnds(int exitCode, String says, List<String> command, String... flags) throws Exception {
+        Examples.Ended ended =
+                Examples.call(Stream.concat(command.stream(), Stream.of(flags)).toArray(String[]::new));
+
+        assertThat(ended.exitCode()).as(ended.out()).isEqualTo(exitCode);
+        assertThat(ended.out()).contains(says);
     }
 
     @Test
@@ -48,6 +66,8 @@ class BackupIT {
 
         assertBad("Cannot read the backup", "restore", broken.toString(), "--bootstrap-servers", "127.0.0.1:1");
         assertBad("--out", "backup", "--bootstrap-servers", "127.0.0.1:1");
+        assertBad("--consent expects", "restore", "b.json", "--consent", "ORDERING");
+        assertBad("--consent expects", "restore", "b.json", "--consent", "topic orders=any");
         assertBad("--bootstrap-servers", "backup", "--out", "b.json");
         assertBad("--sections", "restore", "b.json", "--sections", "records", "--bootstrap-servers", "127.0.0.1:1");
     }

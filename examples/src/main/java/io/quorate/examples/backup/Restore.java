@@ -14,12 +14,16 @@ import io.quorate.backup.plan.RestoreSection;
 import io.quorate.backup.plan.RestoreStep;
 import io.quorate.examples.connection.Connection;
 import io.quorate.examples.connection.VisibilityOption;
+import io.quorate.topic.Risk;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -35,13 +39,13 @@ import picocli.CommandLine.Spec;
         description = {
             "Shows what a backup would restore, and restores it with --yes.",
             "",
-            "Creates and sets what is missing; never deletes, shrinks or lowers anything.",
+            "Creates and sets what is missing. A step that could do harm is refused without --consent.",
             ""
         },
         mixinStandardHelpOptions = true,
         exitCodeListHeading = "%nExit code:%n",
         exitCodeList = {
-            "0:the backup is fully restored, or would be with --yes",
+            "0:the backup is fully restored, or would be with --yes; see also --allow-partial",
             "1:something was refused, cannot be restored, or failed",
             "2:bad arguments"
         })
@@ -79,6 +83,23 @@ public final class Restore implements Callable<Integer> {
     @Option(names = "--add-partitions", description = "add missing partitions to existing topics")
     private boolean addPartitions;
 
+    @Option(
+            names = "--consent",
+            paramLabel = "SUBJECT=RISK,...",
+            description = "accept the risks of a refused step, as in 'topic orders=ORDERING'; repeatable")
+    private List<String> consents = new ArrayList<>();
+
+    @Option(
+            names = "--skip-if-refused",
+            paramLabel = "SUBJECT",
+            description = "report a refused step as not possible, as in 'group billing'; repeatable")
+    private List<String> skipped = new ArrayList<>();
+
+    @Option(
+            names = "--allow-partial",
+            description = "exit with 0 although steps are skipped or not possible, such as offsets on a new cluster")
+    private boolean allowPartial;
+
     @Option(names = "--yes", description = "apply the changes")
     private boolean yes;
 
@@ -87,21 +108,35 @@ public final class Restore implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
+        RestoreOptions options = options();
         ClusterBackup backup = read(Objects.requireNonNull(file));
         try (Quorate quorate = connection.connect(visibility.connector().callTimeout(Duration.ofSeconds(30)))) {
             ClusterRestore restore = quorate.restore();
-            RestorePlan plan = restore.plan(backup, options());
+            RestorePlan plan = restore.plan(backup, options);
             System.out.print(plan.describe());
-            boolean whole = plan.steps(RestoreStep.Outcome.REFUSED).isEmpty()
-                    && plan.steps(RestoreStep.Outcome.NOT_POSSIBLE).isEmpty();
+            
             if (!yes) {
                 System.out.println("Nothing was changed. Add --yes to apply this plan.");
-                return whole ? 0 : 1;
+                return exitCode(plan);
             }
             RestoreResult result = restore.apply(plan);
             System.out.print(result.describe());
-            return whole && result.isComplete() ? 0 : 1;
+            return result.isComplete() ? exitCode(plan) : 1;
         }
+    }
+
+    private int exitCode(RestorePlan plan) {
+        if (!plan.steps(RestoreStep.Outcome.REFUSED).isEmpty()) {
+            System.out.println("On the command line, consent(\"SUBJECT\", Risk.RISK) is --consent 'SUBJECT=RISK',"
+                    + " and skipIfRefused(\"SUBJECT\") is --skip-if-refused 'SUBJECT' --allow-partial.");
+            return 1;
+        }
+        if (!allowPartial && !plan.steps(RestoreStep.Outcome.NOT_POSSIBLE).isEmpty()) {
+            System.out.println("The exit code is 1 only because some steps are not possible."
+                    + " Add --allow-partial to accept that.");
+            return 1;
+        }
+        return 0;
     }
 
     private RestoreOptions options() {
@@ -110,7 +145,24 @@ public final class Restore implements Callable<Integer> {
         if (addPartitions) {
             options.addPartitions();
         }
+        consents.forEach(consent -> addConsent(options, consent));
+        skipped.forEach(options::skipIfRefused);
         return options.build();
+    }
+
+    /** Splits at the last equals sign, because the subject of a quota has some of its own. */
+    private void addConsent(RestoreOptions.Builder options, String consent) {
+        int at = consent.lastIndexOf('=');
+        for (String word : consent.substring(at + 1).split(",", -1)) {
+            Risk risk = Stream.of(Risk.values())
+                    .filter(one -> at > 0 && one.name().equalsIgnoreCase(word.strip().replace('-', '_')))
+                    .findFirst()
+                    .orElseThrow(() -> new ParameterException(
+                            Objects.requireNonNull(spec).commandLine(),
+                            "--consent expects SUBJECT=RISK with risks from " + List.of(Risk.values()) + ", found '"
+                                    + consent + "'"));
+            options.consent(consent.substring(0, at), risk);
+        }
     }
 
     private ClusterBackup read(Path backup) {
