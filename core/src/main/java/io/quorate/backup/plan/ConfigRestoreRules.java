@@ -28,6 +28,7 @@ final class ConfigRestoreRules {
     private final RestoreOptions options;
     private final Map<RestoreItem.OfConfigs, Map<String, String>> writes = new HashMap<>();
     private final Map<RestoreItem, List<ConfigRisk>> refused = new HashMap<>();
+    private final Map<RestoreItem, List<String>> warnings = new HashMap<>();
 
     ConfigRestoreRules(ClusterBackup backup, RestoreTarget target, RestoreOptions options) {
         this.options = options;
@@ -60,6 +61,9 @@ final class ConfigRestoreRules {
         if (scope == ConfigScope.TOPIC || scope == ConfigScope.BROKER) {
             risks.addAll(new RestoreEffects(target, writes).risks(scope, name, key, value));
         }
+        RestoreItem item = item(scope, name, Optional.of(key));
+        warnings.put(item, risks.stream().flatMap(risk -> risk.warning().stream()).toList());
+        risks.removeIf(risk -> risk.risk() == Risk.SAFE);
         // Whatever the risk, an old backup does not take back a limit that was raised since.
         String now = target.cluster()
                 .configs(scope)
@@ -73,7 +77,6 @@ final class ConfigRestoreRules {
                     : risks.stream().map(ConfigRisk::risk).findFirst().orElse(Risk.AVAILABILITY);
             risks.add(new ConfigRisk(risk, "it would be lowered"));
         }
-        RestoreItem item = item(scope, name, Optional.of(key));
         Set<Risk> accepted = options.acceptedRisks(item);
         if (risks.stream().anyMatch(risk -> !accepted.contains(risk.risk()))
                 && (!target.isEmpty() || mayLockOut(key, value))) {
@@ -195,6 +198,7 @@ final class ConfigRestoreRules {
                         return;
                     }
                     set.put(key, value);
+                    warnings.getOrDefault(item, List.of()).forEach(warning -> steps.warn(item, warning));
                     if (now != null) {
                         before.put(key, now);
                     }

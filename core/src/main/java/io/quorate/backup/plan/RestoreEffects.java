@@ -32,7 +32,7 @@ import java.util.TreeSet;
 record RestoreEffects(RestoreTarget target, Map<OfConfigs, Map<String, String>> writes) {
     private static final ConfigSet UNKNOWN = new ConfigSet(Map.of());
 
-    /** The risks of one of the writes, other than {@link Risk#SAFE}. */
+    /** The risks of one of the writes, and its warnings, which are {@link Risk#SAFE}. */
     List<ConfigRisk> risks(ConfigScope scope, String name, String key, String value) {
         ClusterState state = target.state();
         Set<Integer> brokers = new TreeSet<>(
@@ -59,7 +59,7 @@ record RestoreEffects(RestoreTarget target, Map<OfConfigs, Map<String, String>> 
             ofBroker(Integer.parseInt(name), key, value, risks);
         }
         return risks.stream()
-                .filter(risk -> risk.risk() != Risk.SAFE)
+                .filter(risk -> risk.risk() != Risk.SAFE || risk.warning().isPresent())
                 .distinct()
                 .toList();
     }

@@ -6,6 +6,7 @@ import io.quorate.cluster.ClusterState;
 import io.quorate.internal.PlanFacts;
 import io.quorate.internal.PlannedSteps;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -15,17 +16,18 @@ import org.apache.kafka.common.Uuid;
  * What the fingerprint of a restore covers.
  *
  * @param topicIds of the target, when the plan was made
+ * @param warnings kept with the plan, but no part of the fingerprint
  */
-record RestoreFacts(Map<String, Uuid> topicIds) {
-    static RestoreFacts of(ClusterState target) {
+record RestoreFacts(Map<String, Uuid> topicIds, List<String> warnings) {
+    static RestoreFacts of(ClusterState target, List<String> warnings) {
         Map<String, Uuid> ids = new HashMap<>();
         target.topics().orElse(Map.of()).forEach((name, topic) -> ids.put(name, topic.id()));
-        return new RestoreFacts(ids);
+        return new RestoreFacts(ids, warnings);
     }
 
     static SortedMap<String, String> of(RestorePlan plan) {
         RestoreFacts basis =
-                PlannedSteps.basis(plan.steps(), RestoreFacts.class).orElse(new RestoreFacts(Map.of()));
+                PlannedSteps.basis(plan.steps(), RestoreFacts.class).orElse(new RestoreFacts(Map.of(), List.of()));
         PlanFacts facts = new PlanFacts("restore", plan.targetId());
         plan.writes().forEach(step -> basis.add(step, facts));
         return facts.toMap();

@@ -16,8 +16,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * What a restore will do, or why it is refused. Nothing has been changed yet.
@@ -123,6 +125,7 @@ public record RestorePlan(
                 text.append("  ").append(step.describe()).append('\n');
             }
         }
+        warnings().forEach(warning -> text.append("  warning: ").append(warning).append('\n'));
         kept.forEach(thing -> text.append("  keep ").append(thing).append('\n'));
         String sums = Arrays.stream(Outcome.values())
                 .map(outcome -> steps(outcome).size() + " " + outcome.word())
@@ -132,7 +135,7 @@ public record RestorePlan(
     }
 
     /**
-     * Returns the plan as a JSON object with {@code targetId}, {@code steps} and {@code kept}. See {@code docs/json.md}.
+     * Returns the plan as a JSON object with {@code targetId}, {@code steps}, {@code kept} and any {@code warnings}. See {@code docs/json.md}.
      *
      * @return the JSON
      */
@@ -145,7 +148,8 @@ public record RestorePlan(
                         .put("subject", step.subject())
                         .put("outcome", step.outcome().name())
                         .put("detail", step.detail())))
-                .put("kept", kept));
+                .put("kept", kept)
+                .put("warnings", Optional.of(warnings()).filter(all -> !all.isEmpty())));
     }
 
     @Override
@@ -155,10 +159,16 @@ public record RestorePlan(
 
     @Override
     public List<Finding> findings() {
-        return steps.stream()
-                .filter(Finding.class::isInstance)
-                .map(Finding.class::cast)
+        return Stream.concat(
+                        steps.stream().filter(Finding.class::isInstance).map(Finding.class::cast),
+                        Finding.of(List.of(), warnings()).stream())
                 .toList();
+    }
+
+    private List<String> warnings() {
+        return PlannedSteps.basis(steps, RestoreFacts.class)
+                .map(RestoreFacts::warnings)
+                .orElse(List.of());
     }
 
     @Override

@@ -37,7 +37,7 @@ public final class RestorePlanner {
                 part(section, backup, target, options).decide(steps);
             }
         }
-        List<RestoreStep> decided = PlannedSteps.withBasis(steps.steps(), RestoreFacts.of(target.state()));
+        List<RestoreStep> decided = PlannedSteps.withBasis(steps.steps(), RestoreFacts.of(target.state(), steps.warnings()));
         return new RestorePlan(backup, target.cluster().clusterId(), options, decided, steps.kept());
     }
 

@@ -16,6 +16,7 @@ final class Steps {
 
     private final List<RestoreStep> steps = new ArrayList<>();
     private final List<String> kept = new ArrayList<>();
+    private final List<String> warnings = new ArrayList<>();
     private final RestoreOptions options;
 
     Steps(RestoreOptions options) {
@@ -109,5 +110,14 @@ final class Steps {
 
     List<String> kept() {
         return kept;
+    }
+
+    /** A consequence of a step that needs no consent of its own. */
+    void warn(RestoreItem item, String warning) {
+        warnings.add(item.subject() + ": " + warning);
+    }
+
+    List<String> warnings() {
+        return List.copyOf(warnings);
     }
 }

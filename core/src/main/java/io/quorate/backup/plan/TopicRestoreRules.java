@@ -71,7 +71,7 @@ final class TopicRestoreRules {
                 .toList();
         new StreamsApplications(groups.keySet(), topics)
                 .ofGrowth(topic, readers)
-                .forEach(warning -> steps.keep("the state that is built from topic " + topic + ": " + warning));
+                .forEach(warning -> steps.warn(new RestoreItem.OfTopic(topic), warning));
     }
 
     private void create(String name, TopicBackup topic, Steps steps) {

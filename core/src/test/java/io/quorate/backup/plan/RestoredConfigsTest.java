@@ -88,6 +88,23 @@ class RestoredConfigsTest {
         assertThat(target.plan(source.backup(), options).writes()).hasSize(writes);
     }
 
+    @Test
+    void aWarningIsShownButNeedsNoConsentAndIsNoFact() {
+        String key = "message.timestamp.before.max.ms";
+        set(source, ConfigScope.TOPIC, "orders", Map.of(key, "9000000000"));
+        set(target, ConfigScope.TOPIC, "orders", Map.of(key, "1000", "retention.ms", "-1"));
+        RestorePlan quiet = plan();
+        assertThat(quiet.findings()).isEmpty();
+
+        set(target, ConfigScope.TOPIC, "orders", Map.of(key, "1000"));
+        RestorePlan warned = plan();
+
+        assertThat(warned.writes()).hasSize(1);
+        assertThat(warned.facts()).isEqualTo(quiet.facts());
+        assertThat(List.of(warned.describe(), warned.toJson(), warned.findings().toString()))
+                .allSatisfy(text -> assertThat(text).contains(key + ": records older than retention.ms"));
+    }
+
     private RestorePlan plan() {
         return target.plan(source.backup(), RestoreOptions.defaults());
     }
