@@ -8,10 +8,10 @@ module io.quorate.core {
     requires io.github.resilience4j.circuitbreaker;
     requires io.github.resilience4j.core;
     requires io.github.resilience4j.retry;
+    requires java.management;
 
     // kafka-clients and j2html need these, and have no module-info to say so.
     requires java.logging;
-    requires java.management;
     requires java.naming;
     requires java.security.jgss;
     requires java.security.sasl;

@@ -64,7 +64,7 @@ class ModularApplicationIT {
                         System.out.println(ClusterTopology.builder(ClusterTopology.randomClusterId())
                                 .release("4.3.1").combined(1, 2, 3).build().html().startsWith("<"));
                     }
-                    try (Quorate quorate = Quorate.connect(args[0])) {
+                    try (Quorate quorate = Quorate.connect(java.util.Map.of("bootstrap.servers", args[0], "client.id", "shop"))) {
                         quorate.records().forEach(RecordQuery.text("compressed"), read -> System.out.println(read.value()));
                     }
                 }

@@ -44,6 +44,9 @@ final class AppInfoGuard implements NotificationListener {
     private final Map<ObjectName, Copy> copies = new ConcurrentHashMap<>();
     private final List<String> spellings;
 
+    /** Overlapping calls share one listener, so that each change is undone once. */
+    private int watches;
+
     /** An empty id is shared with nobody, so nothing is guarded. */
     AppInfoGuard(String sharedId) {
         spellings = sharedId.isEmpty() ? List.of() : List.of(sharedId, ObjectName.quote(sharedId));
@@ -54,12 +57,18 @@ final class AppInfoGuard implements NotificationListener {
     }
 
     <T> T create(Supplier<T> constructor) {
+        // Calls nest if one close() calls another, or if a reporter opens a client of its own.
+        AppInfoGuard outer = ACTING.get();
         Runnable stopWatching = watch();
         ACTING.set(this);
         try {
             return constructor.get();
         } finally {
-            ACTING.remove();
+            if (outer == null) {
+                ACTING.remove();
+            } else {
+                ACTING.set(outer);
+            }
             stopWatching.run();
         }
     }
@@ -72,18 +81,25 @@ final class AppInfoGuard implements NotificationListener {
     }
 
     /** Undoes the client's changes until the result is run. */
-    Runnable watch() {
+    synchronized Runnable watch() {
         if (!isNeeded()) {
             return () -> {};
         }
         attempt(() -> {
-            server.addNotificationListener(MBeanServerDelegate.DELEGATE_NAME, this, null, null);
+            if (watches++ == 0) {
+                server.addNotificationListener(MBeanServerDelegate.DELEGATE_NAME, this, null, null);
+            }
             server.queryNames(new ObjectName("kafka.*:type=app-info,id=*"), null).stream()
                     .filter(this::isShared)
                     .forEach(this::remember);
         });
-        return () ->
-                attempt(() -> server.removeNotificationListener(MBeanServerDelegate.DELEGATE_NAME, this, null, null));
+        return this::unwatch;
+    }
+
+    private synchronized void unwatch() {
+        if (--watches == 0) {
+            attempt(() -> server.removeNotificationListener(MBeanServerDelegate.DELEGATE_NAME, this, null, null));
+        }
     }
 
     private boolean isShared(ObjectName name) {

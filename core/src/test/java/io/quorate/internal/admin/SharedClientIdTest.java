@@ -155,4 +155,26 @@ class SharedClientIdTest {
         assertThat(beans()).isEqualTo(before);
         close(application);
     }
+
+    @Test
+    void aNestedCloseLeavesTheOuterOneGuarded() throws Exception {
+        List<AutoCloseable> application = theirs();
+        Map<ObjectName, Object> before = beans();
+        AppInfoGuard guard = new AppInfoGuard(id);
+
+        settings.put("metric.reporters", "");
+        settings.put("auto.include.jmx.reporter", false);
+        var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer());
+        var consumer = new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer());
+
+        guard.close(() -> {
+            guard.close(producer::close);
+            new AppInfoGuard("").close(() -> {});
+            consumer.close();
+        });
+
+        assertThat(beans()).isEqualTo(before);
+        close(application);
+        assertThat(beans()).isEmpty();
+    }
 }
