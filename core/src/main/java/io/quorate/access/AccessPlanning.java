@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.access;
 
+import io.quorate.internal.DriftText;
 import io.quorate.internal.PlannedSteps;
 import io.quorate.topic.Mode;
 import io.quorate.topic.Risk;
@@ -81,7 +82,7 @@ final class AccessPlanning {
         }
         Mode needed = neededMode(drift);
         if (mode.compareTo(needed) < 0) {
-            return Optional.of("mode " + needed.word() + " is required, but the mode is " + mode.word());
+            return Optional.of(DriftText.needsMode(needed.word(), mode.word()));
         }
         if (needed != Mode.RECONCILE) {
             return Optional.empty();

@@ -32,4 +32,14 @@ public final class DriftText {
     public static String remark(String text, String remedy) {
         return "\n  remark: " + text + "\n    -> " + remedy;
     }
+
+    /** Why a difference stays in a mode that allows too little. */
+    public static String needsMode(String needed, String actual) {
+        return "mode " + needed + " is required, but the mode is " + actual;
+    }
+
+    /** Whether the reason is one of {@link #needsMode}. */
+    public static boolean isAboutMode(String reason) {
+        return reason.matches(needsMode(".+", ".+"));
+    }
 }

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.quorate.cluster.Gap;
 import io.quorate.error.OperationInterruptedException;
+import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.text.Text;
 import io.quorate.records.NewestValues.Use;
 import io.quorate.records.SendResult.Delivery;
@@ -24,6 +25,7 @@ import java.util.function.Function;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.jspecify.annotations.Nullable;
 
 /** One copy. It stops at the first record that cannot be written, and remembers of the others only their number. */
@@ -234,7 +236,7 @@ final class Copying<K, V> {
     private record Refusal(int partition, Gap gap) {
         Gap at(String topic, long offset) {
             // Continuing alone would stop at the same record.
-            String advice = gap.cause().startsWith("RecordTooLargeException")
+            String advice = AdminErrors.isReasonOf(gap.cause(), RecordTooLargeException.class)
                     ? " First raise that limit (on the target, max.message.bytes), or set the client's compression.type"
                             + " to that of the source's producer; or skip the record by continuing at offset "
                             + (offset + 1) + "."

@@ -2,6 +2,7 @@
 package io.quorate.topic;
 
 import io.quorate.cluster.Topic;
+import io.quorate.internal.DriftText;
 import io.quorate.internal.PlannedSteps;
 import io.quorate.internal.Rejections;
 import java.util.ArrayList;
@@ -125,7 +126,7 @@ final class ChangePlanning {
     private Optional<String> missingConsent(TopicDrift drift, List<Risk> all) {
         Mode needed = neededMode(drift, all);
         if (mode.compareTo(needed) < 0) {
-            return Optional.of("mode " + needed.word() + " is required, but the mode is " + mode.word());
+            return Optional.of(DriftText.needsMode(needed.word(), mode.word()));
         }
         List<Risk> missing = all.stream()
                 .filter(risk -> risk != Risk.SAFE && !isAccepted(drift.topic(), risk))

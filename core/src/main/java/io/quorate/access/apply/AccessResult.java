@@ -5,6 +5,7 @@ import io.quorate.access.AccessChanges;
 import io.quorate.access.AccessDrift;
 import io.quorate.access.AccessReport;
 import io.quorate.access.AccessStep;
+import io.quorate.internal.DriftText;
 import io.quorate.internal.JsonParts;
 import io.quorate.internal.json.JsonWriter;
 import io.quorate.result.OperationResult;
@@ -68,7 +69,7 @@ public record AccessResult(
         // The report below has each remedy, and the caller knows the mode.
         String held = changes.leftOut().stream()
                 .filter(left -> !left.reason().equals(left.drift().remedy())
-                        && !left.reason().startsWith("mode "))
+                        && !DriftText.isAboutMode(left.reason()))
                 .map(left -> "\nNot changed for " + left.drift().subject() + ": "
                         + left.drift().describe() + " (" + left.reason() + ")")
                 .collect(Collectors.joining());

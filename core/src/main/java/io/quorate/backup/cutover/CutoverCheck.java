@@ -121,7 +121,7 @@ public final class CutoverCheck {
         /**
          * Sets which topics of the source move. If not set, all but Kafka's own and those of mirrors.
          *
-         * @param which tells by name at the source
+         * @param which selects topics by their name at the source
          * @return this builder
          */
         public Builder topics(Predicate<String> which) {
@@ -132,7 +132,7 @@ public final class CutoverCheck {
         /**
          * Sets which groups of the source move. If not set, all that have commits in the topics.
          *
-         * @param which tells by group id
+         * @param which selects groups by their id
          * @return this builder
          */
         public Builder groups(Predicate<String> which) {
@@ -175,7 +175,7 @@ public final class CutoverCheck {
         }
 
         /**
-         * Sets how long the ends of the source's logs must not have moved. If not set, 5 s.
+         * Sets how long the source's end offsets must stay unchanged before its producers count as stopped. If not set, 5 s.
          *
          * @param least more than zero
          * @return this builder
@@ -187,7 +187,8 @@ public final class CutoverCheck {
         }
 
         /**
-         * Sets of how much time a group may read records again. If not set, 1 minute.
+         * Sets how far behind its source position a group may resume on the target, measured by record timestamps. The group reads
+         * those records twice. If not set, 1 minute.
          *
          * @param most more than zero
          * @return this builder
@@ -215,7 +216,7 @@ public final class CutoverCheck {
          * that is seen to be broken stays broken. If not set, what is unknown holds clients back.
          *
          * @param rule the rule
-         * @param reason why; stands in the report
+         * @param reason why that is acceptable; the report prints it
          * @return this builder
          * @throws IllegalArgumentException if there is no reason
          */

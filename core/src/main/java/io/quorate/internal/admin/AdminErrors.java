@@ -152,6 +152,11 @@ public final class AdminErrors {
                         .orElse("");
     }
 
+    /** Whether a text begins with the {@link #reason} of an error of exactly this type. */
+    public static boolean isReasonOf(String text, Class<? extends KafkaException> type) {
+        return text.startsWith(type.getSimpleName() + ": ");
+    }
+
     /** The gap that an error leaves. */
     public static Gap gap(String subject, Throwable error) {
         Gap.Kind kind =

@@ -23,6 +23,8 @@ public final class Visibility {
     /** A name that no resource has and no prefix covers. */
     public static final String UNUSED_NAME = "_.quorate-asks-whether-listings-are-whole._";
 
+    private static final String TOPICS = "topics that this principal may not describe";
+    private static final String COMMITS = "commits in " + TOPICS;
     private static final String GROUPS = "groups that this principal may not describe";
 
     private final AdminCalls calls;
@@ -34,6 +36,16 @@ public final class Visibility {
     /** Returns why the list of topics, and of commits in them, may lack some; empty if it does not. */
     public Optional<Gap> topics() {
         return topic(UNUSED_NAME).filter(gap -> gap.kind() != Gap.Kind.VANISHED);
+    }
+
+    /** Returns why the commits of a group may lack some topics; empty if they do not. */
+    public Optional<Gap> commits() {
+        return topics().map(gap -> new Gap(COMMITS, gap.kind(), gap.cause()));
+    }
+
+    /** Whether the gap is that of {@link #commits}. */
+    public static boolean isOfHiddenCommits(Gap gap) {
+        return gap.subject().equals(COMMITS);
     }
 
     /** Returns why the list of groups may lack some; empty if it does not. */
@@ -93,7 +105,7 @@ public final class Visibility {
     private Optional<Gap> topic(String name) {
         return failure(
                 calls.topics().describe(List.of(name), topic -> topic).only().error(),
-                "topics that this principal may not describe");
+                TOPICS);
     }
 
     private static Optional<Gap> failure(Optional<KafkaException> error, String subject) {

@@ -9,6 +9,7 @@ import io.quorate.group.ConsumerGroup;
 import io.quorate.group.GroupPartition;
 import io.quorate.group.PartitionLag;
 import io.quorate.internal.InternalTopics;
+import io.quorate.internal.admin.Visibility;
 import io.quorate.internal.text.Text;
 import io.quorate.topic.apply.RecordDeletionPlan.AffectedGroup;
 import io.quorate.topic.apply.RecordDeletionPlan.Cut;
@@ -103,7 +104,7 @@ final class DeletionRules {
         }
         // The topics of the cuts were described, so a hidden or unreadable topic is another one.
         List<Gap> gaps = groups.gaps().stream()
-                .filter(gap -> !gap.subject().startsWith("commits in topics")
+                .filter(gap -> !Visibility.isOfHiddenCommits(gap)
                         && !gap.subject().startsWith(Gap.topicSubject("")))
                 .toList();
         return Observed.of(List.copyOf(affected), gaps);

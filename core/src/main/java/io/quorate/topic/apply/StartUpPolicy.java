@@ -51,7 +51,7 @@ public sealed interface StartUpPolicy {
         /**
          * Validates the timeout.
          *
-         * @throws IllegalArgumentException if it is not
+         * @throws IllegalArgumentException if the timeout is not positive
          */
         public WaitUpTo {
             if (timeout.isNegative() || timeout.isZero()) {

@@ -2,6 +2,7 @@
 package io.quorate.topic.apply;
 
 import io.quorate.cluster.Gap;
+import io.quorate.internal.admin.AdminErrors;
 import io.quorate.topic.Mode;
 import io.quorate.topic.TopicDrift;
 import io.quorate.topic.TopicPolicies;
@@ -96,6 +97,6 @@ final class StartUpRetry {
                         && step.outcome() == StepResult.Outcome.REFUSED_BY_BROKER)
                 .anyMatch(step -> missing.policy().replicationFactor().isPresent()
                         ? result.after().tooFewBrokers(missing).isPresent()
-                        : step.detail().startsWith(InvalidReplicationFactorException.class.getSimpleName()));
+                        : AdminErrors.isReasonOf(step.detail(), InvalidReplicationFactorException.class));
     }
 }
