@@ -4,6 +4,7 @@ package io.quorate.group;
 import io.quorate.cluster.Observed;
 import io.quorate.internal.ClientFeature;
 import io.quorate.internal.admin.AdminCalls;
+import io.quorate.internal.admin.GroupCalls;
 import io.quorate.internal.admin.ShareOffsets;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -31,8 +32,13 @@ final class GroupCommits {
      * @param commit the next offset to read; of a share group the first that is not done with, and empty where it has not begun
      * @param lag how far behind the brokers say that it is, which they do of share groups only: records after its offset may be done
      *     with, too
+     * @param pending whether the commit is below the log start, and an unfinished transaction may replace it
      */
-    record Commit(Optional<CommittedOffset> commit, OptionalLong lag) {}
+    record Commit(Optional<CommittedOffset> commit, OptionalLong lag, boolean pending) {
+        Commit(Optional<CommittedOffset> commit, OptionalLong lag) {
+            this(commit, lag, false);
+        }
+    }
 
     /** Asks for all partitions in which each group has a commit. */
     Map<String, Supplier<Observed<Map<TopicPartition, Commit>>>> ask(Map<String, ListedGroup> groups) {
@@ -40,9 +46,7 @@ final class GroupCommits {
         List<String> others = new ArrayList<>();
         groups.forEach((id, group) -> (isShare(group) ? share : others).add(id));
         Map<String, Supplier<Observed<Map<TopicPartition, Commit>>>> asked = new HashMap<>();
-        calls.groups()
-                .batchedIfSupported(
-                        groups.values().stream().map(ListedGroup::type).toList())
+        callsFor(groups)
                 .offsets(others)
                 .forEach((id, reply) ->
                         asked.put(id, reply.map(GroupCommits::ofConsumers).later(subject(id))));
@@ -55,6 +59,22 @@ final class GroupCommits {
                 .forEach((id, reply) ->
                         asked.put(id, reply.map(GroupCommits::ofShare).later(subject(id))));
         return asked;
+    }
+
+    /** Leaves out the partitions that have a pending transactional commit. Not for share groups. */
+    Map<String, Supplier<Observed<Map<TopicPartition, Commit>>>> askStable(Map<String, ListedGroup> groups) {
+        Map<String, Supplier<Observed<Map<TopicPartition, Commit>>>> asked = new HashMap<>();
+        callsFor(groups)
+                .stableOffsets(groups.keySet())
+                .forEach((id, reply) ->
+                        asked.put(id, reply.map(GroupCommits::ofConsumers).later(subject(id))));
+        return asked;
+    }
+
+    private GroupCalls callsFor(Map<String, ListedGroup> groups) {
+        return calls.groups()
+                .batchedIfSupported(
+                        groups.values().stream().map(ListedGroup::type).toList());
     }
 
     /** By name: old clients do not have the type. */

@@ -93,21 +93,18 @@ final class GroupReader {
         List<Gap> gaps = new ArrayList<>(listingGaps);
         gaps.addAll(counts.gaps());
         if (!seen.isEmpty()) {
-            new Visibility(calls)
-                    .topics()
-                    .ifPresent(gap -> gaps.add(new Gap("commits in " + gap.subject(), gap.kind(), gap.cause())));
+            new Visibility(calls).commits().ifPresent(gaps::add);
         }
         Map<String, ConsumerGroup> groups = new TreeMap<>();
         for (SeenGroup group : seen) {
             groups.put(group.id(), group.with(Objects.requireNonNull(ends.get(isolation(group.id()))), counts));
         }
-        // A group may commit and then delete what it has read, as Kafka Streams does. Only a commit that was read after
-        // the log start
-        // proves a loss, and it must in turn be compared with a later end.
+        // A group may commit and then delete what it has read, as Kafka Streams does. Only a commit that was read
+        // after the log start proves a loss, and it must in turn be compared with a later end.
         List<SeenGroup> suspects = seen.stream()
                 .filter(group -> isBelowLogStart(Objects.requireNonNull(groups.get(group.id()))))
                 .toList();
-        for (SeenGroup group : withChangedCommits(suspects)) {
+        for (SeenGroup group : withChangedCommits(suspects, ends)) {
             IsolationLevel isolation = isolation(group.id());
             LogEnds later =
                     Objects.requireNonNull(ends.get(isolation)).withLaterEnds(leaders, group.partitions(), isolation);
@@ -123,15 +120,17 @@ final class GroupReader {
     }
 
     /** Reads the commits again, and returns the groups whose answer differs. */
-    private List<SeenGroup> withChangedCommits(List<SeenGroup> groups) {
+    private List<SeenGroup> withChangedCommits(List<SeenGroup> groups, Map<IsolationLevel, LogEnds> ends) {
         if (groups.isEmpty()) {
             return List.of();
         }
-        var commits = new GroupCommits(calls)
-                .ask(groups.stream().collect(Collectors.toMap(SeenGroup::id, SeenGroup::listed)));
+        var commits = SettledCommits.read(
+                calls,
+                groups.stream().collect(Collectors.toMap(SeenGroup::id, SeenGroup::listed)),
+                id -> Objects.requireNonNull(ends.get(isolation(id))));
         List<SeenGroup> changed = new ArrayList<>();
         for (SeenGroup group : groups) {
-            var later = answer(commits.get(group.id()), group.id());
+            var later = commits.getOrDefault(group.id(), group.commits());
             if (!later.equals(group.commits())) {
                 changed.add(group.withCommits(later));
             }

@@ -74,4 +74,9 @@ final class LogEnds {
         return new PartitionLag.EndUnknown(
                 (end.isComplete() ? start : end).gaps().get(0));
     }
+
+    /** False if the start is unknown, or was not asked for. */
+    boolean startsAfter(TopicPartition partition, long offset) {
+        return starts.contains(partition) && starts.get(partition).get().orElse(offset) > offset;
+    }
 }

@@ -41,7 +41,7 @@ public sealed interface PartitionLag {
     record BeyondLogEnd(long missing) implements PartitionLag {}
 
     /**
-     * The start or the end of the log could not be read, so nobody knows.
+     * The start or the end of the log could not be read, or a pending transaction may replace a commit that is below the log start.
      *
      * @param gap why, for example that the partition has no leader or that the topic was deleted
      */

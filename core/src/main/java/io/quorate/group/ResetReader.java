@@ -56,7 +56,9 @@ final class ResetReader {
                 .anyMatch(commit -> logs.get(commit.getKey()) instanceof Observed.Present<SeenForReset.Range> log
                         && commit.getValue() < log.content().start())) {
             // The group may have committed and purged its log between the two reads.
-            positions = positions(request.groupId());
+            String id = request.groupId();
+            positions = SettledCommits.read(calls, Map.of(id, listed(id)), any -> ends)
+                    .getOrDefault(id, positions);
             commits = offsets(positions);
             LogEnds later = ends.withLaterEnds(leaders, meant, IsolationLevel.READ_UNCOMMITTED);
             meant.forEach(partition -> logs.put(partition, later.range(partition)));

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.group;
 
+import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.internal.ByPartition;
 import java.util.HashSet;
@@ -96,7 +97,7 @@ record SeenGroup(
                             ? new GroupPartition(Optional.empty(), new PartitionLag.NoCommit())
                             : new GroupPartition(
                                     found.commit(),
-                                    lag(ends.lag(partition, found.commit().get().offset()), found.lag())));
+                                    found.pending() ? undecided(partition) : lag(ends.lag(partition, found.commit().get().offset()), found.lag())));
         }
         return progress;
     }
@@ -106,5 +107,13 @@ record SeenGroup(
         return toEnd instanceof PartitionLag.Lag && counted.isPresent()
                 ? new PartitionLag.Lag(Math.max(0, counted.getAsLong()))
                 : toEnd;
+    }
+
+    private PartitionLag undecided(TopicPartition partition) {
+        return new PartitionLag.EndUnknown(new Gap(
+                "offset of group " + id() + " in " + partition,
+                Gap.Kind.FAILED,
+                "the last commit is below the log start, but a transactional commit is pending;"
+                        + " records may be lost if that transaction is aborted"));
     }
 }

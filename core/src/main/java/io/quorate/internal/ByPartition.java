@@ -37,6 +37,11 @@ public final class ByPartition<V> {
         topics.computeIfAbsent(partition.topic(), topic -> new HashMap<>()).put(partition.partition(), value);
     }
 
+    /** Whether the partition has a value. */
+    public boolean contains(TopicPartition partition) {
+        return topics.getOrDefault(partition.topic(), Map.of()).containsKey(partition.partition());
+    }
+
     /** The value of a partition that has one. */
     public V get(TopicPartition partition) {
         V value = topics.getOrDefault(partition.topic(), Map.of()).get(partition.partition());

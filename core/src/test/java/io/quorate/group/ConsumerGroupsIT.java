@@ -35,9 +35,12 @@ import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
+import org.apache.kafka.common.serialization.StringDeserializer;
+import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -120,6 +123,54 @@ class ConsumerGroupsIT {
                         .values())
                 .extracting(GroupPartition::lag)
                 .containsExactly(new PartitionLag.BelowLogStart(3, 5));
+    }
+
+    /** To the group coordinator, an open transaction looks like a committed one whose marker has not arrived. */
+    @Test
+    void aPendingTransactionalCommitProvesNoLossUntilItIsAborted() {
+        records("pending", 20);
+        TopicPartition partition = new TopicPartition("pending", 0);
+        commit(partition, 3);
+        Live.get(live.admin()
+                .deleteRecords(Map.of(partition, RecordsToDelete.beforeOffset(15)))
+                .all());
+        Map<String, Object> settings = new HashMap<>(cluster.clientConfig());
+        settings.put("transactional.id", "pending");
+        settings.put("group.id", "pending");
+        try (var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer());
+                var consumer = new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
+            Runnable begin = () -> {
+                producer.beginTransaction();
+                producer.sendOffsetsToTransaction(Map.of(partition, new OffsetAndMetadata(15)), consumer.groupMetadata());
+            };
+            producer.initTransactions();
+            begin.run();
+            assertThat(lag(live.admin(), partition)).isInstanceOf(PartitionLag.EndUnknown.class);
+
+            producer.abortTransaction();
+            // A consumer waits for the marker.
+            assertThat(consumer.committed(Set.of(partition))).containsValue(new OffsetAndMetadata(3));
+            assertThat(lag(live.admin(), partition)).isEqualTo(new PartitionLag.BelowLogStart(12, 5));
+
+            begin.run();
+            AtomicInteger fetches = new AtomicInteger();
+            Admin late = (Admin) Proxy.newProxyInstance(
+                    Admin.class.getClassLoader(), new Class<?>[] {Admin.class}, (proxy, method, arguments) -> {
+                        if (method.getName().equals("listConsumerGroupOffsets") && fetches.incrementAndGet() == 4) {
+                            producer.commitTransaction();
+                            assertThat(consumer.committed(Set.of(partition))).containsValue(new OffsetAndMetadata(15));
+                        }
+                        return method.invoke(live.admin(), arguments);
+                    });
+            assertThat(lag(late, partition)).isEqualTo(new PartitionLag.Lag(5));
+        }
+    }
+
+    private static PartitionLag lag(Admin admin, TopicPartition partition) {
+        ConsumerGroup group =
+                Quorate.using(admin).groups().observe(partition.topic()).value().orElseThrow();
+        return Objects.requireNonNull(group.partitions().orElse(Map.of()).get(partition))
+                .lag();
     }
 
     @Test

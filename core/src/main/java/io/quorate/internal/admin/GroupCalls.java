@@ -170,17 +170,26 @@ public final class GroupCalls {
 
     /** All committed offsets of each group. */
     public Replies<String, Map<TopicPartition, OffsetAndMetadata>> offsets(Collection<String> ids) {
+        return offsets(ids, false);
+    }
+
+    /** Leaves out the partitions that have a pending transactional commit. Brokers before 2.5 return them all. */
+    public Replies<String, Map<TopicPartition, OffsetAndMetadata>> stableOffsets(Collection<String> ids) {
+        return offsets(ids, true);
+    }
+
+    private Replies<String, Map<TopicPartition, OffsetAndMetadata>> offsets(Collection<String> ids, boolean stable) {
         return read(
                 ids,
                 "OffsetFetch",
                 (batch, timeoutMs) -> batched
-                        ? fetch(batch, timeoutMs)
-                        : id -> fetch(List.of(id), timeoutMs).of(id));
+                        ? fetch(batch, stable, timeoutMs)
+                        : id -> fetch(List.of(id), stable, timeoutMs).of(id));
     }
 
-    private Call.Futures<String, Map<TopicPartition, OffsetAndMetadata>> fetch(List<String> ids, int timeoutMs) {
+    private Call.Futures<String, Map<TopicPartition, OffsetAndMetadata>> fetch(List<String> ids, boolean stable, int timeoutMs) {
         var specs = ids.stream().collect(Collectors.toMap(id -> id, id -> new ListConsumerGroupOffsetsSpec()));
-        return admin.listConsumerGroupOffsets(specs, new ListConsumerGroupOffsetsOptions().timeoutMs(timeoutMs))
+        return admin.listConsumerGroupOffsets(specs, new ListConsumerGroupOffsetsOptions().requireStable(stable).timeoutMs(timeoutMs))
                 ::partitionsToOffsetAndMetadata;
     }
 
