@@ -83,4 +83,10 @@ public final class PlannedSteps<S> extends AbstractList<S> implements RandomAcce
 
     /** The basis of a report's drifts: by topic that may grow, a clause about the groups that read it. */
     public record Readers(Map<String, String> byTopic) {}
+
+    /** The warning for a step that adds partitions to the topic, if a Kafka Streams application depends on it. */
+    public static Optional<String> streamsWarning(List<?> steps, String topic) {
+        return StreamsApplications.clausesIn(warnings(steps).getOrDefault(topic, ""))
+                .map(clauses -> "more partitions for topic " + topic + ": " + clauses);
+    }
 }

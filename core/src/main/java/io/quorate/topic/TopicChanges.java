@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The planned changes of topics, and the differences that stay, with the reasons.
@@ -103,7 +104,12 @@ public record TopicChanges(String clusterId, List<TopicStep> steps, List<LeftOut
 
     @Override
     public List<Finding> findings() {
-        return Finding.of(List.of(), leftOut.stream().map(LeftOut::text).toList());
+        Stream<String> streams = steps.stream()
+                .filter(TopicStep.GrowPartitions.class::isInstance)
+                .flatMap(step -> PlannedSteps.streamsWarning(steps, step.topic()).stream());
+        return Finding.of(
+                List.of(),
+                Stream.concat(streams, leftOut.stream().map(LeftOut::text)).toList());
     }
 
     @Override

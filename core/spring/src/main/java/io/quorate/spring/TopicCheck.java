@@ -5,6 +5,8 @@ import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Topic;
 import io.quorate.internal.NearestName;
+import io.quorate.internal.PlannedSteps;
+import io.quorate.observe.ClusterObservationException;
 import io.quorate.spring.QuorateProperties.OnDrift;
 import io.quorate.spring.QuorateProperties.OnUnreachable;
 import io.quorate.topic.Mode;
@@ -13,8 +15,10 @@ import io.quorate.topic.TopicConsent;
 import io.quorate.topic.TopicDrift;
 import io.quorate.topic.TopicPolicies;
 import io.quorate.topic.TopicPolicy;
+import io.quorate.topic.TopicStep;
 import io.quorate.topic.apply.StartUpResult;
 import io.quorate.topic.apply.StepResult;
+import io.quorate.topic.apply.TopicUsage;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -24,6 +28,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.common.KafkaException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -94,19 +99,52 @@ final class TopicCheck {
                 .forEach(left::add);
         if (left.isEmpty() || !result.isSuccess()) {
             report(result);
+        } else {
+            warnOfGrowth(result);
         }
-        result.warnings().stream()
+        List<TopicDrift> growing = result.warnings().stream()
                 .filter(drift -> drift instanceof TopicDrift.TooFewPartitions && isLeftToSpring(drift))
-                .forEach(drift -> LOGGER.warn(
-                        "KafkaAdmin will add partitions to topic {} for its NewTopic bean ({}). That changes the partition of most keys;"
-                                + " to forbid it, declare the topic as keyed.",
-                        drift.topic(),
-                        drift.describe()));
+                .toList();
+        if (!growing.isEmpty()) {
+            warnOfBeans(connections, growing);
+        }
         admin.withhold(topic -> cluster.bean(topic).isPresent() && !left.contains(topic));
         if (admin.admin().getClusterId() == null) {
             admin.admin().setClusterId(state.clusterId()); // saves it a client of its own for observations
         }
         return !left.isEmpty();
+    }
+
+    private void warnOfBeans(Connections connections, List<TopicDrift> growing) {
+        TopicUsage.Builder usage = TopicUsage.builder();
+        for (TopicDrift drift : growing) {
+            usage.addsPartitionsTo(drift.topic());
+            LOGGER.warn(
+                    "KafkaAdmin will add partitions to topic {} for its NewTopic bean ({}). That changes the partition of most keys;"
+                                + " to forbid it, declare the topic as keyed.",
+                        drift.topic(),
+                        drift.describe());
+        }
+        try {
+            connections
+                    .call(
+                            admin.admin().getConfigurationProperties(),
+                            (topics, timeout) -> topics.inspect(usage.build(), timeout))
+                    .warnings()
+                    .forEach(LOGGER::warn);
+        } catch (ClusterObservationException | KafkaException e) {
+            LOGGER.warn("Could not check whether Kafka Streams depends on these topics: {}", e.getMessage());
+        }
+    }
+
+    /** For a result that is not reported, because a later read cannot tell whom the added partitions affect. */
+    private static void warnOfGrowth(StartUpResult result) {
+            for (StepResult done : result.details().results()) {
+                if (done.isSuccess() && done.step() instanceof TopicStep.GrowPartitions growth) {
+                    PlannedSteps.streamsWarning(result.details().changes().steps(), growth.topic())
+                            .ifPresent(LOGGER::warn);
+                }
+            }
     }
 
     /** Checks what {@code KafkaAdmin} has done. */
@@ -138,6 +176,7 @@ final class TopicCheck {
                         ? TopicPolicy.named(policy.subject()).build()
                         : policy),
                 mode);
+        warnOfGrowth(changed);
         return changed.details().results().stream().allMatch(StepResult::isSuccess)
                         || settings.onDrift() == OnDrift.WARN
                         || changed.violations().stream()

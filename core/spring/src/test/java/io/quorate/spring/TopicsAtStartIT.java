@@ -3,6 +3,7 @@ package io.quorate.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.architecture.Await;
 import io.quorate.health.monitor.HealthMonitor;
 import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.testkit.junit.TestClusterExtension;
@@ -11,13 +12,18 @@ import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.kafka.KafkaAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.kafka.config.TopicBuilder;
@@ -69,6 +75,36 @@ class TopicsAtStartIT {
                             .allSatisfy(partition ->
                                     assertThat(partition.replicas()).hasSize(3));
                 });
+    }
+
+    @Test
+    @ExtendWith(OutputCaptureExtension.class)
+    void addedPartitionsAreLoggedWithTheStreamsApplicationThatTheyStop(CapturedOutput log) throws Exception {
+        for (String topic : List.of("views", "taps", "unread", "stats-counts-changelog")) {
+            create(new NewTopic(topic, 1, (short) 3));
+        }
+        OffsetAndMetadata start = new OffsetAndMetadata(0);
+        // The coordinator may learn of a new topic later than its leader.
+        Await.until(() -> KAFKA.cluster()
+                .admin()
+                .alterConsumerGroupOffsets(
+                        "stats", Map.of(new TopicPartition("views", 0), start, new TopicPartition("taps", 0), start))
+                .all()
+                .get());
+
+        application
+                .withBean("views", NewTopic.class, () -> new NewTopic("views", 2, (short) 3))
+                .withBean("unread", NewTopic.class, () -> new NewTopic("unread", 2, (short) 3))
+                .withPropertyValues(
+                        "quorate.startup.mode=reconcile",
+                        "quorate.topics.taps.partitions=2",
+                        "quorate.startup.consents.taps=ordering")
+                .run(context -> assertThat(context).hasNotFailed());
+
+        assertThat(log.getAll())
+                .containsOnlyOnce("topic views: Kafka Streams application stats")
+                .containsOnlyOnce("topic taps: Kafka Streams application stats")
+                .doesNotContain("topic unread: Kafka Streams");
     }
 
     @Test

@@ -2,6 +2,7 @@
 package io.quorate.topic.apply;
 
 import io.quorate.internal.JsonParts;
+import io.quorate.internal.PlannedSteps;
 import io.quorate.internal.json.JsonWriter;
 import io.quorate.result.OperationResult;
 import io.quorate.topic.PlanReport;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * What was found, what was changed, and what is left.
@@ -104,7 +106,7 @@ public record ReconcileResult(TopicReport before, TopicChanges changes, List<Ste
         return new ReconcileResult(
                 before,
                 new TopicChanges(
-                        changes.clusterId(), done.stream().map(StepResult::step).toList(), List.of()),
+                        changes.clusterId(), PlannedSteps.partOf(changes.steps(), done.stream().map(StepResult::step).toList()), List.of()),
                 done,
                 after);
     }
@@ -115,8 +117,20 @@ public record ReconcileResult(TopicReport before, TopicChanges changes, List<Ste
         steps.addAll(next.changes.steps());
         List<StepResult> all = new ArrayList<>(results);
         all.addAll(next.results);
+        Map<String, String> warnings = new HashMap<>(PlannedSteps.warnings(changes.steps()));
+        warnings.putAll(PlannedSteps.warnings(next.changes.steps()));
+        List<TopicStep> both = PlannedSteps.of(steps, Set.of(), Map.of(), warnings);
         return new ReconcileResult(
-                before, new TopicChanges(changes.clusterId(), steps, next.changes.leftOut()), all, next.after);
+                before, new TopicChanges(changes.clusterId(), both, next.changes.leftOut()), all, next.after);
+    }
+
+    /** Names the Kafka Streams applications that the added partitions may have stopped. */
+    Stream<String> streamsWarnings() {
+        return results.stream()
+                .filter(result -> result.step() instanceof TopicStep.GrowPartitions
+                        && (result.isSuccess() || result.outcome() == StepResult.Outcome.NOT_USABLE_YET))
+                .flatMap(result -> PlannedSteps.streamsWarning(changes.steps(), result.step().topic()).stream())
+                .map(warning -> "warning: " + warning);
     }
 
     /**
@@ -148,6 +162,7 @@ public record ReconcileResult(TopicReport before, TopicChanges changes, List<Ste
                 .distinct()
                 .collect(Collectors.joining());
         return done
+                + streamsWarnings().map(warning -> "\n" + warning).collect(Collectors.joining())
                 + leftOut
                 + (others.isEmpty() && !isSuccess()
                         ? ""

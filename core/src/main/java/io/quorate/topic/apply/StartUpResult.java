@@ -205,7 +205,7 @@ public final class StartUpResult implements OperationResult {
         Stream<String> unchecked = state.topicVisibility().gap().stream()
                 .filter(gap -> gap.kind() != Gap.Kind.NOT_ASKED)
                 .map(gap -> "Rules and patterns were not verified for all topics: " + gap.cause() + ".");
-        return Stream.of(steps(false), unchecked, singleReplicas(state).stream())
+        return Stream.of(steps(false), details.streamsWarnings(), unchecked, singleReplicas(state).stream())
                 .flatMap(Function.identity())
                 .toList();
     }

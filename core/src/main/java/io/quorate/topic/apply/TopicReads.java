@@ -132,11 +132,8 @@ final class TopicReads {
         if (growing.isEmpty() || (declaredOnly && mode.compareTo(Mode.RECONCILE) < 0)) {
             return report;
         }
-        // At start-up, a slow coordinator must leave time for the change itself.
         Optional<TopicReaders> found = declaredOnly
-                ? TopicReaders.ifStreamsIsUsed(new AdminCalls(
-                        calls.admin(),
-                        waitAtMost(calls.callTimeout()).dividedBy(4).plusMillis(1)))
+                ? streamsReaders()
                 : Optional.of(new TopicReaders(
                         TopicReaders.groups(calls).observe(report.state()), TopicReaders.topics(calls)));
         Map<String, String> readers = new HashMap<>();
@@ -145,6 +142,12 @@ final class TopicReads {
                 report.state(),
                 PlannedSteps.withBasis(report.drifts(), new PlannedSteps.Readers(readers)),
                 report.comparedTopics());
+    }
+
+    /** At start-up, a slow coordinator must leave time for the change itself. */
+    Optional<TopicReaders> streamsReaders() {
+        return TopicReaders.ifStreamsIsUsed(new AdminCalls(
+                calls.admin(), waitAtMost(calls.callTimeout()).dividedBy(4).plusMillis(1)));
     }
 
     /** Unless it removes an override, a start-up check goes by the inherited values that came with the topic, and asks no other broker. */

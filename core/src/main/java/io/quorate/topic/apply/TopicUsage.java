@@ -22,11 +22,13 @@ import java.util.TreeSet;
  */
 public final class TopicUsage {
     private final Set<String> consumed;
+    private final Set<String> expanded;
     private final Map<String, String> mainTopics;
     private final Map<String, Integer> streams;
 
     private TopicUsage(Builder builder) {
         this.consumed = Collections.unmodifiableSet(new TreeSet<>(builder.consumed));
+        this.expanded = Collections.unmodifiableSet(new TreeSet<>(builder.expanded));
         this.mainTopics = Map.copyOf(builder.mainTopics);
         this.streams = Collections.unmodifiableMap(new TreeMap<>(builder.streams));
     }
@@ -38,6 +40,10 @@ public final class TopicUsage {
 
     Set<String> consumed() {
         return consumed;
+    }
+
+    Set<String> expanded() {
+        return expanded;
     }
 
     /** By the name of a retry or dead-letter topic. */
@@ -54,6 +60,7 @@ public final class TopicUsage {
     @CanIgnoreReturnValue
     public static final class Builder {
         private final Set<String> consumed = new TreeSet<>();
+        private final Set<String> expanded = new TreeSet<>();
         private final Map<String, String> mainTopics = new HashMap<>();
         private final Map<String, Integer> streams = new HashMap<>();
 
@@ -92,6 +99,18 @@ public final class TopicUsage {
          */
         public Builder streams(String applicationId, int replicationFactor) {
             streams.put(Objects.requireNonNull(applicationId, "applicationId"), replicationFactor);
+            return this;
+        }
+
+        /**
+         * Adds a topic to which the framework is about to add partitions. The inspection names the visible Kafka Streams applications
+         * that this may stop.
+         *
+         * @param topic its name
+         * @return this builder
+         */
+        public Builder addsPartitionsTo(String topic) {
+            expanded.add(Objects.requireNonNull(topic, "topic"));
             return this;
         }
 

@@ -6,8 +6,19 @@ import static io.quorate.fixture.ClusterInUse.ORDERS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.Quorate;
+import io.quorate.access.AccessPolicy;
+import io.quorate.backup.ClusterBackup;
+import io.quorate.backup.TopicBackup;
+import io.quorate.backup.plan.RestoreOptions;
+import io.quorate.backup.plan.RestorePlan;
+import io.quorate.backup.plan.RestoreSection;
+import io.quorate.cluster.Observed;
 import io.quorate.fixture.ClusterInUse;
+import io.quorate.observe.Live;
+import io.quorate.policy.ClusterPolicy;
+import io.quorate.policy.PolicyConsents;
 import io.quorate.testkit.cluster.TestCluster;
+import io.quorate.testkit.security.Security;
 import io.quorate.topic.Mode;
 import io.quorate.topic.Risk;
 import io.quorate.topic.TopicChanges;
@@ -15,6 +26,19 @@ import io.quorate.topic.TopicConsent;
 import io.quorate.topic.TopicPolicies;
 import io.quorate.topic.TopicPolicy;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.apache.kafka.common.acl.AccessControlEntry;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourcePattern;
+import org.apache.kafka.common.resource.ResourceType;
 import org.junit.jupiter.api.Test;
 
 /** Has its own cluster, because it ends by adding the partitions that stop the application. */
@@ -23,7 +47,7 @@ class StreamsDependentsIT {
 
     @Test
     void plansNameTheStreamsApplicationAndNoPlainGroup() throws Exception {
-        try (TestCluster cluster = TestCluster.builder().nodes(1).start();
+        try (TestCluster cluster = TestCluster.builder().nodes(1).security(Security.saslPlain().withAuthorizer()).start();
                 Quorate quorate = Quorate.connect(cluster.clientConfig())) {
             ClusterInUse.on(cluster).assertWorking();
             TopicReconciler topics = quorate.topics();
@@ -37,6 +61,21 @@ class StreamsDependentsIT {
                     .contains(ClusterInUse.WORKING_GROUP)
                     .doesNotContain("Streams");
 
+            assertThat(growth.findings()).singleElement().asString().contains(NAMED);
+            TopicOperations operations = quorate.topicOperations();
+            assertThat(operations.planPartitions(CLICKS, 6).findings().toString()).contains(NAMED);
+            assertThat(operations.planPartitions(CLICKS, 6, Risk.ORDERING).toJson()).contains(NAMED);
+            assertThat(operations.planPartitions(ORDERS, 6, Risk.ORDERING).findings()).isEmpty();
+            var policy = quorate.policy()
+                    .plan(
+                            new ClusterPolicy(wider(CLICKS), AccessPolicy.builder().build()),
+                            Mode.RECONCILE,
+                            new PolicyConsents(Set.of(consent), Set.of()));
+            assertThat(policy.describe()).contains(NAMED);
+            assertThat(policy.findings().toString()).contains(NAMED);
+            assertRestoreNamesIt(quorate);
+            assertNoAclOnGroupsIsNeeded(cluster);
+
             TopicDeletion deletion = quorate.topicDeletion();
             TopicDeletionPlan stored =
                     deletion.restorePlan(deletion.plan(CLICKS).toJson());
@@ -47,6 +86,10 @@ class StreamsDependentsIT {
 
             StartUpResult started = topics.ensure(wider(CLICKS), Mode.RECONCILE, Duration.ofMinutes(1), consent);
             assertThat(started.isSuccess()).as(started.describe()).isTrue();
+            assertThat(started.hasWarnings()).isTrue();
+            assertThat(started.describe()).contains(NAMED);
+            assertThat(started.details().doneOnly().describe()).contains(NAMED);
+            assertThat(topics.require(wider(CLICKS), Duration.ofMinutes(1)).hasWarnings()).isFalse();
             assertThat(started.details().explain().describe()).contains(NAMED);
         }
     }
@@ -55,5 +98,43 @@ class StreamsDependentsIT {
         return TopicPolicies.builder()
                 .topic(TopicPolicy.named(topic).partitions(6).build())
                 .build();
+    }
+
+    private static void assertRestoreNamesIt(Quorate quorate) {
+        ClusterBackup backup = quorate.backup();
+        TopicBackup saved = Objects.requireNonNull(backup.topics().orElse(Map.of()).get(CLICKS));
+        ClusterBackup wider = backup.toBuilder()
+                .topics(Observed.present(Map.of(CLICKS, new TopicBackup(saved.id(), Collections.nCopies(6, List.of(1))))))
+                .build();
+        RestoreOptions options = RestoreOptions.builder()
+                .sections(Set.of(RestoreSection.TOPICS))
+                .addPartitions()
+                .build();
+
+        RestorePlan plan = quorate.restore().plan(wider, options);
+
+        assertThat(plan.describe()).contains("warning: topic clicks: " + NAMED);
+        assertThat(plan.findings().toString()).contains(NAMED);
+    }
+
+    /** The principal sees the topics of the Streams application, but no group. */
+    private static void assertNoAclOnGroupsIsNeeded(TestCluster cluster) {
+        Live.get(cluster.admin()
+                .createAcls(Stream.of(AclOperation.ALTER, AclOperation.DESCRIBE_CONFIGS)
+                        .map(operation -> new AclBinding(
+                                new ResourcePattern(ResourceType.TOPIC, "*", PatternType.LITERAL),
+                                new AccessControlEntry("User:shop", "*", operation, AclPermissionType.ALLOW)))
+                        .toList())
+                .all());
+        try (Quorate shop = Quorate.connect(cluster.principal("shop"))) {
+            TopicConsent consent = new TopicConsent(ORDERS, Risk.ORDERING);
+            TopicChanges plan = Live.until(
+                    () -> shop.topics().plan(wider(ORDERS), Mode.RECONCILE, consent),
+                    found -> !found.steps().isEmpty());
+            assertThat(plan.findings()).isEmpty();
+
+            StartUpResult started = shop.topics().ensure(wider(ORDERS), Mode.RECONCILE, Duration.ofMinutes(1), consent);
+            assertThat(started.describe()).startsWith("Kafka topics are as declared");
+        }
     }
 }
