@@ -20,10 +20,12 @@ final class RuleCheck {
     private static final String UNCLEAN = "unclean.leader.election.enable";
     private static final String RENAME = "migrate its clients to a topic with a valid name";
     private static final String RESIZE = "declare it with an allowed partition count, or change the rule";
+    private static final String CONFLICT = "; also change the pattern or the rule, because ";
     private static final String FEW_REPLICAS = "the rules require a replication factor of at least ";
     private static final String WRONG_MIN_ISR = "the rules require " + MIN_INSYNC_REPLICAS + " to be at least ";
     private static final String UNCLEAN_ENABLED = "the rules require " + UNCLEAN + "=false, found true";
-    private static final String NO_SPARE = "raise the replication factor, or lower min.insync.replicas if the rules allow that";
+    private static final String NO_SPARE =
+            "raise the replication factor, or lower min.insync.replicas if the rules allow that";
 
     private final TopicRules rules;
     private final MinIsr minIsr;
@@ -73,9 +75,20 @@ final class RuleCheck {
         return problems;
     }
 
+    /** Another file's pattern meets these rules only in a topic that it matches, so it cannot be checked beforehand. */
+    TopicDrift withConflicts(TopicDrift drift, TopicPolicies policies) {
+        List<String> conflicts = policies.applyingTo(drift.topic()).stream()
+                .flatMap(pattern -> declared(rules, pattern).stream())
+                .toList();
+        return drift instanceof TopicDrift.RuleBroken && !conflicts.isEmpty()
+                ? new TopicDrift.RuleBroken(
+                        drift.topic(), drift.describe(), drift.remedy() + CONFLICT + String.join(", and ", conflicts))
+                : drift;
+    }
+
     /** Whether a drift breaks the rule for names or partition counts, which have no bearing on durability. */
     static boolean isOfConvention(TopicDrift drift) {
-        return drift.remedy().equals(RENAME) || drift.remedy().equals(RESIZE);
+        return drift.remedy().startsWith(RENAME) || drift.remedy().startsWith(RESIZE);
     }
 
     /**
@@ -83,23 +96,32 @@ final class RuleCheck {
      * rules' limits. So it is enough that a step changes what the rule is about, except that min ISR must also leave a replica spare.
      */
     static boolean isRepairedBy(TopicDrift.RuleBroken drift, List<TopicStep> steps, ClusterState state) {
-        Optional<Integer> factor = find(steps, TopicStep.ChangeReplicationFactor.class).map(step -> step.to());
+        if (drift.remedy().contains(CONFLICT)) {
+            return false;
+        }
+        Optional<Integer> factor =
+                find(steps, TopicStep.ChangeReplicationFactor.class).map(step -> step.to());
         Optional<TopicStep.AlterConfigs> alter = find(steps, TopicStep.AlterConfigs.class);
         Map<String, String> set = alter.map(step -> step.set()).orElse(Map.of());
         if (drift.describe().startsWith(WRONG_MIN_ISR)) {
             boolean staysHighEnough = drift.remedy().equals(NO_SPARE)
-                    && alter.filter(step -> step.removed().contains(MIN_INSYNC_REPLICAS)).isEmpty();
-            Optional<String> kept = state.topicConfigs().value().map(all -> all.get(drift.topic()))
+                    && alter.filter(step -> step.removed().contains(MIN_INSYNC_REPLICAS))
+                            .isEmpty();
+            Optional<String> kept = state.topicConfigs()
+                    .value()
+                    .map(all -> all.get(drift.topic()))
                     .flatMap(configs -> configs.value(MIN_INSYNC_REPLICAS))
                     .filter(value -> staysHighEnough);
-            int replicas = factor.orElse(fewestReplicas(state.topic(drift.topic()).orElseThrow()));
+            int replicas =
+                    factor.orElse(fewestReplicas(state.topic(drift.topic()).orElseThrow()));
             return Optional.ofNullable(set.get(MIN_INSYNC_REPLICAS))
                     .or(() -> kept)
                     .filter(value -> Integer.parseInt(value.trim()) < replicas)
                     .isPresent();
         }
         return (drift.describe().startsWith(FEW_REPLICAS) && factor.isPresent())
-                || (drift.remedy().equals(RESIZE) && find(steps, TopicStep.GrowPartitions.class).isPresent())
+                || (drift.remedy().equals(RESIZE)
+                        && find(steps, TopicStep.GrowPartitions.class).isPresent())
                 || (drift.describe().equals(UNCLEAN_ENABLED) && "false".equals(set.get(UNCLEAN)));
     }
 
@@ -203,9 +225,7 @@ final class RuleCheck {
         if (rules.forbidsUncleanLeaderElection()
                 && "true".equals(values.value(UNCLEAN).orElse("false"))) {
             drifts.add(new TopicDrift.RuleBroken(
-                    topic.name(),
-                    UNCLEAN_ENABLED,
-                    "set it to false on the topic, or on all brokers"));
+                    topic.name(), UNCLEAN_ENABLED, "set it to false on the topic, or on all brokers"));
         }
     }
 

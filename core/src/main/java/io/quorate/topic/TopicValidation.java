@@ -71,7 +71,9 @@ final class TopicValidation {
             }
             rules.forEach((scope, check) -> {
                 if (scope.hasRulesFor(topic.name())) {
-                    drifts.addAll(check.check(topic, configs(topic)));
+                    check.check(topic, configs(topic))
+                            .forEach(drift -> drifts.add(
+                                    own == null && !topic.isInternal() ? check.withConflicts(drift, policies) : drift));
                     if (scope.rules().needConfigs() && configs(topic).isEmpty()) {
                         drifts.add(new TopicDrift.NotReadable(topic.name(), configGap(topic.name())));
                     }

@@ -179,6 +179,29 @@ class TopicRulesTest {
         assertThat(rulesLeftOut(rules, policy, tooLow, Mode.REASSIGN)).isEqualTo(1);
     }
 
+    @Test
+    void aPatternThatFallsShortOfAnotherFilesRuleDoesNotRepairIt() {
+        TopicPolicies platform = TopicPolicies.builder()
+                .rules(TopicRules.builder().partitionsBetween(4, 8).build())
+                .build();
+        for (int declared : List.of(2, 4)) {
+            TopicPolicies team = TopicPolicies.builder()
+                    .owned(Ownership.of("a*"))
+                    .topic(TopicPolicy.matching("a.*").partitions(declared).build())
+                    .build();
+            TopicChanges plan = TopicPolicies.merge(List.of(platform, team))
+                    .validate(new Seen().topic("a", 1, GOOD).state())
+                    .plan(
+                            Mode.RECONCILE,
+                            Set.of(new TopicConsent("a", Risk.ORDERING), new TopicConsent("a", Risk.DATA_LOSS)));
+
+            assertThat(plan.steps()).hasSize(1);
+            assertThat(plan.leftOut())
+                    .filteredOn(left -> left.drift() instanceof TopicDrift.RuleBroken)
+                    .hasSize(declared < 4 ? 1 : 0);
+        }
+    }
+
     private static long rulesLeftOut(TopicRules rules, TopicPolicy policy, Seen seen, Mode mode) {
         Set<TopicConsent> consents = Set.of(
                 new TopicConsent("a", Risk.ORDERING),
