@@ -118,6 +118,10 @@ final class OffsetRules {
             } else if (wanted instanceof Reached reached) {
                 anySame = true;
                 ahead += reached.passed() ? 1 : 0;
+                String stale = stalePosition(partition, there);
+                if (reached.passed() && !stale.isEmpty()) {
+                    steps.warn(item, "it is ahead of the backup in a recreated topic" + stale);
+                }
             } else if (wanted instanceof At at) {
                 if (current == null) {
                     commits.put(partition, at.commit());
@@ -146,8 +150,8 @@ final class OffsetRules {
      */
     private String stalePosition(TopicPartition partition, Optional<GroupBackup> there) {
         Topic topic = target.state().topics().orElse(Map.of()).get(partition.topic());
-        boolean wasDeleted = sameCluster
-                && (topic == null || (hasIds(topic) && !IdentityRules.isSameTopic(backup, target, topic)));
+        boolean wasDeleted =
+                sameCluster && (topic == null || (hasIds(topic) && !IdentityRules.isSameTopic(backup, target, topic)));
         return wasDeleted && isActive(there) && !isShare(there.orElseThrow())
                 ? ". Members that have run since the topic was deleted may keep their old position and skip that many"
                         + " new records: first stop them, and reset the group to earliest in this topic (GroupChanges)"
@@ -248,7 +252,9 @@ final class OffsetRules {
 
     private boolean hasIds(Topic topic) {
         TopicBackup saved = backup.topics().orElse(Map.of()).get(topic.name());
-        return saved != null && !saved.id().equals(Uuid.ZERO_UUID) && !topic.id().equals(Uuid.ZERO_UUID);
+        return saved != null
+                && !saved.id().equals(Uuid.ZERO_UUID)
+                && !topic.id().equals(Uuid.ZERO_UUID);
     }
 
     private Wanted byTime(

@@ -46,6 +46,24 @@ class OffsetRulesTest {
     }
 
     @Test
+    void warnsOfARunningGroupThatIsAheadInARecreatedTopic() {
+        RestoreOptions byTime =
+                RestoreOptions.builder().offsets(OffsetRestore.BY_TIMESTAMP).build();
+        source.billed(6);
+        target.topics.put(
+                "orders",
+                new SimulatedTopic(
+                        Uuid.randomUuid(),
+                        List.of(List.of(1)),
+                        List.of(new SimulatedCluster.Log(0, List.of(100L, 101L)))));
+
+        target.standing(GroupPhase.STABLE, 2);
+        assertThat(plan(byTime).describe()).contains("may keep their old position");
+        target.standing(GroupPhase.STABLE, 1);
+        assertThat(plan(byTime).describe()).doesNotContain("may keep their old position");
+    }
+
+    @Test
     void restoresOffsetsExactlyInTheSameTopicOnly() {
         source.billed(6);
         target.topics.putAll(source.topics);
