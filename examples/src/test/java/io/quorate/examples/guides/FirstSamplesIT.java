@@ -11,6 +11,7 @@ import io.quorate.fixture.ClusterInUse;
 import io.quorate.reassignment.Reassignments;
 import io.quorate.testkit.cluster.NodeSpec;
 import io.quorate.testkit.cluster.TestCluster;
+import io.quorate.testkit.cluster.TestClusterBuilder;
 import io.quorate.upgrade.testcluster.TestClusterLifecycle;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -50,6 +51,8 @@ import org.junit.jupiter.api.parallel.Isolated;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Timeout(400)
 class FirstSamplesIT {
+    private static final String ADDRESSES = "\"[\\w.,:-]+:909\\d\"";
+
     private TestCluster cluster;
     private ClusterInUse inUse;
     private Quorate quorate;
@@ -58,11 +61,9 @@ class FirstSamplesIT {
     @BeforeAll
     void start(@TempDir Path temporary) throws Exception {
         directory = temporary;
-        cluster = TestCluster.builder()
+        cluster = withAuthorizer()
                 .version("4.3.1")
                 .nodes(3)
-                .property("authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer")
-                .property("super.users", "User:ANONYMOUS")
                 .property("broker.session.timeout.ms", "9000")
                 .property("auto.leader.rebalance.enable", "false")
                 .start();
@@ -195,6 +196,29 @@ class FirstSamplesIT {
 
     @Test
     @Tag("full")
+    void accessIsCopiedToANewCluster() throws Exception {
+        accessIsGranted();
+        try (TestCluster target = withAuthorizer().nodes(1).start()) {
+            Guide guide = Guide.of("migration");
+            String sample = guide.blocks("java")
+                    .get(0)
+                    .replace("old:9092", cluster.bootstrapServers())
+                    .replaceAll(ADDRESSES, '"' + target.bootstrapServers() + '"');
+
+            guide.run(sample, Map.of(), directory);
+
+            var acls =
+                    cluster.admin().describeAcls(AclBindingFilter.ANY).values().get();
+            Await.until(() -> assertThat(target.admin()
+                            .describeAcls(AclBindingFilter.ANY)
+                            .values()
+                            .get())
+                    .hasSameElementsAs(acls));
+        }
+    }
+
+    @Test
+    @Tag("full")
     void trafficIsMeasured() throws Exception {
         run("traffic");
 
@@ -232,6 +256,12 @@ class FirstSamplesIT {
         assertThat(run("balancing")).containsPattern(" 4 +0 -> [1-9]");
     }
 
+    private static TestClusterBuilder withAuthorizer() {
+        return TestCluster.builder()
+                .property("authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer")
+                .property("super.users", "User:ANONYMOUS");
+    }
+
     private String run(String page) throws Exception {
         return run(page, () -> {});
     }
@@ -242,7 +272,7 @@ class FirstSamplesIT {
         String sample = guide.blocks("java")
                 .get(0)
                 .replace("// Later", "org.junit.jupiter.api.Assertions.assertDoesNotThrow(meanwhile); // Later")
-                .replaceAll("\"[\\w.,:-]+:909\\d\"", '"' + cluster.bootstrapServers() + '"')
+                .replaceAll(ADDRESSES, '"' + cluster.bootstrapServers() + '"')
                 .replaceAll("HealthMonitor monitor = .*;", "$0 testCluster.closeFirst(monitor);")
                 .replaceAll("CommandLifecycle\\.overSsh.*;", "testNodes;");
         assertThat(sample).as("a sample must reach only the test cluster").doesNotContainPattern(":909\\d\\b|Ssh");
