@@ -125,7 +125,8 @@ public record AccessChanges(String clusterId, List<AccessStep> steps, List<LeftO
     }
 
     private Optional<String> warning(AccessStep step) {
-        return PlannedSteps.basis(steps, PlanBasis.class).map(basis -> basis.warnings().get(step));
+        return PlannedSteps.basis(steps, PlanBasis.class)
+                .map(basis -> basis.warnings().get(step));
     }
 
     /**
@@ -153,7 +154,9 @@ public record AccessChanges(String clusterId, List<AccessStep> steps, List<LeftO
     @Override
     public List<Finding> findings() {
         Stream<String> ofSteps = steps.stream().flatMap(step -> warning(step).stream());
-        return Finding.of(List.of(), Stream.concat(leftOut.stream().map(LeftOut::text), ofSteps).toList());
+        return Finding.of(
+                List.of(),
+                Stream.concat(leftOut.stream().map(LeftOut::text), ofSteps).toList());
     }
 
     @Override

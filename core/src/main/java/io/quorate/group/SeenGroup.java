@@ -97,7 +97,13 @@ record SeenGroup(
                             ? new GroupPartition(Optional.empty(), new PartitionLag.NoCommit())
                             : new GroupPartition(
                                     found.commit(),
-                                    found.pending() ? undecided(partition) : lag(ends.lag(partition, found.commit().get().offset()), found.lag())));
+                                    found.pending()
+                                            ? undecided(partition)
+                                            : lag(
+                                                    ends.lag(
+                                                            partition,
+                                                            found.commit().get().offset()),
+                                                    found.lag())));
         }
         return progress;
     }

@@ -73,14 +73,14 @@ final class SettledCommits {
         var unused = Poller.every(Duration.ofMillis(50), Time.system())
                 .timeout(Collections.min(List.of(MARKER_WAIT, calls.callTimeout())))
                 .until("transactional commits", () -> doubtful.isEmpty() || acceptChanges(), done -> done);
-        doubtful.forEach((id, partitions) ->
-                partitions.forEach((partition, one) -> of(id).put(partition, new Commit(one.commit(), one.lag(), true))));
+        doubtful.forEach((id, partitions) -> partitions.forEach(
+                (partition, one) -> of(id).put(partition, new Commit(one.commit(), one.lag(), true))));
     }
 
     private boolean acceptChanges() {
-        new GroupCommits(calls).ask(doubtfulGroups()).forEach((id, reply) -> reply.get()
-                .orElse(Map.of())
-                .forEach((partition, one) -> {
+        new GroupCommits(calls)
+                .ask(doubtfulGroups())
+                .forEach((id, reply) -> reply.get().orElse(Map.of()).forEach((partition, one) -> {
                     if (!one.equals(of(id).get(partition))) {
                         accept(id, partition, one);
                     }

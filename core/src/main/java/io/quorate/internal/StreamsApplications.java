@@ -66,7 +66,7 @@ public final class StreamsApplications {
     private Stream<String> dependents(String topic, Collection<String> readers) {
         return internalTopics.entrySet().stream()
                 .filter(one -> readers.contains(one.getKey()) || one.getValue().contains(topic))
-                .map(one -> NAMED + one.getKey() + " ("
-                        + Text.named("internal topic", one.getValue()) + ") depends on this topic");
+                .map(one -> NAMED + one.getKey() + " (" + Text.named("internal topic", one.getValue())
+                        + ") depends on this topic");
     }
 }

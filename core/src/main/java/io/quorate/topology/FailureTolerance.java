@@ -193,12 +193,8 @@ public final class FailureTolerance {
      * @return lines of text, also valid Markdown
      */
     public String table() {
-        StringBuilder text = new StringBuilder(line(
-                "lost",
-                "writes",
-                "data safe without the lost disks",
-                "quorum",
-                "with one broker already down"));
+        StringBuilder text = new StringBuilder(
+                line("lost", "writes", "data safe without the lost disks", "quorum", "with one broker already down"));
         text.append("|---|---|---|---|---|\n");
         rows().forEach((losses, outcome) -> {
             Outcome degraded = after(losses.withOneBrokerDown());

@@ -83,7 +83,8 @@ class QuotaComparisonTest {
 
         assertThat(changes.steps()).hasSize(1);
         assertThat(changes.findings()).hasSize(warnings);
-        assertThat(changes.describe().contains("client-id app will have no effect")).isEqualTo(warnings > 0);
+        assertThat(changes.describe().contains("client-id app will have no effect"))
+                .isEqualTo(warnings > 0);
     }
 
     @ParameterizedTest

@@ -141,7 +141,8 @@ class ConsumerGroupsIT {
                 var consumer = new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
             Runnable begin = () -> {
                 producer.beginTransaction();
-                producer.sendOffsetsToTransaction(Map.of(partition, new OffsetAndMetadata(15)), consumer.groupMetadata());
+                producer.sendOffsetsToTransaction(
+                        Map.of(partition, new OffsetAndMetadata(15)), consumer.groupMetadata());
             };
             producer.initTransactions();
             begin.run();

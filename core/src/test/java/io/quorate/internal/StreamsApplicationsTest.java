@@ -18,7 +18,8 @@ class StreamsApplicationsTest {
                 .ofGrowth("in", List.of("app"))
                 .get(0);
 
-        assertThat(StreamsApplications.clausesIn("; it is read by group app; " + clause)).contains(clause);
+        assertThat(StreamsApplications.clausesIn("; it is read by group app; " + clause))
+                .contains(clause);
         assertThat(StreamsApplications.clausesIn("; it is read by group app")).isEmpty();
     }
 

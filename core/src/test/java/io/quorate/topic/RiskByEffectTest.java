@@ -123,7 +123,9 @@ class RiskByEffectTest {
                 String text = plan(report).explain(report).describe();
 
                 assertThat(plan(report).steps()).hasSize(1);
-                assertThat(text.contains("warning: an empty cleanup.policy")).as(text).isEqualTo(policy.isEmpty());
+                assertThat(text.contains("warning: an empty cleanup.policy"))
+                        .as(text)
+                        .isEqualTo(policy.isEmpty());
             }
         }
     }

@@ -78,7 +78,8 @@ final class QuestionRows {
         var versions = Upgrades.brokerVersions(user.quorate());
         List<String> unknown = versions.entrySet().stream()
                 .filter(entry -> entry.getValue().describe().contains("unknown"))
-                .map(entry -> "broker " + entry.getKey() + ": " + entry.getValue().evidence())
+                .map(entry ->
+                        "broker " + entry.getKey() + ": " + entry.getValue().evidence())
                 .toList();
         return Result.answer(unknown, f -> {
             for (int broker : f.oracle.onlineBrokers()) {

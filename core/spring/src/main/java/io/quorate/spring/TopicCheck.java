@@ -121,9 +121,9 @@ final class TopicCheck {
             usage.addsPartitionsTo(drift.topic());
             LOGGER.warn(
                     "KafkaAdmin will add partitions to topic {} for its NewTopic bean ({}). That changes the partition of most keys;"
-                                + " to forbid it, declare the topic as keyed.",
-                        drift.topic(),
-                        drift.describe());
+                            + " to forbid it, declare the topic as keyed.",
+                    drift.topic(),
+                    drift.describe());
         }
         try {
             connections
@@ -139,12 +139,12 @@ final class TopicCheck {
 
     /** For a result that is not reported, because a later read cannot tell whom the added partitions affect. */
     private static void warnOfGrowth(StartUpResult result) {
-            for (StepResult done : result.details().results()) {
-                if (done.isSuccess() && done.step() instanceof TopicStep.GrowPartitions growth) {
-                    PlannedSteps.streamsWarning(result.details().changes().steps(), growth.topic())
-                            .ifPresent(LOGGER::warn);
-                }
+        for (StepResult done : result.details().results()) {
+            if (done.isSuccess() && done.step() instanceof TopicStep.GrowPartitions growth) {
+                PlannedSteps.streamsWarning(result.details().changes().steps(), growth.topic())
+                        .ifPresent(LOGGER::warn);
             }
+        }
     }
 
     /** Checks what {@code KafkaAdmin} has done. */

@@ -68,8 +68,7 @@ public record AccessResult(
                 : results.stream().map(AccessStepResult::describe).collect(Collectors.joining("\n"));
         // The report below has each remedy, and the caller knows the mode.
         String held = changes.leftOut().stream()
-                .filter(left -> !left.reason().equals(left.drift().remedy())
-                        && !DriftText.isAboutMode(left.reason()))
+                .filter(left -> !left.reason().equals(left.drift().remedy()) && !DriftText.isAboutMode(left.reason()))
                 .map(left -> "\nNot changed for " + left.drift().subject() + ": "
                         + left.drift().describe() + " (" + left.reason() + ")")
                 .collect(Collectors.joining());

@@ -62,7 +62,8 @@ final class ConfigRestoreRules {
             risks.addAll(new RestoreEffects(target, writes).risks(scope, name, key, value));
         }
         RestoreItem item = item(scope, name, Optional.of(key));
-        warnings.put(item, risks.stream().flatMap(risk -> risk.warning().stream()).toList());
+        warnings.put(
+                item, risks.stream().flatMap(risk -> risk.warning().stream()).toList());
         risks.removeIf(risk -> risk.risk() == Risk.SAFE);
         // Whatever the risk, an old backup does not take back a limit that was raised since.
         String now = target.cluster()

@@ -37,7 +37,8 @@ public final class RestorePlanner {
                 part(section, backup, target, options).decide(steps);
             }
         }
-        List<RestoreStep> decided = PlannedSteps.withBasis(steps.steps(), RestoreFacts.of(target.state(), steps.warnings()));
+        List<RestoreStep> decided =
+                PlannedSteps.withBasis(steps.steps(), RestoreFacts.of(target.state(), steps.warnings()));
         return new RestorePlan(backup, target.cluster().clusterId(), options, decided, steps.kept());
     }
 

@@ -187,10 +187,14 @@ public final class GroupCalls {
                         : id -> fetch(List.of(id), stable, timeoutMs).of(id));
     }
 
-    private Call.Futures<String, Map<TopicPartition, OffsetAndMetadata>> fetch(List<String> ids, boolean stable, int timeoutMs) {
+    private Call.Futures<String, Map<TopicPartition, OffsetAndMetadata>> fetch(
+            List<String> ids, boolean stable, int timeoutMs) {
         var specs = ids.stream().collect(Collectors.toMap(id -> id, id -> new ListConsumerGroupOffsetsSpec()));
-        return admin.listConsumerGroupOffsets(specs, new ListConsumerGroupOffsetsOptions().requireStable(stable).timeoutMs(timeoutMs))
-                ::partitionsToOffsetAndMetadata;
+        return admin.listConsumerGroupOffsets(
+                        specs,
+                        new ListConsumerGroupOffsetsOptions()
+                                .requireStable(stable)
+                                .timeoutMs(timeoutMs))::partitionsToOffsetAndMetadata;
     }
 
     private <T> Replies<String, T> read(Collection<String> ids, String name, Call.Sender<String, T> sender) {

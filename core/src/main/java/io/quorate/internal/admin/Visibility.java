@@ -104,8 +104,7 @@ public final class Visibility {
 
     private Optional<Gap> topic(String name) {
         return failure(
-                calls.topics().describe(List.of(name), topic -> topic).only().error(),
-                TOPICS);
+                calls.topics().describe(List.of(name), topic -> topic).only().error(), TOPICS);
     }
 
     private static Optional<Gap> failure(Optional<KafkaException> error, String subject) {

@@ -104,8 +104,8 @@ final class DeletionRules {
         }
         // The topics of the cuts were described, so a hidden or unreadable topic is another one.
         List<Gap> gaps = groups.gaps().stream()
-                .filter(gap -> !Visibility.isOfHiddenCommits(gap)
-                        && !gap.subject().startsWith(Gap.topicSubject("")))
+                .filter(gap ->
+                        !Visibility.isOfHiddenCommits(gap) && !gap.subject().startsWith(Gap.topicSubject("")))
                 .toList();
         return Observed.of(List.copyOf(affected), gaps);
     }

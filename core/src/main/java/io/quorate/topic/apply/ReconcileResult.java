@@ -106,7 +106,11 @@ public record ReconcileResult(TopicReport before, TopicChanges changes, List<Ste
         return new ReconcileResult(
                 before,
                 new TopicChanges(
-                        changes.clusterId(), PlannedSteps.partOf(changes.steps(), done.stream().map(StepResult::step).toList()), List.of()),
+                        changes.clusterId(),
+                        PlannedSteps.partOf(
+                                changes.steps(),
+                                done.stream().map(StepResult::step).toList()),
+                        List.of()),
                 done,
                 after);
     }
@@ -129,7 +133,9 @@ public record ReconcileResult(TopicReport before, TopicChanges changes, List<Ste
         return results.stream()
                 .filter(result -> result.step() instanceof TopicStep.GrowPartitions
                         && (result.isSuccess() || result.outcome() == StepResult.Outcome.NOT_USABLE_YET))
-                .flatMap(result -> PlannedSteps.streamsWarning(changes.steps(), result.step().topic()).stream())
+                .flatMap(result -> PlannedSteps.streamsWarning(
+                        changes.steps(), result.step().topic())
+                        .stream())
                 .map(warning -> "warning: " + warning);
     }
 

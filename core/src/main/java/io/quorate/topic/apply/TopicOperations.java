@@ -8,7 +8,6 @@ import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.Topic;
 import io.quorate.group.ConsumerGroup;
-import io.quorate.group.ConsumerGroups;
 import io.quorate.internal.RecordTime;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.OffsetQuery;
@@ -206,18 +205,11 @@ public final class TopicOperations {
         if (lookup.find(topic).isEmpty()) {
             throw lookup.absent("find the readers of", topic);
         }
-        return ConsumerGroups.builder(calls.admin())
-                .callTimeout(calls.callTimeout())
-                .everyType()
-                .build()
-                .observe()
-                .map(all -> {
-                    Map<String, ConsumerGroup> readers = new TreeMap<>(all);
-                    readers.values()
-                            .removeIf(group -> !group.lagByTopic().containsKey(topic)
-                                    && !group.assignedTopics().orElse(Set.of()).contains(topic));
-                    return Collections.unmodifiableMap(readers);
-                });
+        return TopicReaders.groups(calls).observe().map(all -> {
+            Map<String, ConsumerGroup> readers = new TreeMap<>(all);
+            readers.values().removeIf(group -> !TopicReaders.reads(group, topic));
+            return Collections.unmodifiableMap(readers);
+        });
     }
 
     /**

@@ -67,10 +67,14 @@ final class TopicReaders {
                 : List.of("the topics could not be listed, so Kafka Streams applications were not checked");
     }
 
+    static boolean reads(ConsumerGroup group, String topic) {
+        return group.lagByTopic().containsKey(topic)
+                || group.assignedTopics().orElse(Set.of()).contains(topic);
+    }
+
     private List<String> of(String topic) {
         return groups.orElse(Map.of()).values().stream()
-                .filter(group -> group.lagByTopic().containsKey(topic)
-                        || group.assignedTopics().orElse(Set.of()).contains(topic))
+                .filter(group -> reads(group, topic))
                 .map(ConsumerGroup::groupId)
                 .sorted()
                 .toList();

@@ -47,7 +47,10 @@ class StreamsDependentsIT {
 
     @Test
     void plansNameTheStreamsApplicationAndNoPlainGroup() throws Exception {
-        try (TestCluster cluster = TestCluster.builder().nodes(1).security(Security.saslPlain().withAuthorizer()).start();
+        try (TestCluster cluster = TestCluster.builder()
+                        .nodes(1)
+                        .security(Security.saslPlain().withAuthorizer())
+                        .start();
                 Quorate quorate = Quorate.connect(cluster.clientConfig())) {
             ClusterInUse.on(cluster).assertWorking();
             TopicReconciler topics = quorate.topics();
@@ -63,12 +66,16 @@ class StreamsDependentsIT {
 
             assertThat(growth.findings()).singleElement().asString().contains(NAMED);
             TopicOperations operations = quorate.topicOperations();
-            assertThat(operations.planPartitions(CLICKS, 6).findings().toString()).contains(NAMED);
-            assertThat(operations.planPartitions(CLICKS, 6, Risk.ORDERING).toJson()).contains(NAMED);
-            assertThat(operations.planPartitions(ORDERS, 6, Risk.ORDERING).findings()).isEmpty();
+            assertThat(operations.planPartitions(CLICKS, 6).findings().toString())
+                    .contains(NAMED);
+            assertThat(operations.planPartitions(CLICKS, 6, Risk.ORDERING).toJson())
+                    .contains(NAMED);
+            assertThat(operations.planPartitions(ORDERS, 6, Risk.ORDERING).findings())
+                    .isEmpty();
             var policy = quorate.policy()
                     .plan(
-                            new ClusterPolicy(wider(CLICKS), AccessPolicy.builder().build()),
+                            new ClusterPolicy(
+                                    wider(CLICKS), AccessPolicy.builder().build()),
                             Mode.RECONCILE,
                             new PolicyConsents(Set.of(consent), Set.of()));
             assertThat(policy.describe()).contains(NAMED);
@@ -89,7 +96,8 @@ class StreamsDependentsIT {
             assertThat(started.hasWarnings()).isTrue();
             assertThat(started.describe()).contains(NAMED);
             assertThat(started.details().doneOnly().describe()).contains(NAMED);
-            assertThat(topics.require(wider(CLICKS), Duration.ofMinutes(1)).hasWarnings()).isFalse();
+            assertThat(topics.require(wider(CLICKS), Duration.ofMinutes(1)).hasWarnings())
+                    .isFalse();
             assertThat(started.details().explain().describe()).contains(NAMED);
         }
     }
@@ -102,9 +110,11 @@ class StreamsDependentsIT {
 
     private static void assertRestoreNamesIt(Quorate quorate) {
         ClusterBackup backup = quorate.backup();
-        TopicBackup saved = Objects.requireNonNull(backup.topics().orElse(Map.of()).get(CLICKS));
+        TopicBackup saved =
+                Objects.requireNonNull(backup.topics().orElse(Map.of()).get(CLICKS));
         ClusterBackup wider = backup.toBuilder()
-                .topics(Observed.present(Map.of(CLICKS, new TopicBackup(saved.id(), Collections.nCopies(6, List.of(1))))))
+                .topics(Observed.present(
+                        Map.of(CLICKS, new TopicBackup(saved.id(), Collections.nCopies(6, List.of(1))))))
                 .build();
         RestoreOptions options = RestoreOptions.builder()
                 .sections(Set.of(RestoreSection.TOPICS))
@@ -128,9 +138,9 @@ class StreamsDependentsIT {
                 .all());
         try (Quorate shop = Quorate.connect(cluster.principal("shop"))) {
             TopicConsent consent = new TopicConsent(ORDERS, Risk.ORDERING);
-            TopicChanges plan = Live.until(
-                    () -> shop.topics().plan(wider(ORDERS), Mode.RECONCILE, consent),
-                    found -> !found.steps().isEmpty());
+            TopicChanges plan =
+                    Live.until(() -> shop.topics().plan(wider(ORDERS), Mode.RECONCILE, consent), found -> !found.steps()
+                            .isEmpty());
             assertThat(plan.findings()).isEmpty();
 
             StartUpResult started = shop.topics().ensure(wider(ORDERS), Mode.RECONCILE, Duration.ofMinutes(1), consent);

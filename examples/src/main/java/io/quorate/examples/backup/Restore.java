@@ -114,7 +114,7 @@ public final class Restore implements Callable<Integer> {
             ClusterRestore restore = quorate.restore();
             RestorePlan plan = restore.plan(backup, options);
             System.out.print(plan.describe());
-            
+
             if (!yes) {
                 System.out.println("Nothing was changed. Add --yes to apply this plan.");
                 return exitCode(plan);
@@ -155,7 +155,8 @@ public final class Restore implements Callable<Integer> {
         int at = consent.lastIndexOf('=');
         for (String word : consent.substring(at + 1).split(",", -1)) {
             Risk risk = Stream.of(Risk.values())
-                    .filter(one -> at > 0 && one.name().equalsIgnoreCase(word.strip().replace('-', '_')))
+                    .filter(one ->
+                            at > 0 && one.name().equalsIgnoreCase(word.strip().replace('-', '_')))
                     .findFirst()
                     .orElseThrow(() -> new ParameterException(
                             Objects.requireNonNull(spec).commandLine(),

@@ -85,7 +85,11 @@ class NamesInTextsTest {
         // Streams application.
         assertThat(named)
                 .isSubsetOf(
-                        "kafka-storage.sh", "kafka-server-start.sh", "kafka-features.sh", "kafka-metadata-quorum.sh", "kafka-streams-application-reset.sh");
+                        "kafka-storage.sh",
+                        "kafka-server-start.sh",
+                        "kafka-features.sh",
+                        "kafka-metadata-quorum.sh",
+                        "kafka-streams-application-reset.sh");
     }
 
     private static boolean isSentence(String text) {
