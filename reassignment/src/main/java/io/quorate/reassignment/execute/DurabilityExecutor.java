@@ -49,11 +49,9 @@ public final class DurabilityExecutor {
     private final ReassignmentExecutor executor;
     private final DurabilityListener listener;
 
-    private DurabilityExecutor(Builder builder) {
-
-        this.executor =
-                builder.replicas.allReplicasAtOnce().reroutingExplicitTargets().build();
-        this.listener = builder.listener;
+    private DurabilityExecutor(ReassignmentExecutor executor, DurabilityListener listener) {
+        this.executor = executor;
+        this.listener = listener;
     }
 
     /**
@@ -113,8 +111,11 @@ public final class DurabilityExecutor {
      */
     public Optional<DurabilityExecution> resume() {
         return executor.unfinished().flatMap(run -> run.field(UnfinishedRun.DURABILITY)
-                .map(approved -> start(
-                        rest(approved), run.field(UnfinishedRun.DURABILITY_RUN).orElseThrow(), approved)));
+                .map(approved -> new DurabilityExecutor(executor.resuming(run), listener)
+                        .start(
+                                rest(approved),
+                                run.field(UnfinishedRun.DURABILITY_RUN).orElseThrow(),
+                                approved)));
     }
 
     /** What is left of a plan, unless the cluster now needs anything that it did not have. */
@@ -252,7 +253,8 @@ public final class DurabilityExecutor {
          * @throws IllegalArgumentException if the throttle is below the lowest that is taken
          */
         public DurabilityExecutor build() {
-            return new DurabilityExecutor(this);
+            return new DurabilityExecutor(
+                    replicas.allReplicasAtOnce().reroutingExplicitTargets().build(), listener);
         }
     }
 }

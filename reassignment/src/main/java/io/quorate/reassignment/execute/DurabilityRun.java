@@ -14,7 +14,7 @@ import io.quorate.reassignment.durability.DurabilityPlanner;
 import io.quorate.reassignment.durability.DurabilityStep;
 import io.quorate.reassignment.durability.DurabilityStep.ReplicaChange;
 import io.quorate.reassignment.execute.DurabilityResult.Outcome;
-import io.quorate.reassignment.internal.moves.MoveTable;
+import io.quorate.reassignment.internal.ending.Leftovers;
 import io.quorate.reassignment.internal.run.CallErrors;
 import io.quorate.reassignment.internal.run.ClusterGateway;
 import io.quorate.reassignment.internal.run.HaltException;
@@ -135,7 +135,7 @@ final class DurabilityRun {
                 }
             }
             // A throttle may be left by a step of this run, or by a run that was killed after its last move.
-            List<String> owed = executor.leftovers().settle(plan.clusterId(), "", MoveTable.empty(), logged -> {});
+            List<String> owed = executor.leftovers().settle(plan.clusterId(), Leftovers.Successor.none(), logged -> {});
             if (!owed.isEmpty()) {
                 throw new OperationHaltedException("restoring throttles", owed, null);
             }
@@ -169,7 +169,9 @@ final class DurabilityRun {
     /** Returns false if the run was asked to stop. */
     private boolean run(List<Position> together) {
         // A replica change waits in its own loop, which also slows down the copies that it adopts.
-        if (!(together.get(0).step() instanceof ReplicaChange)) {
+        // The wait for its receivers, which comes before it, changes nothing.
+        DurabilityStep step = together.get(0).step();
+        if (!(step instanceof ReplicaChange || step instanceof DurabilityStep.AwaitBrokers)) {
             awaitWindow(together.get(0));
         }
         if (control.requested() != null) {
@@ -237,7 +239,7 @@ final class DurabilityRun {
     /** Runs a reassignment in this thread. A target that is not online is waited for, or another broker takes its place. */
     @CanIgnoreReturnValue
     private ReassignmentResult move(ReassignmentPlan moves, ReassignmentListener meter) {
-        ReassignmentRun run = executor.prepare(moves, MoveTable.of(moves), control, meter, List.of());
+        ReassignmentRun run = executor.prepareStep(moves, control, meter);
         moving = Optional.of(run.context().reporter());
         ReassignmentResult result = run.run();
         // A run that continues restores these at its end. One that ends here must name them.

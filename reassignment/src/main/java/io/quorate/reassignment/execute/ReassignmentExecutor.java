@@ -17,12 +17,13 @@ import io.quorate.reassignment.internal.run.ClusterGateway;
 import io.quorate.reassignment.internal.run.HaltException;
 import io.quorate.reassignment.internal.run.RunContext;
 import io.quorate.reassignment.internal.run.RunControl;
+import io.quorate.reassignment.internal.run.RunRates;
 import io.quorate.reassignment.internal.run.RunReporter;
 import io.quorate.reassignment.internal.run.ThrottleKeeper;
-import io.quorate.reassignment.journal.JournalRecord;
 import io.quorate.reassignment.journal.JournalSession;
 import io.quorate.reassignment.journal.JournalState;
 import io.quorate.reassignment.journal.MemoryJournal;
+import io.quorate.reassignment.journal.PlanId;
 import io.quorate.reassignment.journal.ReassignmentJournal;
 import io.quorate.reassignment.plan.ReassignmentGoal;
 import io.quorate.reassignment.plan.ReassignmentPlan;
@@ -33,13 +34,13 @@ import io.quorate.reassignment.throttle.ThrottleGateway;
 import io.quorate.reassignment.throttle.TimeWindow;
 import io.quorate.time.Time;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.KafkaException;
 
@@ -83,8 +84,7 @@ public final class ReassignmentExecutor {
     private final ReassignmentListener listener;
     private final Leftovers leftovers;
     private final RunContext.Limits limits;
-    private final ThrottleKeeper.Rates rates;
-    private final Optional<TimeWindow> window;
+    private final RunRates rates;
     private final Duration pollInterval;
     private final Duration stallTimeout;
     private final StartCheck startCheck;
@@ -95,8 +95,7 @@ public final class ReassignmentExecutor {
         this.listener = builder.listener;
         this.leftovers = new Leftovers(gateway, builder.throttles, builder.journal, builder.time);
         this.limits = builder.limits.forRun(builder.pace, builder.stalledAfter, builder.brokerGrace, builder.reroutes);
-        this.rates = new ThrottleKeeper.Rates(builder.throttle, builder.lowestThrottle);
-        this.window = builder.window;
+        this.rates = new RunRates(builder.throttle, builder.window, builder.lowestThrottle);
         this.pollInterval = builder.pollInterval;
         this.stallTimeout = builder.stallTimeout;
         this.startCheck = new StartCheck(leftovers, builder.foreign, builder.throttle.isPresent());
@@ -105,12 +104,16 @@ public final class ReassignmentExecutor {
 
     /** The executor of one run, which stops as soon as its claim is lost. */
     ReassignmentExecutor(ReassignmentExecutor shared, HeldClaim claim, Map<String, String> parent) {
-        this.leftovers = shared.leftovers.guarded(claim::requireHeld, claim::requireHeld);
+        this(shared, shared.leftovers.guarded(claim::requireHeld, claim::requireHeld), shared.rates, parent);
+    }
+
+    private ReassignmentExecutor(
+            ReassignmentExecutor shared, Leftovers leftovers, RunRates rates, Map<String, String> parent) {
+        this.leftovers = leftovers;
         this.gateway = leftovers.gateway();
         this.listener = shared.listener;
         this.limits = shared.limits;
-        this.rates = shared.rates;
-        this.window = shared.window;
+        this.rates = rates;
         this.pollInterval = shared.pollInterval;
         this.stallTimeout = shared.stallTimeout;
         this.startCheck = shared.startCheck;
@@ -167,10 +170,10 @@ public final class ReassignmentExecutor {
      * @throws io.quorate.observe.ClusterObservationException if the cluster cannot be reached
      */
     public ReassignmentExecution start(ReassignmentPlan plan) {
-        return start(plan, List.of());
+        return start(plan, PlanId.of(plan), List.of());
     }
 
-    private ReassignmentExecution start(ReassignmentPlan plan, List<String> unlessResumed) {
+    private ReassignmentExecution start(ReassignmentPlan plan, String planId, List<String> unlessResumed) {
         ClusterState state = check(plan);
         HeldClaim claim = gateway.claim(
                 brokers(plan),
@@ -178,7 +181,7 @@ public final class ReassignmentExecutor {
         try {
             // What was read before the claim may be of another tool's run.
             ReassignmentRun run = new ReassignmentExecutor(this, claim, Map.of())
-                    .prepare(plan, claim.equals(HeldClaim.none()) ? state : check(plan), unlessResumed);
+                    .prepare(plan, planId, claim.equals(HeldClaim.none()) ? state : check(plan), unlessResumed);
             return new ReassignmentExecution(
                     run.id(),
                     run.context(),
@@ -214,10 +217,25 @@ public final class ReassignmentExecutor {
                         .map(gap -> "could not read " + gap.describe())
                         .toList());
             }
-            return start(
-                    StoredPlan.resume(run.stored(), run.moves(), run.topicIds(), state),
-                    List.of("Another process has ended the run meanwhile."));
+            return resuming(run)
+                    .start(
+                            StoredPlan.resume(
+                                    run.stored(),
+                                    run.history().plannedMoves(),
+                                    run.history().plannedTopicIds(),
+                                    state),
+                            run.planId(),
+                            List.of("Another process has ended the run meanwhile."));
         });
+    }
+
+    /** Returns an executor with the run's throttle and window, where this one has none. */
+    ReassignmentExecutor resuming(UnfinishedRun run) {
+        return new ReassignmentExecutor(
+                this,
+                leftovers,
+                RunRates.of(run.history().state()).map(rates::orElse).orElse(rates),
+                parent);
     }
 
     Optional<UnfinishedRun> unfinished() {
@@ -253,7 +271,7 @@ public final class ReassignmentExecutor {
     private static Set<Integer> brokers(ReassignmentPlan plan) {
         Set<Integer> brokers = StoredPlan.brokers(plan);
         if (plan.bound().moves() > 0 && !(plan.request().goal() instanceof ReassignmentGoal.ExplicitTarget)) {
-            brokers.addAll(ReplacementBrokers.of(plan).allowed());
+            brokers.addAll(ReplacementBrokers.allowedBy(plan));
         }
         return brokers;
     }
@@ -274,34 +292,38 @@ public final class ReassignmentExecutor {
     }
 
     ReassignmentRun prepare(ReassignmentPlan plan) {
-        return prepare(plan, check(plan), List.of());
+        return prepare(plan, PlanId.of(plan), check(plan), List.of());
     }
 
-    private ReassignmentRun prepare(ReassignmentPlan plan, ClusterState state, List<String> unlessResumed) {
+    private ReassignmentRun prepare(
+            ReassignmentPlan plan, String planId, ClusterState state, List<String> unlessResumed) {
         try {
-            StartCheck.Result found = startCheck.run(plan, state, control(), unlessResumed);
-            ReassignmentRun run = prepare(plan, found.table(), control(), event -> {}, found.problems());
-            run.context().throttle().watch(found.throttles());
-            return run;
+            return open(plan, startCheck.run(plan, planId, state, control(), unlessResumed), control(), event -> {});
         } catch (HaltException | KafkaException e) {
             throw OperationHaltedException.translate("starting a reassignment", e);
         }
     }
 
+    /** Prepares a step of a durability run, which has checked the cluster itself. */
+    ReassignmentRun prepareStep(ReassignmentPlan plan, RunControl control, ReassignmentListener also) {
+        String planId = PlanId.of(plan);
+        MoveTable table = leftovers
+                .resumable(plan.clusterId(), planId)
+                .map(run -> run.table(plan))
+                .orElseGet(() -> MoveTable.of(plan));
+        return open(plan, new StartCheck.Result(planId, table, List.of(), Map.of()), control, also);
+    }
+
     /** Takes the journal. The problems refuse a new run, but not one that is resumed. */
-    ReassignmentRun prepare(
-            ReassignmentPlan plan,
-            MoveTable table,
-            RunControl control,
-            ReassignmentListener also,
-            List<String> problems) {
-        Takeover takeover = new Takeover(leftovers, plan, table);
-        takeover.run(control, rates.initial());
+    private ReassignmentRun open(
+            ReassignmentPlan plan, StartCheck.Result found, RunControl control, ReassignmentListener also) {
+        Takeover takeover = new Takeover(leftovers, plan, found.planId(), found.table());
+        takeover.run(control, rates.throttle());
         JournalSession session = leftovers.journal().open(plan.clusterId(), takeover.planId());
         try {
             JournalState before = JournalState.of(session);
-            if (!problems.isEmpty() && !before.isResumable()) {
-                throw new PlanRejectedException(problems);
+            if (!found.problems().isEmpty() && !before.isResumable()) {
+                throw new PlanRejectedException(found.problems());
             }
             RunReporter reporter = new RunReporter(event -> {
                 also.onEvent(event);
@@ -309,16 +331,15 @@ public final class ReassignmentExecutor {
             });
             Leftovers owned = leftovers.guarded(session::requireOwnership, session::requireOwnership);
             var keeper = new ThrottleKeeper(owned.throttles(), session, rates, control, reporter);
-            Instant begunAt = before.begun()
-                    .filter(begun -> before.isResumable())
-                    .map(JournalRecord.PlanBegun::begunAt)
-                    .orElseGet(control.time()::now);
+            keeper.watch(found.throttles());
+            Map<String, String> fields = new TreeMap<>(parent);
+            fields.put(RunRates.FIELD, rates.toJson());
             return new ReassignmentRun(
                     new RunContext(plan, owned.gateway(), session, control, limits, keeper, reporter),
-                    table,
+                    found.table(),
                     takeover,
-                    begunAt,
-                    parent);
+                    before,
+                    fields);
         } catch (Throwable e) {
             session.close();
             throw e;
@@ -333,7 +354,7 @@ public final class ReassignmentExecutor {
     }
 
     RunControl control() {
-        return new RunControl(leftovers.time(), stallTimeout, pollInterval, window);
+        return new RunControl(leftovers.time(), stallTimeout, pollInterval, rates.window());
     }
 
     ReassignmentListener listener() {

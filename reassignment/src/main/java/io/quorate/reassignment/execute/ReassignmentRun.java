@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.execute;
 
-import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.quorate.claim.ClaimException;
 import io.quorate.error.KafkaOperationException;
 import io.quorate.internal.admin.AdminErrors;
@@ -15,23 +14,27 @@ import io.quorate.reassignment.internal.ending.Cleanup;
 import io.quorate.reassignment.internal.ending.GoalCheck;
 import io.quorate.reassignment.internal.ending.InFlightCancellation;
 import io.quorate.reassignment.internal.ending.Leftovers;
+import io.quorate.reassignment.internal.ending.LogDirDrain;
 import io.quorate.reassignment.internal.ending.PlacementCheck;
 import io.quorate.reassignment.internal.moves.MoveTable;
 import io.quorate.reassignment.internal.moves.ProgressMeter;
 import io.quorate.reassignment.internal.moves.Route;
 import io.quorate.reassignment.internal.run.CallErrors;
+import io.quorate.reassignment.internal.run.Cordons;
 import io.quorate.reassignment.internal.run.HaltException;
 import io.quorate.reassignment.internal.run.LogDirPlacement;
 import io.quorate.reassignment.internal.run.MoveLoop;
 import io.quorate.reassignment.internal.run.ReassignmentRequests;
 import io.quorate.reassignment.internal.run.RunContext;
 import io.quorate.reassignment.internal.run.RunControl.Stop;
+import io.quorate.reassignment.internal.run.RunHistory;
 import io.quorate.reassignment.journal.JournalOwnershipException;
 import io.quorate.reassignment.journal.JournalRecord;
 import io.quorate.reassignment.journal.JournalSession;
 import io.quorate.reassignment.journal.JournalState;
 import io.quorate.reassignment.journal.PlanRecords;
 import io.quorate.reassignment.plan.PlacementBroker;
+import io.quorate.reassignment.plan.ReassignmentGoal;
 import io.quorate.reassignment.plan.StoredPlan;
 import io.quorate.reassignment.progress.MoveState;
 import io.quorate.reassignment.progress.ReassignmentEvent;
@@ -40,18 +43,16 @@ import io.quorate.reassignment.progress.ReassignmentProgress;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.Uuid;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -69,26 +70,27 @@ final class ReassignmentRun {
     private final Takeover takeover;
     private final Instant begunAt;
 
-    /** What the journal keeps of the durability run that this one is a step of. */
-    private final Map<String, String> parent;
+    /** The journal as this process found it. */
+    private final JournalState before;
+
+    /** What the journal keeps beside the plan: the rates, and the durability run that this one is a step of. */
+    private final Map<String, String> fields;
 
     private final BrokerWatch brokers;
     private final BrokerDrain drain;
     private final LogDirPlacement logDirs;
     private final List<String> facts = new ArrayList<>();
     private final GoalCheck goal;
-    private final Set<Integer> cordoned = new TreeSet<>();
-
-    /** Cordons that this plan did not set, and so does not remove. */
-    private final Set<Integer> cordonedBefore = new TreeSet<>();
+    private final Cordons cordons;
+    private final ReplacementBrokers replacements;
 
     /** Drained brokers that host nothing at all. The others stay in use. */
     private final Set<Integer> emptied = new HashSet<>();
 
     private MoveTable table;
 
-    /** Moves of partitions that landed on a drained broker after the plan was made. */
-    private MoveTable latecomers = MoveTable.empty();
+    /** Moves of partitions that landed on a drained broker after the plan was made, a table for each round. */
+    private final List<MoveTable> latecomers = new ArrayList<>();
 
     private Optional<ReassignmentProgress> reached = Optional.empty();
 
@@ -96,14 +98,24 @@ final class ReassignmentRun {
 
     /** Prepares a run that owns the journal and has changed nothing yet. */
     ReassignmentRun(
-            RunContext context, MoveTable table, Takeover takeover, Instant begunAt, Map<String, String> parent) {
-        this.begunAt = begunAt;
-        this.parent = parent;
+            RunContext context, MoveTable table, Takeover takeover, JournalState before, Map<String, String> fields) {
+        this.begunAt = before.begun()
+                .filter(begun -> before.isResumable())
+                .map(JournalRecord.PlanBegun::begunAt)
+                .orElseGet(context::now);
+        this.before = before;
+        this.fields = fields;
         this.context = context;
         this.takeover = takeover;
         this.drain = new BrokerDrain(
                 context, ReplacementBrokers.leaving(context.plan().request().goal()));
+        this.cordons = new Cordons(context, drain.leaving(), before);
+        boolean exact = context.plan().request().goal() instanceof ReassignmentGoal.ExplicitTarget
+                && !context.limits().reroutesExplicitTargets();
+        this.replacements = new ReplacementBrokers(
+                context.plan(), table, exact ? Set.of() : ReplacementBrokers.allowedBy(context.plan()));
         this.logDirs = new LogDirPlacement(context);
+        logDirs.adopt(before.isInterrupted() ? context.plan().logDirMoves() : takeover.logDirCopies());
         this.brokers = new BrokerWatch(
                 context.plan().before().brokers().stream()
                         .filter(broker -> broker.status() == PlacementBroker.Status.OFFLINE)
@@ -164,6 +176,9 @@ final class ReassignmentRun {
             Optional<KafkaOperationException> failure = Optional.empty();
             try {
                 outcome = carryOut();
+                if (outcome == Outcome.DETACHED) {
+                    recordRequests();
+                }
             } catch (JournalOwnershipException | ClaimException e) {
                 throw e;
             } catch (RuntimeException | AssertionError | LinkageError | VirtualMachineError e) {
@@ -189,13 +204,24 @@ final class ReassignmentRun {
         }
     }
 
-    private Outcome carryOut() {
-        JournalState before = JournalState.of(context.journal());
-        boolean resumed = before.isResumable();
-        if (!resumed) {
-            PlanRecords.write(
-                    context.journal(), context.plan(), begunAt, StoredPlan.forJournal(context.plan(), parent));
+    /** The caller may have changed the throttle, or cancelled, just before it detached. The next process must know. */
+    private void recordRequests() {
+        context.throttle().record();
+        if (context.control().wasCancelled()) {
+            enter(ReassignmentPhase.GOING_BACK);
         }
+    }
+
+    private Outcome carryOut() {
+        boolean resumed = before.isResumable();
+        if (resumed) {
+            context.throttle().resume(before);
+        } else {
+            PlanRecords.write(
+                    context.journal(), context.plan(), begunAt, StoredPlan.forJournal(context.plan(), fields));
+        }
+        RunHistory.amend(
+                context.journal(), table, table.adopted().stream().mapToInt(step -> table.find(step.partition())));
         ReassignmentRequests.journal(context.journal(), JournalRecord.Intent.Action.REASSIGN, table.adopted());
         context.reporter().tell(new ReassignmentEvent.Started(table.size(), resumed));
         context.reporter().holding(takeover.facts());
@@ -219,10 +245,14 @@ final class ReassignmentRun {
 
     private boolean move(ReassignmentPhase phase, ProgressMeter meter) {
         try {
-            return new MoveLoop(context, table, brokers, phase, meter).run();
+            return loop(table, phase, meter).run();
         } finally {
             reached = context.reporter().last();
         }
+    }
+
+    private MoveLoop loop(MoveTable moves, ReassignmentPhase phase, ProgressMeter meter) {
+        return new MoveLoop(context, moves, new MoveLoop.Brokers(brokers, cordons, replacements), phase, meter);
     }
 
     /** Does what somebody has asked for who does not want the end of the plan. */
@@ -256,20 +286,23 @@ final class ReassignmentRun {
         boolean stale =
                 table.count(MoveState.SKIPPED_RECREATED) > 0 && drain.leaving().isEmpty();
         boolean empty = remainder.map(BrokerDrain.Remainder::isEmpty).orElse(!drain.applies());
-        boolean done = arrived() && led && empty && !stale && refused.get().isEmpty();
-        Outcome outcome = done ? checkPlacement() : Outcome.INCOMPLETE;
-        return stopped().orElse(outcome);
+        boolean moved = arrived() && led && !stale && refused.get().isEmpty();
+        boolean holds = moved && empty && emptyLogDir() && checkPlacement();
+        boolean drained = moved && context.control().requested() == Stop.DRAIN;
+        return stopped().orElse(holds ? Outcome.COMPLETED : drained ? Outcome.DRAINED : Outcome.INCOMPLETE);
     }
 
-    private Outcome checkPlacement() {
+    private boolean emptyLogDir() {
+        return !(context.plan().request().goal() instanceof ReassignmentGoal.EmptyLogDir dir)
+                || new LogDirDrain(context, dir, logDirs).run(facts);
+    }
+
+    private boolean checkPlacement() {
         List<String> violations = new PlacementCheck(context, table).run();
-        if (violations.isEmpty()) {
-            return Outcome.COMPLETED;
-        }
         if (!context.control().isAborted()) {
             facts.addAll(violations);
         }
-        return context.control().requested() == Stop.DRAIN ? Outcome.DRAINED : Outcome.INCOMPLETE;
+        return violations.isEmpty();
     }
 
     private boolean arrived() {
@@ -278,11 +311,7 @@ final class ReassignmentRun {
 
     private void cordonThoseThatGo() {
         if (!drain.leaving().isEmpty()) {
-            context.control()
-                    .complete("cordoning brokers", () -> drain.cordon(readOnline()))
-                    .ifPresent(cordoned::addAll);
-            cordonedBefore.addAll(cordoned);
-            JournalState.of(context.journal()).cordonsOwed().forEach(image -> cordonedBefore.remove(image.nodeId()));
+            context.control().complete("cordoning brokers", () -> cordons.set(readOnline()));
         }
     }
 
@@ -299,15 +328,18 @@ final class ReassignmentRun {
                 .retry(
                         MOST_ROUNDS,
                         () -> context.control()
-                                .complete("checking that brokers are empty", () -> drain.remainder(table)),
+                                .complete(
+                                        "checking that brokers are empty", () -> drain.remainder(table, replacements)),
                         found -> found.map(left -> left.isEmpty() || !moveLatecomers(left.moves()))
                                 .orElse(true));
     }
 
     private boolean moveLatecomers(MoveTable moves) {
-        latecomers = moves;
+        latecomers.add(moves);
+        RunHistory.amend(context.journal(), moves, IntStream.range(0, moves.size()));
         boolean ended = moves.isSettled()
-                || new MoveLoop(context, moves, brokers, ReassignmentPhase.MOVING, new ProgressMeter(moves)).run();
+                || loop(moves, ReassignmentPhase.MOVING, new ProgressMeter(moves))
+                        .run();
         List<TopicPartition> moved = IntStream.range(0, moves.size())
                 .filter(move -> moves.state(move) == MoveState.DONE)
                 .mapToObj(moves::partition)
@@ -322,8 +354,16 @@ final class ReassignmentRun {
     /** Back to the ordered originals: first what is in flight, then what is done. */
     private Outcome goBack() {
         enter(ReassignmentPhase.GOING_BACK);
-        cancelInFlight();
-        table = table.back();
+        cordons.rollBack();
+        table = withLatecomers().back();
+        latecomers.clear();
+        // An earlier process may have begun to copy back.
+        new InFlightCancellation(context.gateway(), context.control())
+                .run(
+                        table.topicIds(),
+                        found -> table.owns(found)
+                                && !table.route(table.find(found.partition())).includes(found));
+        facts.addAll(logDirs.cancel());
         if (!move(ReassignmentPhase.GOING_BACK, ProgressMeter.rollingBack(table, reached))) {
             return Outcome.DETACHED;
         }
@@ -337,13 +377,20 @@ final class ReassignmentRun {
         return Outcome.CANCELLED;
     }
 
-    @CanIgnoreReturnValue
+    private MoveTable withLatecomers() {
+        MoveTable all = table;
+        for (MoveTable round : latecomers) {
+            var routes =
+                    IntStream.range(0, round.size()).boxed().collect(Collectors.toMap(round::partition, round::route));
+            all = all.with(routes, round.topicIds(), context.plan().before());
+        }
+        return all;
+    }
+
     private List<String> cancelInFlight() {
-        Map<String, Uuid> topics = new HashMap<>();
-        table.topics().forEach(topic -> topics.put(topic.name(), topic.id()));
-        latecomers.topics().forEach(topic -> topics.put(topic.name(), topic.id()));
-        Map<TopicPartition, String> left = new InFlightCancellation(context.gateway(), context.control())
-                .run(topics, ongoing -> table.owns(ongoing) || latecomers.owns(ongoing));
+        MoveTable all = withLatecomers();
+        Map<TopicPartition, String> left =
+                new InFlightCancellation(context.gateway(), context.control()).run(all.topicIds(), all::owns);
         table.takenBack(left.keySet());
         return Stream.concat(left.values().stream(), logDirs.cancel().stream()).toList();
     }
@@ -371,9 +418,8 @@ final class ReassignmentRun {
                     case CANCELLED, DRAINED -> cleanup.run(Optional.of(JournalRecord.Ended.Outcome.CANCELLED));
                     case INCOMPLETE, FAILED -> cleanup.run(Optional.empty());
                 };
-        cordoned.stream()
-                .filter(broker ->
-                        outcome == Outcome.DETACHED || retired.contains(broker) || cordonedBefore.contains(broker))
+        cordons.all().stream()
+                .filter(broker -> outcome == Outcome.DETACHED || retired.contains(broker) || !cordons.isOwn(broker))
                 .forEach(broker -> facts.add("broker " + broker
                         + " stays cordoned; delete its cordoned.log.dirs to let it receive replicas again"));
         if (outcome != Outcome.DETACHED) {

@@ -9,21 +9,26 @@ import io.quorate.reassignment.internal.ending.Leftovers;
 import io.quorate.reassignment.internal.moves.Adoption;
 import io.quorate.reassignment.internal.moves.MoveTable;
 import io.quorate.reassignment.internal.run.RunControl;
+import io.quorate.reassignment.internal.run.RunHistory;
 import io.quorate.reassignment.internal.run.ThrottleConflict;
-import io.quorate.reassignment.journal.PlanId;
 import io.quorate.reassignment.plan.PlanProblem;
 import io.quorate.reassignment.plan.ReassignmentPlan;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.common.config.ConfigResource;
 
 /** Checks a plan against the cluster before anything is changed. */
 record StartCheck(Leftovers leftovers, ForeignReassignments foreign, boolean throttled) {
     /** The moves to make, the problems that refuse a new run but not one that is resumed, and throttles that no journal knows. */
-    record Result(MoveTable table, List<String> problems, Map<ConfigResource, Map<String, String>> throttles) {}
+    record Result(
+            String planId,
+            MoveTable table,
+            List<String> problems,
+            Map<ConfigResource, Map<String, String>> throttles) {}
 
     static void refuseProblems(ReassignmentPlan plan) {
         if (!plan.problems().isEmpty()) {
@@ -39,28 +44,41 @@ record StartCheck(Leftovers leftovers, ForeignReassignments foreign, boolean thr
         }
     }
 
-    Result run(ReassignmentPlan plan, ClusterState state, RunControl control, List<String> unlessResumed) {
+    Result run(
+            ReassignmentPlan plan, String planId, ClusterState state, RunControl control, List<String> unlessResumed) {
         List<String> problems = new ArrayList<>(unlessResumed);
-        problems.addAll(Preflight.problems(plan, state, foreign == ForeignReassignments.REFUSE));
+        problems.addAll(Preflight.problems(plan, state));
         if (plan.request().goal().requiresAllTopicsVisible()) {
             plan.request()
                     .omittedTopics(control.retryOnce(leftovers.gateway()::topicVisibility))
                     .ifPresent(gap -> problems.add(gap.cause()));
         }
-        // Before the journal is opened, which may take it from another run.
-        refuseUnlessResumed(plan, problems);
+        Optional<RunHistory> history = leftovers.resumable(plan.clusterId(), planId);
+        // Before the journal of another plan is opened, which may take it from its run.
+        refuseUnlessResumed(history, problems);
+
         var own = leftovers.inFlight(state);
-        MoveTable table = MoveTable.adopting(plan, Adoption.of(plan, own, state.onlineBrokers()));
+        MoveTable table = Adoption.of(
+                plan,
+                history.map(run -> run.table(plan)).orElseGet(() -> MoveTable.of(plan)),
+                own,
+                history.isPresent());
         var others = state.reassignments().orElse(List.of()).stream()
-                .filter(found -> !own.containsKey(found) && table.find(found.partition()) < 0)
+                .filter(found -> !own.containsKey(found))
                 .toList();
-        if (throttled && !others.isEmpty()) {
-            control.retryOnce(() ->
-                            ThrottleConflict.find(leftovers.throttles(), plan.moves(), others, state.onlineBrokers()))
-                    .ifPresent(conflict -> problems.add(conflict + " Wait for it to finish, and plan again."));
-            refuseUnlessResumed(plan, problems);
+        if (foreign == ForeignReassignments.REFUSE) {
+            Preflight.conflict(table, others).ifPresent(problems::add);
         }
-        return new Result(table, problems, unknownThrottles(plan, state, control));
+        var unrelated = others.stream()
+                .filter(found -> table.find(found.partition()) < 0)
+                .toList();
+        if (throttled && !unrelated.isEmpty()) {
+            control.retryOnce(() -> ThrottleConflict.find(
+                            leftovers.throttles(), plan.moves(), unrelated, state.onlineBrokers()))
+                    .ifPresent(conflict -> problems.add(conflict + " Wait for it to finish, and plan again."));
+        }
+        refuseUnlessResumed(history, problems);
+        return new Result(planId, table, problems, unknownThrottles(plan, state, control));
     }
 
     /**
@@ -84,9 +102,8 @@ record StartCheck(Leftovers leftovers, ForeignReassignments foreign, boolean thr
         return control.retryOnce(() -> leftovers.throttles().read(resources)).found();
     }
 
-    private void refuseUnlessResumed(ReassignmentPlan plan, List<String> problems) {
-        if (!problems.isEmpty()
-                && !leftovers.journal().unfinished(plan.clusterId()).contains(PlanId.of(plan))) {
+    private static void refuseUnlessResumed(Optional<RunHistory> history, List<String> problems) {
+        if (!problems.isEmpty() && history.isEmpty()) {
             throw new PlanRejectedException(problems);
         }
     }

@@ -3,6 +3,7 @@ package io.quorate.reassignment.execute;
 
 import io.quorate.cluster.ClusterState;
 import io.quorate.observe.Section;
+import io.quorate.reassignment.internal.admission.ReplacementBrokers;
 import io.quorate.reassignment.internal.ending.Leftovers;
 import io.quorate.reassignment.internal.moves.MoveTable;
 import io.quorate.reassignment.internal.moves.Ongoing;
@@ -12,7 +13,7 @@ import io.quorate.reassignment.internal.run.RunControl;
 import io.quorate.reassignment.journal.JournalRecord;
 import io.quorate.reassignment.journal.JournalSession;
 import io.quorate.reassignment.journal.JournalState;
-import io.quorate.reassignment.journal.PlanId;
+import io.quorate.reassignment.plan.LogDirMove;
 import io.quorate.reassignment.plan.PartitionMove;
 import io.quorate.reassignment.plan.ReassignmentPlan;
 import io.quorate.reassignment.throttle.DataRate;
@@ -21,6 +22,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.IntPredicate;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 
@@ -28,24 +30,31 @@ import org.apache.kafka.common.config.ConfigResource;
  * Takes over from unfinished runs of other plans before a run begins. Not thread-safe.
  *
  * <p>If copies continue, their throttle stays set, and the duty to restore it passes to the journal of the new plan. It is written there
- * before it is removed from the old journal; after a crash in between both restore the same values.
+ * before it is removed from the old journal; after a crash in between both restore the same values. So does the duty to restore
+ * the brokers that are offline, unless the earlier run has reported that in a result of its own.
  */
 final class Takeover {
     private final Leftovers leftovers;
     private final String clusterId;
     private final String planId;
     private final MoveTable table;
+    private final ReassignmentPlan plan;
+    private final Set<LogDirMove> logDirCopies = new HashSet<>();
     private final List<String> facts = new ArrayList<>();
     /** Partitions of which an earlier run may have finished a step. */
     private final Set<TopicPartition> moved = new HashSet<>();
 
-    /** The throttle of one earlier run: the previous values, and the records that tell its own values from those of others. */
-    private record Throttle(List<JournalRecord.ThrottlePreImage> images, List<JournalRecord> values) {}
+    /** The previous values that the new run restores, and the records that tell the earlier run's throttle from those of others. */
+    private record Inheritance(
+            List<JournalRecord.ThrottlePreImage> images,
+            List<JournalRecord> values,
+            List<JournalRecord.CordonPreImage> cordons) {}
 
-    Takeover(Leftovers leftovers, ReassignmentPlan plan, MoveTable table) {
+    Takeover(Leftovers leftovers, ReassignmentPlan plan, String planId, MoveTable table) {
+        this.plan = plan;
         this.leftovers = leftovers;
         this.clusterId = plan.clusterId();
-        this.planId = PlanId.of(plan);
+        this.planId = planId;
         this.table = table;
     }
 
@@ -56,6 +65,11 @@ final class Takeover {
     /** What has become of reassignments that the new plan does not want. */
     List<String> facts() {
         return facts;
+    }
+
+    /** The copies between log dirs that earlier runs may have in flight. */
+    Set<LogDirMove> logDirCopies() {
+        return logDirCopies;
     }
 
     /** What a cancellation of the new run leaves as it is. */
@@ -78,19 +92,23 @@ final class Takeover {
         ClusterState state =
                 control.retryOnce(() -> leftovers.gateway().observe(Set.of(Section.REASSIGNMENTS), name -> false));
         Ongoing ongoing = Ongoing.in(state);
-        boolean keepsThrottle = (rate.isPresent() || control.hasWindow())
-                && (!table.adopted().isEmpty() || ongoing.all().stream().anyMatch(table::continues));
         for (String other : earlier) {
-            Throttle throttle;
+            Inheritance inheritance;
             try (JournalSession session = leftovers.journal().open(clusterId, other)) {
                 noteMoved(session, ongoing);
-                throttle = throttle(session, state.onlineBrokers());
+                Leftovers.dropUnregistered(session, state);
+                logDirCopies.addAll(Leftovers.logDirCopies(JournalState.of(session)));
+                boolean continues = !table.adopted().isEmpty()
+                        || ongoing.all().stream().anyMatch(table::continues)
+                        || plan.logDirMoves().stream().anyMatch(logDirCopies::contains);
+                inheritance = inheritance(
+                        session, state.onlineBrokers(), continues && (rate.isPresent() || control.hasWindow()));
             }
-            if (keepsThrottle && !throttle.images().isEmpty()) {
-                inherit(other, throttle);
+            if (!inheritance.images().isEmpty() || !inheritance.cordons().isEmpty()) {
+                inherit(other, inheritance);
             }
         }
-        leftovers.settle(clusterId, planId, table, facts::add);
+        leftovers.settle(clusterId, new Leftovers.Successor(planId, table, plan.logDirMoves()), facts::add);
     }
 
     private void noteMoved(JournalSession session, Ongoing ongoing) {
@@ -112,8 +130,8 @@ final class Takeover {
         });
     }
 
-    /** The rate of a broker that is down stays with the earlier run: it must not keep the new one from succeeding. */
-    private static Throttle throttle(JournalSession session, Set<Integer> online) {
+    /** The rate of a dead broker that the new plan removes stays with the earlier run, so that the removal can succeed. */
+    private Inheritance inheritance(JournalSession session, Set<Integer> online, boolean keepsThrottle) {
         List<JournalRecord> values = new ArrayList<>();
         session.replay(record -> {
             if (record instanceof JournalRecord.ThrottleRate
@@ -122,30 +140,44 @@ final class Takeover {
                 values.add(record);
             }
         });
-        var images = JournalState.of(session).throttlesOwed().stream()
-                .filter(image -> image.resource().type() != ConfigResource.Type.BROKER
-                        || online.contains(Integer.valueOf(image.resource().name())))
-                .toList();
-        return new Throttle(images, values);
+        JournalState run = JournalState.of(session);
+        Set<Integer> leaving = ReplacementBrokers.leaving(plan.request().goal());
+        IntPredicate inheritsRate =
+                broker -> online.contains(broker) ? keepsThrottle : run.isInterrupted() && !leaving.contains(broker);
+        return new Inheritance(
+                run.throttlesOwed().stream()
+                        .filter(image -> image.resource().type() == ConfigResource.Type.BROKER
+                                ? inheritsRate.test(
+                                        Integer.parseInt(image.resource().name()))
+                                : keepsThrottle)
+                        .toList(),
+                values,
+                run.cordonsOwed().stream()
+                        .filter(image -> leaving.contains(image.nodeId())
+                                || (run.isInterrupted() && !online.contains(image.nodeId())))
+                        .toList());
     }
 
-    private void inherit(String other, Throttle throttle) {
+    private void inherit(String other, Inheritance inheritance) {
         try (JournalSession session = leftovers.journal().open(clusterId, planId)) {
             // The previous values last: without the others, they would take the earlier run's throttle for somebody
             // else's.
             ReassignmentRequests.journal(session, JournalRecord.Intent.Action.REASSIGN, table.adopted());
-            List<JournalRecord> records = new ArrayList<>(throttle.values());
+            List<JournalRecord> records = new ArrayList<>(inheritance.values());
             Set<JournalRecord> known =
                     new HashSet<>(restored(JournalState.of(session).throttlesOwed()));
-            throttle.images().stream()
+            inheritance.images().stream()
                     .filter(image -> !known.contains(restored(image)))
                     .forEach(records::add);
+            records.addAll(inheritance.cordons());
             if (!records.isEmpty()) {
                 session.append(records);
             }
         }
         try (JournalSession session = leftovers.journal().open(clusterId, other)) {
-            session.append(restored(throttle.images()));
+            List<JournalRecord> records = new ArrayList<>(restored(inheritance.images()));
+            inheritance.cordons().forEach(image -> records.add(new JournalRecord.CordonRestored(image.nodeId())));
+            session.append(records);
             Leftovers.forgetIfSettled(session);
         }
     }

@@ -25,12 +25,13 @@ public sealed interface JournalRecord {
      * @param planId the plan
      * @param clusterId the cluster that it is for
      * @param begunAt when
-     * @param partitions how many partitions the {@link PlannedMoves} after it name in all
+     * @param partitions how many partitions the {@link PlannedMoves} of the plan name, without amendments
      */
     record PlanBegun(String planId, String clusterId, Instant begunAt, int partitions) implements JournalRecord {}
 
     /**
      * A part of the plan: partitions of one topic with the replicas that they had, in order, and those that they should have.
+     * Once the plan is complete, further records amend it with the moves that the run has rerouted, adopted or added.
      *
      * @param topic the topic's name
      * @param topicId its id

@@ -24,6 +24,7 @@ public final class JournalState implements Consumer<JournalRecord> {
     private final StringBuilder stored = new StringBuilder();
     private boolean isStored;
     private boolean incomplete;
+    private Optional<String> changedRates = Optional.empty();
 
     private record Config(ConfigResource resource, String key) {}
 
@@ -55,9 +56,10 @@ public final class JournalState implements Consumer<JournalRecord> {
             stored.setLength(0);
             isStored = false;
             incomplete = false;
+            changedRates = Optional.empty();
             phase = Optional.empty();
             outcome = Optional.empty();
-        } else if (record instanceof JournalRecord.PlannedMoves part) {
+        } else if (record instanceof JournalRecord.PlannedMoves part && !isWhole()) {
             partitions += part.moves().size();
         } else if (record instanceof JournalRecord.ThrottlePreImage image) {
             throttles.put(new Config(image.resource(), image.key()), image);
@@ -84,6 +86,8 @@ public final class JournalState implements Consumer<JournalRecord> {
         if (name.startsWith(PlanRecords.PART) || name.startsWith(PlanRecords.LAST_PART)) {
             stored.append(name, PlanRecords.PART.length(), name.length());
             isStored = name.startsWith(PlanRecords.LAST_PART);
+        } else if (name.startsWith(PlanRecords.RATES)) {
+            changedRates = Optional.of(name.substring(PlanRecords.RATES.length()));
         } else {
             incomplete = name.equals(PlanRecords.INCOMPLETE);
             phase = incomplete ? phase : Optional.of(name);
@@ -93,6 +97,16 @@ public final class JournalState implements Consumer<JournalRecord> {
     /** {@return what the run stored of its plan beside the moves; empty for a run of an earlier release} */
     public Optional<String> storedPlan() {
         return isStored ? Optional.of(stored.toString()) : Optional.empty();
+    }
+
+    /** {@return the throttle and the window, if they have changed since the plan was stored} */
+    public Optional<String> changedRates() {
+        return changedRates;
+    }
+
+    /** {@return whether {@code resume()} would continue the run} */
+    public boolean isInterrupted() {
+        return isResumable() && !incomplete;
     }
 
     /** {@return whether the run has begun completely, and has not ended} */

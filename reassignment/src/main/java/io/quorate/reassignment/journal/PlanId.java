@@ -3,6 +3,7 @@ package io.quorate.reassignment.journal;
 
 import io.quorate.reassignment.plan.LogDirMove;
 import io.quorate.reassignment.plan.PartitionMove;
+import io.quorate.reassignment.plan.ReassignmentGoal;
 import io.quorate.reassignment.plan.ReassignmentPlan;
 import io.quorate.reassignment.plan.ReplicaMap;
 import java.nio.charset.StandardCharsets;
@@ -10,6 +11,7 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HashMap;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.Uuid;
 
@@ -28,7 +30,7 @@ public final class PlanId {
      *
      * @param plan the plan
      * @return 32 hexadecimal digits that depend on the cluster's id, the ids of the topics, the replicas before and after and
-     *     the log dirs, and on nothing else
+     *     the log dirs; for a plan without moves, on its goal instead
      */
     public static String of(ReassignmentPlan plan) {
         Map<String, Uuid> topicIds = new HashMap<>();
@@ -45,6 +47,16 @@ public final class PlanId {
         }
         for (LogDirMove move : plan.logDirMoves()) {
             add(digest, move.topic() + "-" + move.partition(), move.broker() + ":" + move.logDir());
+        }
+        if (plan.moves().isEmpty() && plan.logDirMoves().isEmpty()) {
+            // Such a run may have adopted copies, or been cancelled. A plan for another goal must not resume it.
+            ReassignmentGoal goal = plan.request().goal();
+            add(
+                    digest,
+                    "goal",
+                    goal instanceof ReassignmentGoal.ExplicitTarget target
+                            ? List.copyOf(target.placements()).toString()
+                            : String.valueOf(plan.facts().get("goal")));
         }
         return HexFormat.of().formatHex(digest.digest()).substring(0, LENGTH);
     }

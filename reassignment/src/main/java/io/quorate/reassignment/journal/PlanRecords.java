@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import org.apache.kafka.common.Uuid;
 import org.slf4j.LoggerFactory;
 
@@ -25,6 +26,7 @@ public final class PlanRecords {
     static final String PART = "plan+";
     static final String LAST_PART = "plan=";
     static final String INCOMPLETE = "plan incomplete";
+    static final String RATES = "rates=";
     private static final int PART_LENGTH = 16_000;
 
     private PlanRecords() {}
@@ -64,6 +66,17 @@ public final class PlanRecords {
                     (end == stored.length() ? LAST_PART : PART) + stored.substring(start, end), at));
         }
         session.append(head);
+        writeMoves(session, moves, topic -> topicIds.getOrDefault(topic, Uuid.ZERO_UUID));
+    }
+
+    /**
+     * Writes the moves of a plan, or amends a plan that is complete.
+     *
+     * @param session where to write them
+     * @param moves each with the original replicas and the final target
+     * @param topicIds the id of each of their topics
+     */
+    public static void writeMoves(JournalSession session, List<PartitionMove> moves, Function<String, Uuid> topicIds) {
         List<JournalRecord> batch = new ArrayList<>();
         int from = 0;
         while (from < moves.size()) {
@@ -74,14 +87,24 @@ public final class PlanRecords {
                     && moves.get(to).partition().topic().equals(topic)) {
                 to++;
             }
-            batch.add(new JournalRecord.PlannedMoves(
-                    topic, topicIds.getOrDefault(topic, Uuid.ZERO_UUID), moves.subList(from, to)));
+            batch.add(new JournalRecord.PlannedMoves(topic, topicIds.apply(topic), moves.subList(from, to)));
             from = to;
             if (batch.size() == BATCH || from == moves.size()) {
                 session.append(batch);
                 batch.clear();
             }
         }
+    }
+
+    /**
+     * Records a new throttle or window.
+     *
+     * @param session the run's journal
+     * @param rates for {@link JournalState#changedRates()}
+     * @param at when
+     */
+    public static void writeRates(JournalSession session, String rates, Instant at) {
+        session.append(new JournalRecord.PhaseEntered(RATES + rates, at));
     }
 
     /**

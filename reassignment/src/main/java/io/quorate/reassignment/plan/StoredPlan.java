@@ -137,14 +137,7 @@ public final class StoredPlan {
         ReplicaMap after = before.with(firstSlot, slots.build().toArray());
         int[] changed = before.changed(after);
 
-        List<LogDirMove> logDirMoves = json.list(
-                "logDirMoves",
-                LogDirMove.class,
-                move -> new LogDirMove(
-                        move.get("topic").text(),
-                        move.get("partition").integer(),
-                        move.get("broker").integer(),
-                        move.get("logDir").text()));
+        List<LogDirMove> logDirMoves = logDirMoves(json);
         boolean empty = changed.length == 0 && logDirMoves.isEmpty();
         return new ReassignmentPlan(
                 clusterId,
@@ -158,6 +151,25 @@ public final class StoredPlan {
                         List.copyOf(PlanNotes.of(before, after, request, changed)),
                         List.of(),
                         Optional.of("The stored plan has no moves.").filter(why -> empty)));
+    }
+
+    /**
+     * {@return the moves between log dirs}
+     * @param json from {@link #forJournal}
+     */
+    public static List<LogDirMove> logDirMoves(String json) {
+        return StoredJson.read(json, StoredPlan::logDirMoves);
+    }
+
+    private static List<LogDirMove> logDirMoves(StoredJson json) {
+        return json.list(
+                "logDirMoves",
+                LogDirMove.class,
+                move -> new LogDirMove(
+                        move.get("topic").text(),
+                        move.get("partition").integer(),
+                        move.get("broker").integer(),
+                        move.get("logDir").text()));
     }
 
     private static MovementBound bound(StoredJson json) {

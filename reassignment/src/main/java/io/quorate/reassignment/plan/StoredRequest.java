@@ -49,11 +49,18 @@ final class StoredRequest {
                 outOfScope.add(name);
             }
         }
+        Map<String, Object> capacities = new TreeMap<>();
+        request.capacities()
+                .forEach((broker, capacity) -> capacities.put(broker.toString(), PlanFacts.decimal(capacity)));
         return JsonObject.of("goal", goal(request.goal()))
                 .put("movement", request.movement())
                 .put("weight", request.weight())
                 .put("racks", request.racks())
                 .put("excluded", request.excluded())
+                .put("maxReplicasPerBroker", request.limits().replicasPerBroker())
+                .put("maxReplicasPerTopicAndBroker", request.limits().replicasPerTopicAndBroker())
+                .put("byteTolerance", PlanFacts.decimal(request.limits().byteTolerance()))
+                .put("capacities", capacities)
                 .put("inScope", Optional.of(inScope).filter(all -> request.hasTopicFilter()))
                 .put("outOfScope", outOfScope)
                 .put("pinned", pinned);
@@ -137,12 +144,22 @@ final class StoredRequest {
     private static ReassignmentRequest.Builder builder(StoredJson stored) {
         JsonTree json = stored.get("request");
         Map<String, Set<Integer>> pinned = json.get("pinned").fields(some -> Set.copyOf(some.list(JsonTree::integer)));
-        return ReassignmentRequest.builder(readGoal(json.get("goal"), stored))
-                .movement(json.get("movement").constant(MovementPolicy.class))
+        ReassignmentRequest.Builder request = ReassignmentRequest.builder(readGoal(json.get("goal"), stored));
+        json.optional("maxReplicasPerBroker", JsonTree::integer).ifPresent(request::maxReplicasPerBroker);
+        json.optional("maxReplicasPerTopicAndBroker", JsonTree::integer)
+                .ifPresent(request::maxReplicasPerTopicAndBroker);
+        json.optional("byteTolerance", StoredRequest::decimal).ifPresent(request::byteTolerance);
+        json.optional("capacities", all -> all.fields(Integer::valueOf, "a node id", StoredRequest::decimal))
+                .ifPresent(request::capacities);
+        return request.movement(json.get("movement").constant(MovementPolicy.class))
                 .weight(json.get("weight").constant(BalanceWeight.class))
                 .racks(json.get("racks").constant(RackRule.class))
                 .exclude(Set.copyOf(json.get("excluded").list(JsonTree::integer)))
                 .pin((topic, partition) -> pinned.getOrDefault(topic, Set.of()).contains(partition));
+    }
+
+    private static double decimal(JsonTree json) {
+        return json.parse(Double::valueOf, "a number");
     }
 
     private static ReassignmentGoal readGoal(JsonTree json, StoredJson stored) {
@@ -162,8 +179,8 @@ final class StoredRequest {
             case "ChangeReplicationFactor" ->
                 new ChangeReplicationFactor(
                         json.get("factor").integer(), json.get("byTopic").fields(JsonTree::integer));
-            case "RelieveBrokers" -> new RelieveBrokers(json.get("limit").parse(Double::valueOf, "a number"));
-            case "RelieveDisks" -> new RelieveDisks(json.get("limit").parse(Double::valueOf, "a number"));
+            case "RelieveBrokers" -> new RelieveBrokers(decimal(json.get("limit")));
+            case "RelieveDisks" -> new RelieveDisks(decimal(json.get("limit")));
             case "EvenLogDirs" -> new EvenLogDirs(brokers);
             case "EmptyLogDir" ->
                 new EmptyLogDir(named.get(0), json.get("logDir").text());

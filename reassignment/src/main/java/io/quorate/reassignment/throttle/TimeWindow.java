@@ -17,8 +17,8 @@ import java.util.Optional;
  * <p>Repairs, elections and durability steps wait too, and the stall timeout does not run. Running copies are slowed
  * down even if the run has no throttle, so a window needs the ACLs of a throttled move; once they have ended, the
  * throttle is removed until the window opens. It also limits an existing follower of a moving partition that falls out
- * of sync. After a crash, brokers keep the last rate until the run is resumed. To roll back outside the window, close
- * the cancelled run, and start the same plan with the same journal and no window.
+ * of sync. After a crash, brokers keep the last rate until the run is resumed, and {@code resume()} keeps the window.
+ * To continue or roll back outside the window, close the run, and start the same plan with the same journal and no window.
  */
 public final class TimeWindow {
     private final LocalTime start;
@@ -59,6 +59,21 @@ public final class TimeWindow {
      */
     public TimeWindow throttleOutside(DataRate rate) {
         return new TimeWindow(start, end, zone, Optional.of(rate));
+    }
+
+    /** {@return when it opens, inclusive} */
+    public LocalTime start() {
+        return start;
+    }
+
+    /** {@return when it closes, exclusive} */
+    public LocalTime end() {
+        return end;
+    }
+
+    /** {@return the zone of both times} */
+    public ZoneId zone() {
+        return zone;
     }
 
     /** {@return the throttle outside the window; empty for the executor's lowest} */

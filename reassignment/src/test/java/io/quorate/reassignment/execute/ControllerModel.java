@@ -62,10 +62,12 @@ final class ControllerModel implements ModelGateway {
     final TreeSet<Integer> brokers = new TreeSet<>();
     final TreeSet<Integer> online = new TreeSet<>();
     final Map<Integer, Optional<String>> cordoned = new HashMap<>();
+    final Map<Integer, String> racks = new HashMap<>();
     final LogDirModel logDirs = new LogDirModel();
     final ThrottleModel throttles;
     final Restrictions restrictions = new Restrictions();
     private final Set<TopicPartition> meddled = new HashSet<>();
+    private final CordonModel cordons = new CordonModel(cordoned);
     private final PartitionModel.Rules rules;
     private final Map<Integer, CallFault> faults = new HashMap<>();
     private Supplier<CallFault> weather = CallFault::none;
@@ -93,6 +95,12 @@ final class ControllerModel implements ModelGateway {
             partitions.put(new TopicPartition(name, i), new PartitionModel(replicas.get(i), 100 * MB));
         }
         known = topics();
+        return this;
+    }
+
+    /** Gives the brokers these racks, in the order of their ids. */
+    ControllerModel inRacks(String... names) {
+        brokers.forEach(node -> racks.put(node, names[racks.size()]));
         return this;
     }
 
@@ -214,7 +222,8 @@ final class ControllerModel implements ModelGateway {
         return call(Map.of(), () -> {
             ClusterState.Builder seen = ClusterState.builder(CLUSTER, States.NOW)
                     .brokers(Observed.present(brokers.stream()
-                            .map(node -> new Broker(node, new Endpoint("h", 1), null, !online.contains(node)))
+                            .map(node ->
+                                    new Broker(node, new Endpoint("h", 1), racks.get(node), !online.contains(node)))
                             .toList()));
             if (sections.contains(Section.REASSIGNMENTS)) {
                 seen.reassignments(Observed.present(ongoing()));
@@ -237,7 +246,7 @@ final class ControllerModel implements ModelGateway {
                 seen.topicConfigs(Observed.present(configs));
             }
             if (sections.contains(Section.LOG_DIRS)) {
-                seen.logDirs(Observed.present(logDirs.seen(partitions, online)));
+                seen.logDirs(Observed.present(logDirs.seen(partitions, online, cordoned)));
             }
             known = topics();
             copy();
@@ -306,8 +315,11 @@ final class ControllerModel implements ModelGateway {
         if (factorChange == FactorChange.FORBIDDEN && target.get().size() != factor) {
             return Optional.of(new InvalidReplicationFactorException("factor " + factor + " to " + target.get()));
         }
-        partition.reassign(target.get(), rules, online);
-        return Optional.empty();
+        Optional<KafkaException> rejection = cordons.rejection(target.get());
+        if (rejection.isEmpty()) {
+            partition.reassign(target.get(), rules, online);
+        }
+        return rejection;
     }
 
     @Override
@@ -354,6 +366,9 @@ final class ControllerModel implements ModelGateway {
             if (restrictions.cordons.isPresent()) {
                 throw restrictions.cordons.get();
             }
+            if (!online.contains(broker)) {
+                CallFault.timeout().run();
+            }
             if (logDirs.isPresent()) {
                 cordoned.put(broker, logDirs);
             } else {
@@ -390,6 +405,7 @@ final class ControllerModel implements ModelGateway {
 
     <T> T call(Map<TopicPartition, KafkaException> refusals, CallFault.Effect<T> effect) {
         calls++;
+        cordons.tick();
         try {
             CallFault fault = faults.get(calls);
             return (fault == null ? weather.get() : fault).apply(effect, refusals);

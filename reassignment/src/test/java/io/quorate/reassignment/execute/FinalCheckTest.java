@@ -150,6 +150,7 @@ class FinalCheckTest {
 
     @Test
     void aDecommissionOfSomeTopicsUncordonsTheBrokersThatStayInUse() {
+        cluster.allowingAtOnce(2); // a step cannot keep one of two cordoned brokers
         cluster.topic("ledger", 1, List.of(List.of(1, 3), List.of(3, 1)));
         var request = ReassignmentRequest.builder(ReassignmentGoal.decommission(1, 2))
                 .topics("orders"::equals)

@@ -21,6 +21,11 @@ final class LogDirModel {
     /** The copies under way, in the order in which they were asked for. */
     final Map<LogDirMove, Long> futures = new LinkedHashMap<>();
 
+    /** Further log dirs of every broker. New replicas are not created there. */
+    final List<String> spare = new ArrayList<>();
+
+    long total = 1L << 41;
+
     private Optional<Runnable> copier = Optional.empty();
     private long usable = 1L << 40;
     private Runnable event = () -> {};
@@ -68,7 +73,10 @@ final class LogDirModel {
     }
 
     /** What brokers that are online tell. */
-    Map<Integer, List<LogDir>> seen(Map<TopicPartition, PartitionModel> partitions, Set<Integer> online) {
+    Map<Integer, List<LogDir>> seen(
+            Map<TopicPartition, PartitionModel> partitions,
+            Set<Integer> online,
+            Map<Integer, Optional<String>> cordons) {
         copier.ifPresent(Runnable::run);
         Map<Integer, List<LogDir>> dirs = new HashMap<>();
         for (int node : online) {
@@ -80,14 +88,19 @@ final class LogDirModel {
             });
             Map<String, Map<TopicPartition, Long>> byDir = new HashMap<>();
             byDir.put("/data", sizes);
+            spare.forEach(path -> byDir.put(path, new HashMap<>()));
             moves.stream().filter(move -> move.broker() == node).forEach(move -> {
                 TopicPartition name = new TopicPartition(move.topic(), move.partition());
                 Long size = sizes.remove(name);
                 byDir.computeIfAbsent(move.logDir(), any -> new HashMap<>()).put(name, size == null ? 0 : size);
             });
             List<LogDir> all = new ArrayList<>();
-            byDir.forEach((path, content) -> all.add(
-                    new LogDir(path, Optional.empty(), Optional.of(new LogDir.Space(1L << 41, usable)), content)));
+            byDir.forEach((path, content) -> all.add(new LogDir(
+                    path,
+                    Optional.empty(),
+                    Optional.of(new LogDir.Space(total, usable)),
+                    Optional.of("*").equals(cordons.get(node)),
+                    content)));
             dirs.put(node, all);
         }
         return dirs;

@@ -105,7 +105,7 @@ final class PartitionModel {
 
     /** A replica that is behind gets a piece, if its broker and a leader are there. */
     void copy(int node, long piece, Rules rules, Set<Integer> online) {
-        if (leader != Partition.NO_LEADER && online.contains(node) && !isr.contains(node)) {
+        if (leader != Partition.NO_LEADER && online.contains(node) && !isr.contains(node) && replicas.contains(node)) {
             copied.put(node, Math.min(size, copied.getOrDefault(node, 0L) + piece));
             if (copied.getOrDefault(node, 0L) == size) {
                 isr.add(node);

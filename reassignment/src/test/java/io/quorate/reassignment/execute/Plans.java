@@ -34,8 +34,8 @@ final class Plans {
     static ReplicaMap map(ControllerModel cluster) {
         ReplicaMapBuilder map = ReplicaMap.builder(cluster.brokers.stream()
                 .map(node -> cluster.online.contains(node)
-                        ? PlacementBroker.available(node, null)
-                        : PlacementBroker.offline(node, null))
+                        ? PlacementBroker.available(node, cluster.racks.get(node))
+                        : PlacementBroker.offline(node, cluster.racks.get(node)))
                 .toList());
         cluster.topicIds.forEach((name, id) -> {
             map.topic(name, id, cluster.minIsr.getOrDefault(name, 1));
@@ -57,8 +57,11 @@ final class Plans {
 
     /** Plans from what a client sees. */
     static ReassignmentPlan observed(ControllerModel cluster, ReassignmentGoal goal) {
+        return observed(cluster, ReassignmentRequest.of(goal));
+    }
+
+    static ReassignmentPlan observed(ControllerModel cluster, ReassignmentRequest request) {
         cluster.observe(Set.of(), name -> false); // brokers answer one poll late
-        return ReassignmentPlanner.plan(
-                cluster.observe(EnumSet.allOf(Section.class), name -> true), ReassignmentRequest.of(goal));
+        return ReassignmentPlanner.plan(cluster.observe(EnumSet.allOf(Section.class), name -> true), request);
     }
 }

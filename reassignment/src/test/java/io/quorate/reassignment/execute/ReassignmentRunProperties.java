@@ -35,8 +35,9 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 
 /**
- * Whatever happens to the cluster and to the process (E2): a run ends, no partition loses its data, nobody's reassignment is
- * left in flight, no throttle stays, the journal is clean, and a run that was cancelled leaves the ordered originals.
+ * Whatever happens to the cluster and to the process: a run ends, no partition loses its data, nobody's reassignment is
+ * left in flight, no throttle stays, the journal is clean, and a run that was cancelled leaves the ordered originals. No partition loses a
+ * rack that its plan keeps, and a run is incomplete only if another client or a long outage has caused that.
  */
 class ReassignmentRunProperties {
     private static final ConfigResource BROKER_1 = new ConfigResource(ConfigResource.Type.BROKER, "1");
@@ -83,12 +84,19 @@ class ReassignmentRunProperties {
 
     /** A drain: whoever does not come to its end gives the broker back, and whoever does leaves nothing on it. */
     @Property(tries = 300)
-    void emptiesABrokerOrGivesItBack(@ForAll Rules rules, @ForAll("events") List<Weather.Event> events) {
-        ControllerModel cluster = cluster(rules);
+    void emptiesABrokerOrGivesItBack(
+            @ForAll Rules rules, @ForAll @IntRange(max = 3) int shape, @ForAll("events") List<Weather.Event> events) {
+        Set<Integer> leaving = shape % 2 == 0 ? Set.of(1) : Set.of(1, 2);
+        // A step cannot keep a cordoned broker, so it replaces all that leave.
+        ControllerModel cluster = cluster(rules).allowingAtOnce(leaving.size());
+        if (shape >= 2) {
+            cluster.racks.clear();
+        }
+        Map<TopicPartition, List<Integer>> originals = cluster.replicas();
         ReassignmentPlan plan = ReassignmentPlanner.plan(
                 ControllerModel.CLUSTER,
                 Plans.map(cluster),
-                ReassignmentRequest.of(new ReassignmentGoal.Decommission(Set.of(1))));
+                ReassignmentRequest.of(new ReassignmentGoal.Decommission(leaving)));
         Rig rig = new Rig();
         Weather weather = new Weather(cluster, rig, events);
         cluster.under(weather::next);
@@ -102,6 +110,7 @@ class ReassignmentRunProperties {
         }
 
         ReassignmentResult end = result.orElseThrow();
+        check(end, cluster, plan, originals, weather, rig);
         boolean completed = end.outcome() == Outcome.COMPLETED;
         if (completed) {
             assertThat(end.facts()).contains("broker 1 hosts 0 replicas");
@@ -110,12 +119,15 @@ class ReassignmentRunProperties {
                     .filter(name -> !weather.isTouched(name))
                     .forEach(name -> assertThat(cluster.partition(name.topic(), name.partition()).replicas)
                             .as(name.toString())
-                            .doesNotContain(1));
+                            .doesNotContainAnyElementsOf(leaving));
         }
         weather.calm();
         ReassignmentResult next = new Rig(rig.journal).run(cluster, Plans.of(cluster, Map.of()));
         assertThat(next.isSuccess()).as(next.describe()).isTrue();
-        assertThat(cluster.cordoned).as("after %s", end.describe()).isIn(Map.of(), Map.of(1, Optional.of("*")));
+        assertThat(cluster.cordoned).as("after %s", end.describe()).allSatisfy((broker, dirs) -> {
+            assertThat(broker).isIn(leaving);
+            assertThat(dirs).contains("*");
+        });
         if (!completed) {
             assertThat(cluster.cordoned).as("after %s", end.describe()).isEmpty();
         }
@@ -126,6 +138,7 @@ class ReassignmentRunProperties {
     void uncordonsAfterAKillDuringCleanUp() {
         emptiesABrokerOrGivesItBack(
                 Rules.UP_TO_4_2,
+                2,
                 List.of(
                         new Weather.Event(14, Weather.Kind.BROKER_DIES, 0),
                         new Weather.Event(2, Weather.Kind.BROKER_DIES, 0),
@@ -159,6 +172,9 @@ class ReassignmentRunProperties {
             TopicPartition name = move.partition();
             if (!weather.isTouched(name)) {
                 List<Integer> replicas = cluster.partition(name.topic(), name.partition()).replicas;
+                assertThat(racks(cluster, replicas))
+                        .as("racks of %s on %s after %s", move, replicas, result.describe())
+                        .isGreaterThanOrEqualTo(Math.min(racks(cluster, move.from()), racks(cluster, move.to())));
                 if (result.outcome() == Outcome.COMPLETED && !redirected.contains(name)) {
                     assertThat(replicas)
                             .as("%s after %s", name, result.describe())
@@ -172,7 +188,15 @@ class ReassignmentRunProperties {
         });
         if (result.outcome() == Outcome.COMPLETED) {
             assertThat(result.progress().count(MoveState.DRIFTED)).isZero();
+        } else if (result.outcome() == Outcome.INCOMPLETE) {
+            assertThat(weather.explains(result))
+                    .as("an outside cause of %s", result.describe())
+                    .isTrue();
         }
+    }
+
+    private static long racks(ControllerModel cluster, List<Integer> brokers) {
+        return brokers.stream().map(cluster.racks::get).distinct().count();
     }
 
     /** Runs once; empty if the process died or could not begin. */
@@ -213,6 +237,7 @@ class ReassignmentRunProperties {
 
     private static ControllerModel cluster(Rules rules) {
         return new ControllerModel(rules, 1, 2, 3, 4, 5, 6)
+                .inRacks("a", "b", "c", "a", "b", "c")
                 .topic("orders", 2, List.of(List.of(1, 2, 3), List.of(2, 3, 1), List.of(3, 1, 2)))
                 .topic("payments", 1, List.of(List.of(1), List.of(2, 1)))
                 .topic("untouched", 1, List.of(List.of(4, 5, 6)));

@@ -54,6 +54,22 @@ final class Rig {
     }
 
     ReassignmentResult run(ControllerModel cluster, ReassignmentPlan plan) {
+        ReassignmentRun prepared = executor(cluster).prepare(plan);
+        running = prepared.context();
+        return prepared.run();
+    }
+
+    /** Resumes from the journal alone, on the run's own thread. */
+    Optional<ReassignmentResult> resume(ControllerModel cluster) {
+        return executor(cluster).resume().map(run -> run.await(Duration.ofMinutes(1)));
+    }
+
+    ReassignmentExecution handle() {
+        return new ReassignmentExecution(
+                "run", Objects.requireNonNull(running, "nothing runs"), new CompletableFuture<>());
+    }
+
+    private ReassignmentExecutor executor(ControllerModel cluster) {
         ReassignmentExecutor.Builder builder = ReassignmentExecutor.builder(cluster, cluster.throttles)
                 .journal(killing)
                 .time(time)
@@ -63,9 +79,7 @@ final class Rig {
                     listener.accept(event);
                 });
         throttle.ifPresent(builder::throttle);
-        ReassignmentRun prepared = settings.apply(builder).build().prepare(plan);
-        running = prepared.context();
-        return prepared.run();
+        return settings.apply(builder).build();
     }
 
     void cancel() {
@@ -73,8 +87,7 @@ final class Rig {
     }
 
     void drain() {
-        new ReassignmentExecution("run", Objects.requireNonNull(running, "nothing runs"), new CompletableFuture<>())
-                .drainAndStop();
+        handle().drainAndStop();
     }
 
     void detach() {

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.junit.jupiter.api.Test;
@@ -63,13 +64,14 @@ class TakeoverTest {
     }
 
     @Test
-    void namesAnAdoptedCopyThatAThirdPlanLeavesInFlight() {
+    void aThirdPlanCancelsTheCopyThatTheSecondHadAdopted() {
         kill(rig, MOVE);
         kill(rig, MOVE);
 
         assertThat(rig.run(cluster, Plans.of(cluster, Map.of(LEDGER_0, List.of(2, 1))))
                         .describe())
-                .contains("reassigning orders-0.", "continue in Kafka without a throttle");
+                .contains("reassigning orders-0.", "were cancelled");
+        assertThat(cluster.partition("orders", 0).replicas).containsExactlyInAnyOrder(1, 2);
     }
 
     @ParameterizedTest
@@ -153,6 +155,67 @@ class TakeoverTest {
         assertThat(rig.run(cluster, Plans.observed(cluster, MOVE)).describe())
                 .as("also once the copy has ended")
                 .contains(rate);
+    }
+
+    @Test
+    void aReplacedPlanIsOverAlthoughItsCleanupIsPending() {
+        kill(rig, ReassignmentGoal.moveTopics(Set.of("orders"), 1, 3));
+        cluster.kill(3);
+        cluster.copying(40);
+
+        ReassignmentResult result =
+                rig.run(cluster, Plans.observed(cluster, ReassignmentGoal.moveTopics(Set.of("orders"), 1, 2)));
+        cluster.start(3);
+
+        assertThat(result.outcome()).isEqualTo(Outcome.COMPLETED);
+        assertThat(result.pendingCleanup()).singleElement().asString().contains("the throttle of broker 3");
+        assertThat(rig.resume(cluster)).isEmpty();
+        assertThat(cluster.partition("orders", 0).replicas).containsExactlyInAnyOrder(1, 2);
+        assertThat(cluster.throttles.set()).isEmpty();
+        assertThat(rig.journal.unfinished(ControllerModel.CLUSTER)).isEmpty();
+    }
+
+    @Test
+    void theRemovalOfADeadReceiverSucceedsAndEndsThePlanThatWaitedForIt() {
+        kill(rig, MOVE);
+        cluster.kill(3);
+        cluster.copying(40);
+
+        ReassignmentResult result = rig.run(cluster, Plans.observed(cluster, ReassignmentGoal.decommission(3)));
+        cluster.start(3);
+
+        assertThat(result.isSuccess()).as(result.describe()).isTrue();
+        assertThat(rig.resume(cluster)).isEmpty();
+        assertThat(cluster.partition("orders", 0).replicas).hasSize(2).doesNotContain(3);
+        assertThat(cluster.throttles.set()).isEmpty();
+    }
+
+    @Test
+    void aPlanBackToTheOriginalsCancelsTheCopyInsteadOfWaitingForIt() {
+        kill(rig, MOVE);
+        rig.with(builder -> builder.foreignReassignments(ForeignReassignments.REFUSE));
+
+        rig.run(
+                        cluster,
+                        Plans.observed(
+                                cluster,
+                                ReassignmentGoal.explicitTarget(TargetReplicas.of("orders", 0, List.of(1, 2)))))
+                .requireSuccess();
+
+        assertThat(cluster.replicas()).containsEntry(ORDERS_0, List.of(1, 2));
+        assertThat(rig.events).noneMatch(event -> event.describe().contains("another client"));
+    }
+
+    @Test
+    void aSuccessorLiftsTheCordonOfItsPredecessorToRollBack() {
+        kill(rig, ReassignmentGoal.decommission(1));
+        rig.atFirstFlight(rig::cancel);
+
+        ReassignmentResult result = rig.run(cluster, Plans.observed(cluster, ReassignmentGoal.decommission(1)));
+
+        assertThat(result.outcome()).as(result.describe()).isEqualTo(Outcome.CANCELLED);
+        assertThat(cluster.replicas().values()).containsOnly(List.of(1, 2));
+        assertThat(cluster.cordoned).isEmpty();
     }
 
     private void kill(Rig tool, ReassignmentGoal goal) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.reassignment.internal.moves.Route;
 import io.quorate.reassignment.internal.run.RunControl;
+import io.quorate.reassignment.progress.MoveState;
 import io.quorate.reassignment.throttle.ThrottleGateway;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -56,6 +57,9 @@ final class Weather {
     /** Nobody waits as long as that in this weather: the run would never end. */
     private static final int MOST_CALLS = 30_000;
 
+    /** The error of {@link Kind#REFUSED}. Any other refusal is the run's own fault. */
+    private static final String REFUSAL = "KafkaException: refused";
+
     private final ControllerModel cluster;
     private final Rig rig;
     private final TreeMap<Integer, List<Event>> coming = new TreeMap<>();
@@ -65,6 +69,10 @@ final class Weather {
 
     private final Set<String> replaced = new HashSet<>();
     private int calls;
+    private boolean refused;
+
+    /** Whether a broker was taken down for longer than a run waits. */
+    private boolean outlastedPatience;
 
     Weather(ControllerModel cluster, Rig rig, List<Event> events) {
         this.cluster = cluster;
@@ -78,6 +86,21 @@ final class Weather {
 
     boolean isTouched(TopicPartition partition) {
         return touched.contains(partition) || replaced.contains(partition.topic());
+    }
+
+    /** Whether anything happened that a run cannot overcome. A lost answer, a restart of the tool or a cancellation is no such cause. */
+    boolean explains(ReassignmentResult incomplete) {
+        List<ReassignmentResult.Unfinished> left = incomplete.unfinished();
+        if (left.isEmpty() || incomplete.failure().isPresent()) {
+            return outlastedPatience
+                    || !touched.isEmpty()
+                    || replaced.stream().anyMatch(incomplete.describe()::contains)
+                    || (refused && incomplete.describe().contains(REFUSAL));
+        }
+        return left.stream()
+                .allMatch(move -> isTouched(move.partition())
+                        || (refused && move.detail().endsWith(REFUSAL))
+                        || (outlastedPatience && move.state() == MoveState.IMPOSSIBLE));
     }
 
     CallFault next() {
@@ -106,7 +129,10 @@ final class Weather {
             case BROKER_DIES -> {
                 int node = new ArrayList<>(cluster.brokers).get(pick % cluster.brokers.size());
                 cluster.kill(node);
-                later(pick, () -> cluster.start(node));
+                boolean forLong = pick % 11 == 10;
+                outlastedPatience |= forLong;
+                passing.computeIfAbsent(calls + 1 + (forLong ? 2_500 : pick % 400), any -> new ArrayList<>())
+                        .add(() -> cluster.start(node));
             }
             case TOPIC_DELETED -> topic(pick, this::delete);
             case TOPIC_RECREATED ->
@@ -137,6 +163,7 @@ final class Weather {
                 return CallFault.after(CallFault.timeout());
             }
             case REFUSED -> {
+                refused = true;
                 return CallFault.refusal();
             }
             case UNREACHABLE -> {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.internal.admission;
 
+import io.quorate.reassignment.internal.moves.Route;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
@@ -24,6 +25,8 @@ public final class BrokerWatch {
     private final Set<Integer> goneBefore;
     private final Duration grace;
     private Set<Integer> online = Set.of();
+    private Set<Integer> usable = Set.of();
+    private Set<Integer> awaitingUncordon = Set.of();
     private Map<Integer, Long> received = Map.of();
     private boolean looked;
     private long now;
@@ -60,6 +63,21 @@ public final class BrokerWatch {
         received = Map.copyOf(bytes);
     }
 
+    /** Takes the brokers that are cordoned, and those of them whose cordon the run still has to lift. */
+    public void cordons(Set<Integer> all, Set<Integer> toLift) {
+        usable = Set.copyOf(Route.without(online, all));
+        awaitingUncordon = toLift;
+    }
+
+    /** Returns the brokers that are online and not cordoned. */
+    Set<Integer> usable() {
+        return usable;
+    }
+
+    boolean awaitsUncordon(int node) {
+        return awaitingUncordon.contains(node);
+    }
+
     /** Returns how long a broker may be away until it is lost. */
     public Duration grace(int node) {
         return grace.plusSeconds(
@@ -73,12 +91,17 @@ public final class BrokerWatch {
 
     /** Returns those that have been away for longer than a restart takes. One that was never seen is so from now on. */
     public Set<Integer> lost(Collection<Integer> brokers) {
+        return awayFor(Duration.ZERO, brokers);
+    }
+
+    /** Returns the lost brokers that have been away for this long, or since before the plan. */
+    Set<Integer> awayFor(Duration time, Collection<Integer> brokers) {
         Set<Integer> lost = new TreeSet<>();
         for (int node : brokers) {
             if (!online.contains(node)
                     && (goneBefore.contains(node)
                             || now - since.computeIfAbsent(node, id -> now)
-                                    >= grace(node).toNanos())) {
+                                    >= Math.max(time.toNanos(), grace(node).toNanos()))) {
                 lost.add(node);
             }
         }

@@ -1,58 +1,71 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.internal.admission;
 
-import io.quorate.cluster.Broker;
-import io.quorate.cluster.ClusterState;
+import io.quorate.reassignment.internal.moves.MoveTable;
+import io.quorate.reassignment.internal.moves.ObservedMove;
 import io.quorate.reassignment.internal.moves.Route;
 import io.quorate.reassignment.plan.MovementPolicy;
 import io.quorate.reassignment.plan.PlacementBroker;
+import io.quorate.reassignment.plan.RackRule;
 import io.quorate.reassignment.plan.ReassignmentGoal;
 import io.quorate.reassignment.plan.ReassignmentPlan;
 import io.quorate.reassignment.plan.ReassignmentRequest;
+import io.quorate.reassignment.plan.ReplicaMap;
+import io.quorate.reassignment.plan.internal.placement.BrokerRoles;
+import io.quorate.reassignment.plan.internal.placement.DiskRoom;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Puts brokers in the place of those that died while replicas were copied to them: only where the plan's request allows it,
- * in the same rack where there is one, else in the rack with the fewest replicas, and there on the one that got least.
+ * Chooses receivers during a run, under the constraints of its plan: the brokers that may receive, racks, replica limits and disk space. It
+ * prefers the same rack, and there the broker with the fewest replicas. Not thread-safe.
  */
 public final class ReplacementBrokers {
-    private final Set<Integer> allowed = new HashSet<>();
-    private final Map<Integer, Integer> given = new HashMap<>();
+    private final ReassignmentPlan plan;
+    private final ReassignmentRequest request;
+    private final Set<Integer> allowed;
+    private final MoveTable table;
+    private final Map<Integer, Integer> replicas = new HashMap<>();
+    private final Map<TopicOnBroker, Integer> replicasOfTopic = new HashMap<>();
 
-    private ReplacementBrokers() {}
+    /** Null until the first choice, because most runs need none, and counting reads the whole plan. */
+    private @Nullable DiskRoom disks;
 
-    public static ReplacementBrokers none() {
-        return new ReplacementBrokers();
+    private record TopicOnBroker(String topic, int broker) {}
+
+    public ReplacementBrokers(ReassignmentPlan plan, MoveTable table, Set<Integer> allowed) {
+        this.plan = plan;
+        this.request = plan.request();
+        this.table = table;
+        this.allowed = allowed;
     }
 
-    public Set<Integer> allowed() {
-        return Set.copyOf(allowed);
-    }
-
-    /** Those that a plan's request allows to receive. */
-    public static ReplacementBrokers of(ReassignmentPlan plan) {
-        ReplacementBrokers brokers = new ReplacementBrokers();
+    /** Returns the brokers that a plan's request allows to receive. A relief has none to spare, because it fills each up to its limit. */
+    public static Set<Integer> allowedBy(ReassignmentPlan plan) {
         ReassignmentRequest request = plan.request();
-        Set<Integer> named = namedReceivers(request);
-        for (PlacementBroker broker : plan.before().brokers()) {
-            boolean receives = broker.status() == PlacementBroker.Status.AVAILABLE
-                    && !request.excluded().contains(broker.id())
-                    && !leaving(request.goal()).contains(broker.id());
-            if (receives && (named.isEmpty() || named.contains(broker.id()))) {
-                brokers.allowed.add(broker.id());
-            }
+        Set<Integer> allowed = plan.before().brokers().stream()
+                .filter(broker -> broker.status() == PlacementBroker.Status.AVAILABLE
+                        && !request.goal().relieves())
+                .map(PlacementBroker::id)
+                .collect(Collectors.toCollection(TreeSet::new));
+        allowed.removeAll(request.excluded());
+        allowed.removeAll(BrokerRoles.leaving(plan.before(), request.goal()));
+        if (request.movement() == MovementPolicy.NEW_BROKERS_ONLY) {
+            allowed.retainAll(BrokerRoles.arriving(plan.before(), request.goal()));
         }
-        plan.after().loads().forEach(load -> brokers.given.put(load.broker(), load.replicas()));
-        return brokers;
+        return allowed;
     }
 
     /** Returns the brokers that a goal takes everything off. */
@@ -63,55 +76,129 @@ public final class ReplacementBrokers {
         return goal instanceof ReassignmentGoal.ReplaceBroker replace ? Set.of(replace.broker()) : Set.of();
     }
 
-    /** Returns the only brokers that may receive; empty if any may. */
-    private static Set<Integer> namedReceivers(ReassignmentRequest request) {
-        if (request.goal() instanceof ReassignmentGoal.MoveTopics move) {
-            return move.brokers();
+    /** Books and returns a target without the lost brokers that is spread over racks as well as the planned one; empty if there is none. */
+    Optional<List<Integer>> reroute(ObservedMove move, Set<Integer> lost, long bytes, Predicate<Integer> receivesNow) {
+        if (lost.stream().anyMatch(this::isReplacement)) {
+            return Optional.empty();
         }
-        return request.goal() instanceof ReassignmentGoal.AddBrokers add
-                        && request.movement() == MovementPolicy.NEW_BROKERS_ONLY
-                ? add.brokers()
-                : Set.of();
-    }
-
-    /** Books and returns the target without the dead brokers, or nothing if there is nobody to take their place. */
-    public Optional<List<Integer>> replace(Route route, Set<Integer> dead, ClusterState state) {
+        Route route = move.route();
+        String topic = move.name().topic();
         List<Integer> target = new ArrayList<>(route.to());
-        // Nor does a replica stay where the plan takes it away.
-        Set<Integer> unwanted = new HashSet<>(dead);
-        unwanted.addAll(Route.without(route.from(), route.to()));
-        for (int i = 0; i < target.size(); i++) {
-            if (dead.contains(target.get(i))) {
-                Optional<Integer> other = other(target, target.get(i), unwanted, state);
-                if (other.isEmpty()) {
-                    return Optional.empty();
-                }
-                target.set(i, other.get());
+        for (int broker : lost) {
+            List<Integer> others = Route.without(target, Set.of(broker));
+            Optional<Integer> other = candidates(topic, target, bytes)
+                    .filter(node -> !route.from().contains(node) && receivesNow.test(node))
+                    .filter(node -> inRackOf(node, others) <= inRackOf(broker, others))
+                    .min(preference(broker, others));
+            if (other.isEmpty()) {
+                return Optional.empty();
             }
+            target.set(target.indexOf(broker), other.get());
         }
-        route.to().forEach(node -> given.merge(node, -1, Integer::sum));
-        target.forEach(node -> given.merge(node, 1, Integer::sum));
+        lost.forEach(node -> count(topic, node, -1));
+        Route.without(target, route.to()).forEach(node -> receive(topic, node, bytes));
         return Optional.of(List.copyOf(target));
     }
 
-    private Optional<Integer> other(List<Integer> target, int dead, Set<Integer> lost, ClusterState state) {
-        String rack = state.broker(dead).map(Broker::rack).orElse(null);
-        return state.onlineBrokers().stream()
-                .filter(allowed::contains)
-                .filter(node -> !target.contains(node) && !lost.contains(node))
-                .min(Comparator.comparing((Integer node) -> rack == null || !Objects.equals(rack, rackOf(state, node)))
-                        .thenComparing(node -> inRack(state, target, dead, rackOf(state, node)))
-                        .thenComparing(node -> given.getOrDefault(node, 0))
-                        .thenComparing(node -> node));
+    /**
+     * Books and returns a target for a partition that the plan does not know. It chooses an offline broker, for which the move then waits,
+     * rather than give up a rack.
+     */
+    public Optional<List<Integer>> place(
+            TopicPartition name, List<Integer> current, List<Integer> misplaced, Set<Integer> online) {
+        List<Integer> target = new ArrayList<>(current);
+        boolean strict = request.racks() == RackRule.STRICT && racks(List.copyOf(allowed)) > 1;
+        for (int broker : misplaced) {
+            List<Integer> others = Route.without(target, misplaced);
+            Optional<Integer> other = candidates(name.topic(), target, 0)
+                    .filter(node -> !strict || inRackOf(node, others) == 0)
+                    .min(Comparator.comparing((Integer node) -> inRackOf(node, others))
+                            .thenComparing(node -> !online.contains(node))
+                            .thenComparing(preference(broker, others)));
+            if (other.isEmpty()) {
+                return Optional.empty();
+            }
+            target.set(target.indexOf(broker), other.get());
+        }
+        target.forEach(node -> count(name.topic(), node, 1));
+        return Optional.of(List.copyOf(target));
     }
 
-    private static @Nullable String rackOf(ClusterState state, int node) {
-        return state.broker(node).map(Broker::rack).orElse(null);
+    /** Counts the racks of some brokers. */
+    int racks(List<Integer> brokers) {
+        return (int) brokers.stream().map(this::rack).distinct().count();
     }
 
-    private static long inRack(ClusterState state, List<Integer> target, int except, @Nullable String rack) {
-        return target.stream()
-                .filter(node -> node != except && Objects.equals(rackOf(state, node), rack))
-                .count();
+    private Stream<Integer> candidates(String topic, List<Integer> target, long bytes) {
+        DiskRoom room = disks();
+        ReassignmentRequest.Limits limits = request.limits();
+        boolean mustMove = request.movement() == MovementPolicy.FORCED_ONLY
+                || request.goal() instanceof ReassignmentGoal.MoveTopics;
+        return allowed.stream()
+                .filter(node -> !target.contains(node))
+                .filter(node -> replicas.getOrDefault(node, 0)
+                        < limits.replicasPerBroker().orElse(Integer.MAX_VALUE))
+                .filter(node -> replicasOfTopic.getOrDefault(new TopicOnBroker(topic, node), 0)
+                        < limits.replicasPerTopicAndBroker().orElse(Integer.MAX_VALUE))
+                .filter(node -> room.fits(index(node), bytes) && (mustMove || room.staysLow(index(node), bytes)));
+    }
+
+    private Comparator<Integer> preference(int replaced, List<Integer> others) {
+        return Comparator.comparing((Integer node) -> !isReplacement(node))
+                .thenComparing(node -> !rack(node).equals(rack(replaced)))
+                .thenComparing(node -> inRackOf(node, others))
+                .thenComparing(node ->
+                        replicas.getOrDefault(node, 0) / request.capacities().getOrDefault(node, 1.0))
+                .thenComparing(node -> node);
+    }
+
+    private boolean isReplacement(int node) {
+        return request.goal() instanceof ReassignmentGoal.ReplaceBroker replace && replace.replacement() == node;
+    }
+
+    private long inRackOf(int node, List<Integer> others) {
+        return others.stream().filter(other -> rack(other).equals(rack(node))).count();
+    }
+
+    /** From the plan, because brokers that are offline are not listed before Kafka 4.0. */
+    private String rack(int node) {
+        return request.racks() == RackRule.IGNORE || index(node) < 0
+                ? ""
+                : Objects.toString(plan.before().brokers().get(index(node)).rack(), "");
+    }
+
+    private int index(int node) {
+        return plan.before().brokerIndex(node);
+    }
+
+    /** Counts what each broker holds at the end of the run, with the reroutes of earlier processes. */
+    private DiskRoom disks() {
+        if (disks == null) {
+            ReplicaMap before = plan.before();
+            disks = new DiskRoom(before);
+            for (int partition = 0; partition < before.partitionCount(); partition++) {
+                TopicPartition name = before.name(partition);
+                List<Integer> original = before.replicas(partition);
+                int move = table.find(name);
+                for (int node : move < 0 ? original : table.route(move).to()) {
+                    receive(name.topic(), node, original.contains(node) ? 0 : before.size(partition));
+                }
+            }
+        }
+        return disks;
+    }
+
+    private void receive(String topic, int node, long bytes) {
+        count(topic, node, 1);
+        if (bytes > 0 && index(node) >= 0) {
+            disks().receive(index(node), bytes);
+        }
+    }
+
+    private void count(String topic, int node, int change) {
+        replicas.merge(node, change, Integer::sum);
+        if (request.limits().replicasPerTopicAndBroker().isPresent()) {
+            replicasOfTopic.merge(new TopicOnBroker(topic, node), change, Integer::sum);
+        }
     }
 }

@@ -32,10 +32,15 @@ import org.apache.kafka.common.TopicPartition;
  * Decides which of the moves that stand still start now, and why others do not. The table learns who takes the place of a
  * broker that is gone; nothing else is changed, and nobody is asked.
  *
- * @param replacements who may replace a lost broker; empty when going back, which leads to the originals and nowhere else
+ * @param rollbackPatience present in a rollback, which leads to the originals and nowhere else: how long it waits for one of them
  */
 public record StartDecision(
-        MoveTable table, MoveOrder order, BrokerWatch brokers, Optional<ReplacementBrokers> replacements, Pace pace) {
+        MoveTable table,
+        MoveOrder order,
+        BrokerWatch brokers,
+        ReplacementBrokers replacements,
+        Optional<Duration> rollbackPatience,
+        Pace pace) {
     /** A single replica is copied only from a broker that has not just come. */
     private static final Duration STEADY = Duration.ofSeconds(15);
 
@@ -126,17 +131,22 @@ public record StartDecision(
         int move = observed.number();
         TopicPartition name = table.partition(move);
         Partition partition = observed.partition();
-        Route route = aroundLostBrokers(observed, view.state(), found);
+
         long bytes = Math.max(table.bytes(move), ProgressMeter.size(view.logDirs(), partition.leader(), name));
-        List<Integer> target =
-                route.next(partition.replicas(), brokers.online(), isSmall(bytes) ? Pace.ALL_AT_ONCE : pace);
+        Route route = aroundLostBrokers(observed, Math.max(0, bytes), view, found);
+        List<Integer> target = route.next(
+                partition.replicas(), brokers.usable(), isSmall(bytes) ? Pace.ALL_AT_ONCE : pace, replacements::racks);
         List<Integer> adding = Route.without(target, partition.replicas());
         Optional<String> impossible = adding.isEmpty() ? Optional.empty() : impossible(partition, adding);
         if (impossible.isPresent()) {
             found.impossible().put(move, impossible.get());
             return;
         }
-        Optional<String> refusal = adding.isEmpty() ? Optional.empty() : refusal(observed, adding);
+        Optional<String> refusal = (adding.isEmpty() ? Optional.<String>empty() : refusal(observed, adding))
+                .or(() -> target.stream()
+                        .filter(brokers::awaitsUncordon)
+                        .findFirst()
+                        .map(node -> name + " is waiting until the cordon of broker " + node + " can be lifted"));
         if (refusal.isEmpty()) {
             Urgency urgency = urgency(partition, view.minIsr().applyAsInt(name.topic()));
             found.start()
@@ -156,7 +166,8 @@ public record StartDecision(
     }
 
     private Optional<String> impossible(Partition partition, List<Integer> adding) {
-        Set<Integer> lost = replacements.isPresent() ? Set.of() : brokers.lost(adding);
+        Set<Integer> lost =
+                rollbackPatience.map(time -> brokers.awayFor(time, adding)).orElse(Set.of());
         if (!lost.isEmpty()) {
             return Optional.of("the target needs offline " + Text.named("broker", lost));
         }
@@ -171,7 +182,10 @@ public record StartDecision(
         Partition partition = observed.partition();
         for (int node : adding) {
             if (!brokers.online().contains(node)) {
-                return Optional.of(name + " is waiting for broker " + node + ", which is offline");
+                boolean irreplaceable = rollbackPatience.isEmpty()
+                        && !brokers.lost(Set.of(node)).isEmpty();
+                return Optional.of(name + " is waiting for broker " + node + ", which is offline"
+                        + (irreplaceable ? ", and the plan's goal, racks and limits allow no other" : ""));
             }
         }
         if (partition.isOffline()) {
@@ -192,12 +206,19 @@ public record StartDecision(
     }
 
     /** Somebody else takes the place of a broker that is gone, if the plan's request allows it. */
-    private Route aroundLostBrokers(ObservedMove observed, ClusterState state, Decision found) {
+    private Route aroundLostBrokers(ObservedMove observed, long bytes, View view, Decision found) {
         Route route = observed.route();
         Set<Integer> lost =
                 brokers.lost(Route.without(route.to(), observed.partition().replicas()));
-        Optional<List<Integer>> other =
-                lost.isEmpty() ? Optional.empty() : replacements.flatMap(any -> any.replace(route, lost, state));
+        Optional<List<Integer>> other = lost.isEmpty() || rollbackPatience.isPresent()
+                ? Optional.empty()
+                : replacements.reroute(
+                        observed,
+                        lost,
+                        bytes,
+                        node -> brokers.usable().contains(node)
+                                && DiskRoom.refusal(node, bytes, 0, view.logDirs())
+                                        .isEmpty());
         if (other.isEmpty()) {
             return route;
         }

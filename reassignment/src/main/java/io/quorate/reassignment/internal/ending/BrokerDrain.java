@@ -4,45 +4,26 @@ package io.quorate.reassignment.internal.ending;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Partition;
 import io.quorate.cluster.Topic;
-import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.text.Text;
 import io.quorate.observe.Section;
 import io.quorate.reassignment.internal.admission.ReplacementBrokers;
 import io.quorate.reassignment.internal.moves.MoveTable;
 import io.quorate.reassignment.internal.moves.Route;
-import io.quorate.reassignment.internal.run.CallErrors;
-import io.quorate.reassignment.internal.run.ClusterGateway;
 import io.quorate.reassignment.internal.run.RunContext;
 import io.quorate.reassignment.internal.run.RunControl;
-import io.quorate.reassignment.journal.JournalRecord;
-import io.quorate.reassignment.journal.JournalSession;
-import io.quorate.reassignment.journal.JournalState;
 import io.quorate.reassignment.plan.PartitionMove;
 import io.quorate.reassignment.plan.ReassignmentGoal;
 import io.quorate.reassignment.plan.ReassignmentRequest;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
-import java.util.function.IntPredicate;
-import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.errors.InvalidConfigurationException;
 
-/**
- * Keeps new partitions from brokers that are being emptied, where they can do that (KIP-1066): with binaries of Kafka 4.3 and
- * a {@code metadata.version} of 4.3. Where they cannot, a last look at the end finds what has landed there. {@code MoveTopics} gets
- * the same last look, and no cordon.
- */
+/** Finds the replicas that are still on brokers which the goal forbids, such as those of topics that were created during the run. */
 public record BrokerDrain(RunContext context, Set<Integer> leaving) {
-    /** All log dirs of a broker. */
-    private static final String ALL = "*";
 
     private static final int MAX_FACTS = 3;
 
@@ -71,69 +52,6 @@ public record BrokerDrain(RunContext context, Set<Integer> leaving) {
         return replicas.stream().filter(leaving::contains).toList();
     }
 
-    /** Cordons those that are alive, and returns those that are cordoned now. The previous value is journalled first. */
-    public Set<Integer> cordon(Set<Integer> online) {
-        Set<Integer> alive = new HashSet<>(leaving);
-        alive.retainAll(online);
-        Map<Integer, Optional<String>> found = new HashMap<>();
-        if (!alive.isEmpty()) {
-            CallErrors.ignoring(
-                    AdminErrors.Kind.UNSUPPORTED,
-                    () -> found.putAll(context.gateway().cordons(alive)));
-        }
-        Set<Integer> cordoned = new HashSet<>();
-        found.forEach((broker, before) -> {
-            if (before.equals(Optional.of(ALL)) || cordon(broker, before)) {
-                cordoned.add(broker);
-            }
-        });
-        return cordoned;
-    }
-
-    private boolean cordon(int broker, Optional<String> before) {
-        context.journal().append(new JournalRecord.CordonPreImage(broker, before));
-        try {
-            context.gateway().cordon(broker, Optional.of(ALL), context.reporter()::warn);
-            return true;
-        } catch (KafkaException e) {
-            if (hasNoCordons(e) || CallErrors.isFatal(e)) {
-                context.journal().append(new JournalRecord.CordonRestored(broker));
-            }
-            if (hasNoCordons(e)) {
-                return false;
-            }
-            throw e;
-        }
-    }
-
-    /** Binaries that know the key reject it while the metadata.version does not. Denials are subtypes of the same error. */
-    private static boolean hasNoCordons(KafkaException error) {
-        AdminErrors.Kind kind = AdminErrors.classify(error);
-        return kind == AdminErrors.Kind.UNSUPPORTED
-                || (kind == AdminErrors.Kind.REJECTED && error instanceof InvalidConfigurationException);
-    }
-
-    /** Restores the previous values of some brokers. Returns a sentence for each that stays cordoned, with its error. */
-    public static Map<String, KafkaException> uncordon(
-            ClusterGateway gateway, JournalSession journal, IntPredicate brokers, Consumer<String> warnings) {
-        Map<String, KafkaException> pending = new LinkedHashMap<>();
-        for (JournalRecord.CordonPreImage image : JournalState.of(journal).cordonsOwed()) {
-            if (!brokers.test(image.nodeId())) {
-                continue;
-            }
-            try {
-                gateway.cordon(image.nodeId(), image.before(), warnings);
-            } catch (KafkaException e) {
-                if (!hasNoCordons(e)) {
-                    pending.put("broker " + image.nodeId() + " is still cordoned: " + AdminErrors.reason(e), e);
-                    continue;
-                }
-            }
-            journal.append(new JournalRecord.CordonRestored(image.nodeId()));
-        }
-        return pending;
-    }
-
     /** Waits for other reassignments that involve these brokers: until they end, replica lists hold old and new replicas. */
     public void awaitOtherReassignments() {
         new OtherReassignments(context, found -> !misplaced(found.partition(), found.replicas())
@@ -142,9 +60,9 @@ public record BrokerDrain(RunContext context, Set<Integer> leaving) {
     }
 
     /** Reads the whole cluster. Moves of the plan that failed are not tried again. */
-    public Remainder remainder(MoveTable planned) {
+    public Remainder remainder(MoveTable planned, ReplacementBrokers others) {
         ClusterState state = context.gateway().observe(Set.of(Section.TOPICS), name -> true);
-        ReplacementBrokers others = ReplacementBrokers.of(context.plan());
+
         Map<Integer, Integer> held = new HashMap<>();
         List<PartitionMove> moves = new ArrayList<>();
         Map<String, Uuid> topicIds = new HashMap<>();
@@ -167,7 +85,7 @@ public record BrokerDrain(RunContext context, Set<Integer> leaving) {
                     boolean isNew = planned.find(name) < 0
                             || !planned.topic(topic.name()).id().equals(topic.id());
                     if (isNew && isCovered(topic)) {
-                        others.replace(Route.of(now, now), Set.copyOf(misplaced), state)
+                        others.place(name, now, misplaced, state.onlineBrokers())
                                 .ifPresent(target -> moves.add(new PartitionMove(name, now, target)));
                     }
                 }
@@ -177,7 +95,11 @@ public record BrokerDrain(RunContext context, Set<Integer> leaving) {
                 .sorted()
                 .map(node -> "broker " + node + " hosts " + Text.count(held.getOrDefault(node, 0), "replica"))
                 .forEach(facts::add);
-        return new Remainder(isEmpty, unseen.isEmpty() ? facts : unseen, MoveTable.of(moves, topicIds), held.keySet());
+        return new Remainder(
+                isEmpty,
+                unseen.isEmpty() ? facts : unseen,
+                MoveTable.of(moves, topicIds, context.plan().before()),
+                held.keySet());
     }
 
     /** A broker that leaves must lose every topic. Otherwise the plan names its topics, and one that was recreated is another topic. */

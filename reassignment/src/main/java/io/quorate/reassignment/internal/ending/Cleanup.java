@@ -3,17 +3,20 @@ package io.quorate.reassignment.internal.ending;
 
 import io.quorate.claim.ClaimException;
 import io.quorate.reassignment.internal.run.CallErrors;
+import io.quorate.reassignment.internal.run.Cordons;
 import io.quorate.reassignment.internal.run.RunContext;
 import io.quorate.reassignment.internal.run.ThrottleKeeper;
 import io.quorate.reassignment.journal.JournalException;
 import io.quorate.reassignment.journal.JournalOwnershipException;
 import io.quorate.reassignment.journal.JournalRecord;
+import io.quorate.reassignment.journal.JournalState;
 import io.quorate.reassignment.progress.ReassignmentPhase;
 import io.quorate.reassignment.throttle.ThrottleUnsupportedException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 
 /** Restores the throttles and cordons of a run that has ended, and records the end in the journal. {@code emptied} brokers stay
@@ -31,22 +34,35 @@ public record Cleanup(RunContext context, Supplier<Set<Integer>> online, Set<Int
             return new Attempt(ThrottleKeeper.owed(status), context.throttle().wasRefused());
         }));
         List<String> cordons = retry("brokers may still be cordoned", () -> {
-            var failures = BrokerDrain.uncordon(
-                    context.gateway(),
-                    context.journal(),
-                    broker -> !emptied.contains(broker),
-                    context.reporter()::warn);
+            IntPredicate stays = broker -> !emptied.contains(broker);
+            if (JournalState.of(context.journal()).cordonsOwed().stream()
+                    .noneMatch(image -> stays.test(image.nodeId()))) {
+                return new Attempt(List.of(), false);
+            }
+            var failures = Cordons.restore(
+                    context.gateway(), context.journal(), stays, online.get(), context.reporter()::warn);
             return new Attempt(
                     List.copyOf(failures.keySet()), failures.values().stream().anyMatch(CallErrors::isFatal));
         });
         pending.addAll(cordons);
         // Last: FINISHED drops the previous values of cordons, which a run that resumes this one would need.
-        end.filter(outcome -> cordons.isEmpty() || outcome != JournalRecord.Ended.Outcome.FINISHED)
-                .ifPresent(outcome -> pending.addAll(retry("the end of the run is not recorded in the journal", () -> {
-                    context.journal().append(new JournalRecord.Ended(outcome, context.now()));
-                    return new Attempt(List.of(), false);
-                })));
+        end.ifPresent(outcome -> pending.addAll(retry("the end of the run is not recorded in the journal", () -> {
+            context.journal()
+                    .append(
+                            cordons.isEmpty()
+                                    ? List.of(new JournalRecord.Ended(outcome, context.now()))
+                                    : endWithCordonsPending());
+            return new Attempt(List.of(), false);
+        })));
         return pending;
+    }
+
+    /** FINISHED would drop the pending cordons too, so the run ends as CANCELLED, and drops only those of emptied brokers. */
+    private List<JournalRecord> endWithCordonsPending() {
+        List<JournalRecord> records = new ArrayList<>();
+        records.add(new JournalRecord.Ended(JournalRecord.Ended.Outcome.CANCELLED, context.now()));
+        emptied.forEach(broker -> records.add(new JournalRecord.CordonRestored(broker)));
+        return records;
     }
 
     private List<String> retry(String consequence, Supplier<Attempt> step) {

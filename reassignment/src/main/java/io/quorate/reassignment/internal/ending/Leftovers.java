@@ -9,7 +9,10 @@ import io.quorate.reassignment.internal.moves.MoveTable;
 import io.quorate.reassignment.internal.moves.Ongoing;
 import io.quorate.reassignment.internal.moves.Route;
 import io.quorate.reassignment.internal.run.ClusterGateway;
+import io.quorate.reassignment.internal.run.Cordons;
+import io.quorate.reassignment.internal.run.LogDirCancellation;
 import io.quorate.reassignment.internal.run.RunControl;
+import io.quorate.reassignment.internal.run.RunHistory;
 import io.quorate.reassignment.internal.run.ThrottleKeeper;
 import io.quorate.reassignment.journal.JournalException;
 import io.quorate.reassignment.journal.JournalOwnershipException;
@@ -17,7 +20,9 @@ import io.quorate.reassignment.journal.JournalRecord;
 import io.quorate.reassignment.journal.JournalSession;
 import io.quorate.reassignment.journal.JournalState;
 import io.quorate.reassignment.journal.ReassignmentJournal;
+import io.quorate.reassignment.plan.LogDirMove;
 import io.quorate.reassignment.plan.PartitionMove;
+import io.quorate.reassignment.plan.StoredPlan;
 import io.quorate.reassignment.throttle.ThrottleGateway;
 import io.quorate.reassignment.throttle.ThrottleLease;
 import io.quorate.time.Time;
@@ -25,15 +30,15 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
-import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -60,14 +65,21 @@ public record Leftovers(ClusterGateway gateway, ThrottleGateway throttles, Reass
         }
     }
 
+    /** The run that takes over: its plan's id, and the copies that it wants between brokers and between log dirs. */
+    public record Successor(String planId, MoveTable moves, List<LogDirMove> logDirMoves) {
+        public static Successor none() {
+            return new Successor("", MoveTable.empty(), List.of());
+        }
+    }
+
     /**
-     * Settles all unfinished plans but the next one. Returns what could not be restored, a sentence each. {@code facts} hears
+     * Ends all unfinished plans but the next one. Returns what could not be restored, a sentence each. {@code facts} hears
      * what has become of the reassignments that the next plan does not want, and of restores that a broker has not confirmed.
      */
-    public List<String> settle(String clusterId, String nextPlanId, MoveTable wanted, Consumer<String> facts) {
+    public List<String> settle(String clusterId, Successor wanted, Consumer<String> facts) {
         List<String> owed = new ArrayList<>();
         for (String planId : journal.unfinished(clusterId)) {
-            if (!planId.equals(nextPlanId)) {
+            if (!planId.equals(wanted.planId())) {
                 try (JournalSession session = journal.open(clusterId, planId)) {
                     RunControl control = new RunControl(time, LONGEST, POLL);
                     Map<TopicPartition, Fate> fates = new LinkedHashMap<>();
@@ -125,30 +137,56 @@ public record Leftovers(ClusterGateway gateway, ThrottleGateway throttles, Reass
     }
 
     private List<String> settle(
-            JournalSession session, MoveTable wanted, Map<TopicPartition, Fate> fates, Consumer<String> warnings) {
+            JournalSession session, Successor wanted, Map<TopicPartition, Fate> fates, Consumer<String> warnings) {
         ClusterState state = gateway.observe(Set.of(Section.REASSIGNMENTS), name -> false);
-        if (!state.reassignments().orElse(List.of()).isEmpty()) {
-            cancel(session, wanted, state, fates);
+        JournalState run = JournalState.of(session);
+        if (run.outcome().isEmpty()) {
+            if (!state.reassignments().isComplete() || !Ongoing.in(state).all().isEmpty()) {
+                cancel(session, wanted.moves(), state, fates);
+            }
+            Set<LogDirMove> copies = new HashSet<>(logDirCopies(run));
+            wanted.logDirMoves().forEach(copies::remove);
+            new LogDirCancellation(gateway, new RunControl(time, LONGEST, POLL))
+                    .run(copies)
+                    .forEach(warnings);
+            // Whatever cleanup stays pending, the plan must never be resumed.
+            session.append(new JournalRecord.Ended(JournalRecord.Ended.Outcome.CANCELLED, time.now()));
         }
         List<String> owed = restore(session, state, warnings);
-        if (owed.isEmpty()) {
-            session.append(new JournalRecord.Ended(JournalRecord.Ended.Outcome.CANCELLED, time.now()));
-            forgetIfSettled(session);
-        }
+        forgetIfSettled(session);
         return owed;
+    }
+
+    /** Returns the copies between log dirs that a run may have in flight. */
+    public static List<LogDirMove> logDirCopies(JournalState run) {
+        return run.storedPlan()
+                .filter(any -> run.isInterrupted())
+                .map(StoredPlan::logDirMoves)
+                .orElse(List.of());
+    }
+
+    /** Returns the history of a plan if starting it resumes a run. */
+    public Optional<RunHistory> resumable(String clusterId, String planId) {
+        if (!journal.unfinished(clusterId).contains(planId)) {
+            return Optional.empty();
+        }
+        try (JournalSession session = journal.open(clusterId, planId)) {
+            return Optional.of(RunHistory.of(session))
+                    .filter(history -> history.state().isResumable());
+        }
     }
 
     private List<String> restore(JournalSession session, ClusterState state, Consumer<String> warnings) {
         dropUnregistered(session, state);
         List<String> owed = ThrottleKeeper.owed(
                 ThrottleLease.restore(throttles.reportingTo(warnings), session, state.onlineBrokers()));
-        owed.addAll(
-                BrokerDrain.uncordon(gateway, session, broker -> true, warnings).keySet());
+        owed.addAll(Cordons.restore(gateway, session, broker -> true, state.onlineBrokers(), warnings)
+                .keySet());
         return owed;
     }
 
     /** Nothing is owed to a broker that was unregistered. Before Kafka 4.0, it cannot be told from one that is offline. */
-    private static void dropUnregistered(JournalSession session, ClusterState state) {
+    public static void dropUnregistered(JournalSession session, ClusterState state) {
         IntPredicate gone =
                 node -> state.brokers().isComplete() && state.broker(node).isEmpty();
         JournalState owed = JournalState.of(session);
@@ -170,15 +208,25 @@ public record Leftovers(ClusterGateway gateway, ThrottleGateway throttles, Reass
         Map<OngoingReassignment, List<Integer>> own = new LinkedHashMap<>();
         for (String planId : journal.unfinished(state.clusterId())) {
             try (JournalSession session = journal.open(state.clusterId(), planId)) {
-                session.replay(record -> {
-                    if (record instanceof JournalRecord.Intent intent) {
-                        intent.moves().forEach(move -> ongoing.of(move.partition())
-                                .filter(found -> Route.same(found.target(), move.to()))
-                                .ifPresent(found -> own.putIfAbsent(found, originals(found, move))));
-                    }
-                });
+                own.putAll(inFlight(session, ongoing));
             }
         }
+        return own;
+    }
+
+    /** What a run requested before it ended says nothing about the reassignments of today. */
+    private static Map<OngoingReassignment, List<Integer>> inFlight(JournalSession session, Ongoing ongoing) {
+        Map<OngoingReassignment, List<Integer>> own = new LinkedHashMap<>();
+        session.replay(record -> {
+            if (record instanceof JournalRecord.Ended) {
+                own.clear();
+            } else if (record instanceof JournalRecord.Intent intent
+                    && intent.action() == JournalRecord.Intent.Action.REASSIGN) {
+                intent.moves().forEach(move -> ongoing.of(move.partition())
+                        .filter(found -> Route.same(found.target(), move.to()))
+                        .ifPresent(found -> own.putIfAbsent(found, originals(found, move))));
+            }
+        });
         return own;
     }
 
@@ -200,35 +248,22 @@ public record Leftovers(ClusterGateway gateway, ThrottleGateway throttles, Reass
     }
 
     private void cancel(JournalSession session, MoveTable wanted, ClusterState state, Map<TopicPartition, Fate> fates) {
-        Map<TopicPartition, Route> routes = new HashMap<>();
-        Map<String, Uuid> topics = new HashMap<>();
-        Ongoing ongoing = Ongoing.in(state);
-        session.replay(record -> {
-            if (record instanceof JournalRecord.PlannedMoves planned) {
-                for (PartitionMove move : planned.moves()) {
-                    if (ongoing.of(move.partition()).isPresent()) {
-                        topics.put(planned.topic(), planned.topicId());
-                        routes.put(move.partition(), Route.of(move.from(), move.to()));
+        RunHistory history = RunHistory.of(session);
+        // Earlier releases did not record the topic ids of copies that a run had adopted, so those are not cancelled.
+        inFlight(session, Ongoing.in(state)).keySet().stream()
+                .filter(found -> history.route(found.partition()).isEmpty() && !wanted.continues(found))
+                .forEach(found -> fates.put(found.partition(), Fate.CONTINUES));
+        var left = new InFlightCancellation(gateway, new RunControl(time, LONGEST, POLL))
+                .run(history.topicIds(), found -> {
+                    boolean unwanted = history.route(found.partition())
+                                    .filter(route -> route.owns(found))
+                                    .isPresent()
+                            && !wanted.continues(found);
+                    if (unwanted) {
+                        fates.put(found.partition(), Fate.CANCELLED);
                     }
-                }
-            } else if (record instanceof JournalRecord.Intent intent) {
-                intent.moves()
-                        .forEach(move ->
-                                routes.computeIfPresent(move.partition(), (any, route) -> route.redirected(move.to())));
-                // Also copies that the run had adopted: they are not part of its plan, and are not cancelled.
-                intent.moves().forEach(move -> ongoing.of(move.partition())
-                        .filter(found -> Route.same(found.target(), move.to()) && !wanted.continues(found))
-                        .ifPresent(found -> fates.putIfAbsent(found.partition(), Fate.CONTINUES)));
-            }
-        });
-        var left = new InFlightCancellation(gateway, new RunControl(time, LONGEST, POLL)).run(topics, found -> {
-            Route old = routes.get(found.partition());
-            boolean unwanted = old != null && old.owns(found) && !wanted.continues(found);
-            if (unwanted) {
-                fates.put(found.partition(), Fate.CANCELLED);
-            }
-            return unwanted;
-        });
+                    return unwanted;
+                });
         left.keySet().forEach(partition -> fates.put(partition, Fate.CONTINUES));
     }
 }

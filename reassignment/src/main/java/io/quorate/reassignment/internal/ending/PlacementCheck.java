@@ -19,6 +19,7 @@ import io.quorate.reassignment.plan.ReassignmentRequest;
 import io.quorate.reassignment.plan.ReplicaMap;
 import io.quorate.reassignment.progress.MoveState;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -45,7 +46,7 @@ public final class PlacementCheck {
     private final RunContext context;
     private final ReassignmentRequest request;
     private final MoveTable table;
-    /** Whether the goal is a balance, which is not measured again, so that it relies on the finished moves. */
+    /** Whether the goal is a balance or a repair, which relies on the finished moves. */
     private final boolean reliesOnMoves;
 
     private final Predicate<TopicPartition> covered;
@@ -136,7 +137,7 @@ public final class PlacementCheck {
         Predicate<String> topics;
         if (request.goal() instanceof ReassignmentGoal.ChangeReplicationFactor change) {
             topics = topic -> request.inScope(topic) && change.factorOf(topic) > 0;
-        } else if (!receivers.isEmpty()) {
+        } else if (!receivers.isEmpty() || GoalMeasurement.appliesTo(request.goal())) {
             topics = topic -> true;
         } else if (!named.isEmpty()) {
             topics = named::contains;
@@ -158,8 +159,16 @@ public final class PlacementCheck {
     }
 
     private List<String> violations(Predicate<String> topics) {
-        ClusterState state = context.gateway().observe(Set.of(Section.TOPICS, Section.REASSIGNMENTS), topics);
+        boolean measured = GoalMeasurement.appliesTo(request.goal());
+        Set<Section> sections = EnumSet.of(Section.TOPICS, Section.REASSIGNMENTS);
+        if (measured) {
+            sections.add(Section.LOG_DIRS);
+        }
+        ClusterState state = context.gateway().observe(sections, topics);
         List<String> found = RunControl.unseen(state.topics(), state.reassignments());
+        if (measured && found.isEmpty()) {
+            found.addAll(new GoalMeasurement(request, state).violations());
+        }
         Ongoing ongoing = Ongoing.in(state);
         Set<Integer> empty = new TreeSet<>(receivers);
         long movable = 0;

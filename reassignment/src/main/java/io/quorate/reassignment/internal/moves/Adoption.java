@@ -11,49 +11,59 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 
-/** A plan counts reassignments in flight as finished. Those that a killed run left must therefore be finished, not cancelled. Pure. */
+/** A plan counts reassignments in flight as finished. A run therefore takes over those that an earlier process left. Pure. */
 public final class Adoption {
     private Adoption() {}
 
-    /** Selects the reassignments that the plan's goal relies on. {@code inFlight} has each with its ordered original replicas. */
-    public static List<PartitionMove> of(
-            ReassignmentPlan plan, Map<OngoingReassignment, List<Integer>> inFlight, Set<Integer> online) {
+    /**
+     * Returns the table with the reassignments that the run owns or relies on.
+     *
+     * @param inFlight those that the journal knows, each with its ordered original replicas
+     * @param resumed whether the run has begun before; its moves then keep their routes
+     */
+    public static MoveTable of(
+            ReassignmentPlan plan, MoveTable table, Map<OngoingReassignment, List<Integer>> inFlight, boolean resumed) {
         if (inFlight.isEmpty()) {
-            return List.of();
+            return table;
         }
-        Set<TopicPartition> planned =
-                plan.moves().stream().map(PartitionMove::partition).collect(Collectors.toSet());
-        ReplicaMap assumed = plan.before();
         Map<String, ReplicaMap.Topic> topics = new HashMap<>();
-        assumed.topics().forEach(topic -> topics.put(topic.name(), topic));
+        plan.before().topics().forEach(topic -> topics.put(topic.name(), topic));
         Predicate<TopicPartition> covered = coveredBy(plan.request());
-        List<PartitionMove> adopted = new ArrayList<>();
-        for (OngoingReassignment found : inFlight.keySet()) {
+        Map<String, Uuid> topicIds = table.topicIds();
+        Map<TopicPartition, Route> routes = new HashMap<>();
+        List<PartitionMove> steps = new ArrayList<>();
+        inFlight.forEach((found, originals) -> {
             TopicPartition name = found.partition();
             ReplicaMap.Topic topic = topics.get(name.topic());
-            if (topic == null || name.partition() >= topic.partitionCount() || !covered.test(name)) {
-                continue;
+            int move = table.find(name);
+            if (move >= 0 && resumed) {
+                routes.put(name, table.route(move).via(found.replicas()));
+            } else if (topic != null && name.partition() < topic.partitionCount() && covered.test(name)) {
+                List<Integer> assumed = plan.before().replicas(topic.firstPartition() + name.partition());
+                if (Route.same(assumed, found.target())) {
+                    topicIds.putIfAbsent(topic.name(), topic.id());
+                    routes.put(
+                            name,
+                            Route.of(
+                                            originals,
+                                            move < 0
+                                                    ? assumed
+                                                    : table.route(move).to())
+                                    .via(assumed));
+                }
             }
-            int first = assumed.firstSlot(topic.firstPartition() + name.partition());
-            int end = assumed.firstSlot(topic.firstPartition() + name.partition() + 1);
-            List<Integer> replicas = IntStream.range(first, end)
-                    .mapToObj(slot ->
-                            assumed.brokers().get(assumed.brokerAt(slot)).id())
-                    .toList();
-            // A copy to a dead broker that the plan moves elsewhere would only block that move.
-            boolean superseded = !online.containsAll(found.adding()) && planned.contains(name);
-            if (Route.same(replicas, found.target()) && !superseded) {
-                adopted.add(new PartitionMove(name, Objects.requireNonNull(inFlight.get(found)), replicas));
+            if (routes.containsKey(name)) {
+                steps.add(new PartitionMove(name, originals, found.target()));
             }
-        }
-        return adopted;
+        });
+        MoveTable adopting = table.with(routes, topicIds, plan.before());
+        steps.forEach(adopting::adopt);
+        return adopting;
     }
 
     /** Selects the partitions that a request is about. */

@@ -68,27 +68,42 @@ public final class MoveTable {
 
     /** The moves of a plan, which are ordered by topic and partition. */
     public static MoveTable of(ReassignmentPlan plan) {
-        return of(plan, plan.moves());
+        return of(plan.moves(), Map.of(), plan.before());
     }
 
-    /** The moves of a plan, and reassignments in flight that the plan counts as finished. */
-    public static MoveTable adopting(ReassignmentPlan plan, List<PartitionMove> inFlight) {
-        if (inFlight.isEmpty()) {
-            return of(plan);
+    /** Returns a table in which these routes are added, or replace others. The other moves keep their state, unless their topic was recreated. */
+    public MoveTable with(Map<TopicPartition, Route> routes, Map<String, Uuid> topicIds, ReplicaMap cluster) {
+        if (routes.isEmpty()) {
+            return this;
         }
+        Map<String, Uuid> ids = topicIds();
+        routes.keySet().forEach(name -> ids.put(name.topic(), Objects.requireNonNull(topicIds.get(name.topic()))));
         Map<TopicPartition, PartitionMove> all =
                 new TreeMap<>(Comparator.comparing(TopicPartition::topic).thenComparing(TopicPartition::partition));
-        inFlight.forEach(move -> all.put(move.partition(), move));
-        // A planned move keeps its origin: what is in flight may be its own rollback.
-        plan.moves().forEach(move -> all.put(move.partition(), move));
-        MoveTable table = of(plan, List.copyOf(all.values()));
-        for (PartitionMove step : inFlight) {
-            int move = table.find(step.partition());
-            Route route = table.route(move);
-            table.redirected.put(move, route.redirected(step.from()).redirected(route.to()));
-            table.adopted.put(move, step);
+        topics().stream()
+                .filter(topic -> topic.id().equals(ids.get(topic.name())))
+                .forEach(topic ->
+                        moves.subList(topic.first(), topic.end()).forEach(move -> all.put(move.partition(), move)));
+        routes.forEach((name, route) -> all.put(name, new PartitionMove(name, route.from(), route.to())));
+
+        MoveTable table = of(List.copyOf(all.values()), ids, cluster);
+        for (int move = 0; move < table.size(); move++) {
+            int before = find(table.partition(move));
+            Route route = routes.get(table.partition(move));
+            if (route == null) {
+                table.settle(move, state(before), detail(before));
+                route = redirected.get(before);
+            }
+            if (route != null) {
+                table.redirected.put(move, route);
+            }
         }
         return table;
+    }
+
+    /** Marks a reassignment in flight, which an earlier process started, as this run's own. */
+    void adopt(PartitionMove step) {
+        adopted.put(find(step.partition()), step);
     }
 
     public List<PartitionMove> adopted() {
@@ -98,45 +113,38 @@ public final class MoveTable {
     /** Whether a reassignment that an earlier run started is to continue. */
     public boolean continues(OngoingReassignment found) {
         int move = find(found.partition());
-        return move >= 0 && (isAdopted(move) || route(move).endsAt(found.target()));
+        return move >= 0 && (isAdopted(move, found) || route(move).endsAt(found.target()));
     }
 
-    public boolean isAdopted(int move) {
-        return adopted.containsKey(move);
+    boolean isAdopted(int move, OngoingReassignment found) {
+        PartitionMove step = adopted.get(move);
+        return step != null && Route.same(step.to(), found.target());
     }
 
-    private static MoveTable of(ReassignmentPlan plan, List<PartitionMove> moves) {
+    /** Moves that are ordered by topic and partition. {@code cluster} has the sizes, and the topic ids that are not given. */
+    public static MoveTable of(List<PartitionMove> moves, Map<String, Uuid> topicIds, ReplicaMap cluster) {
         Map<String, ReplicaMap.Topic> known = new HashMap<>();
-        plan.before().topics().forEach(topic -> known.put(topic.name(), topic));
-
+        cluster.topics().forEach(topic -> known.put(topic.name(), topic));
         long[] sizes = new long[moves.size()];
+        Arrays.fill(sizes, UNKNOWN_SIZE);
         Map<String, TopicMoves> topics = new LinkedHashMap<>();
         BitSet repairs = new BitSet();
         for (int i = 0; i < sizes.length; i++) {
             TopicPartition partition = moves.get(i).partition();
-            ReplicaMap.Topic topic = Objects.requireNonNull(known.get(partition.topic()), partition.topic());
-            int index = topic.firstPartition() + partition.partition();
-            sizes[i] = plan.before().size(index);
-            repairs.set(i, isRepair(plan.before(), index, topic.minInSyncReplicas()));
-            extend(topics, partition.topic(), topic.id(), i);
+            ReplicaMap.Topic topic = known.get(partition.topic());
+            Uuid id = topicIds.getOrDefault(partition.topic(), topic == null ? Uuid.ZERO_UUID : topic.id());
+            if (topic != null && topic.id().equals(id) && partition.partition() < topic.partitionCount()) {
+                int index = topic.firstPartition() + partition.partition();
+                sizes[i] = cluster.size(index);
+                repairs.set(i, isRepair(cluster, index, topic.minInSyncReplicas()));
+            }
+            extend(topics, partition.topic(), id, i);
         }
         return new MoveTable(moves, topics, sizes, repairs);
     }
 
     public static MoveTable empty() {
-        return of(List.of(), Map.of());
-    }
-
-    /** Moves that no plan has, ordered by topic and partition. */
-    public static MoveTable of(List<PartitionMove> moves, Map<String, Uuid> topicIds) {
-        long[] sizes = new long[moves.size()];
-        Arrays.fill(sizes, UNKNOWN_SIZE);
-        Map<String, TopicMoves> topics = new LinkedHashMap<>();
-        for (int i = 0; i < sizes.length; i++) {
-            String topic = moves.get(i).partition().topic();
-            extend(topics, topic, topicIds.getOrDefault(topic, Uuid.ZERO_UUID), i);
-        }
-        return new MoveTable(List.copyOf(moves), topics, sizes, new BitSet());
+        return new MoveTable(List.of(), Map.of(), new long[0], new BitSet());
     }
 
     private static boolean isRepair(ReplicaMap cluster, int partition, int minInSyncReplicas) {
@@ -180,6 +188,18 @@ public final class MoveTable {
 
     public Collection<TopicMoves> topics() {
         return topics.values();
+    }
+
+    public Map<String, Uuid> topicIds() {
+        Map<String, Uuid> ids = new HashMap<>();
+        topics().forEach(topic -> ids.put(topic.name(), topic.id()));
+        return ids;
+    }
+
+    /** Returns a move from its original replicas to its current target. */
+    public PartitionMove move(int move) {
+        Route route = route(move);
+        return new PartitionMove(partition(move), route.from(), route.to());
     }
 
     public TopicMoves topic(String name) {

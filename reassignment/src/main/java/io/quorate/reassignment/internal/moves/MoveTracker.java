@@ -146,6 +146,9 @@ public final class MoveTracker {
     private void look(ObservedMove observed, Observation observation) {
         int move = observed.number();
         Standing standing = observed.route().standing(observed.partition(), observed.ongoing());
+        if (standing == Standing.FOREIGN && table.isAdopted(move, observed.reassignment())) {
+            standing = Standing.IN_FLIGHT;
+        }
         switch (standing) {
             case ARRIVED -> {
                 if (isInSync(observed) || lasts(move, standing, USUAL_LAG)) {

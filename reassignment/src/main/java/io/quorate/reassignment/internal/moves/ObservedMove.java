@@ -3,6 +3,8 @@ package io.quorate.reassignment.internal.moves;
 
 import io.quorate.cluster.OngoingReassignment;
 import io.quorate.cluster.Partition;
+import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.TopicPartition;
 
@@ -12,6 +14,12 @@ public record ObservedMove(
     /** Returns what is going on; only for moves that were found so. */
     public OngoingReassignment reassignment() {
         return ongoing.orElseThrow();
+    }
+
+    /** Whether the target has none of the replicas that are being added. */
+    public boolean copiesInVain() {
+        List<Integer> adding = reassignment().adding();
+        return !adding.isEmpty() && Collections.disjoint(adding, route.to());
     }
 
     public boolean isOnLastStep() {

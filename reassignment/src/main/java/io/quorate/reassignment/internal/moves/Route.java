@@ -5,11 +5,13 @@ import io.quorate.cluster.OngoingReassignment;
 import io.quorate.cluster.Partition;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.ToIntFunction;
 
 /**
  * Where one partition comes from, and where it goes.
@@ -35,9 +37,21 @@ public record Route(List<Integer> from, List<Integer> to, Set<Integer> own) {
 
     /** The same partition with another end; what was on the way before still is. */
     public Route redirected(List<Integer> target) {
+        return of(from, target).via(own);
+    }
+
+    /** The same route, on which the run may have used these nodes too. */
+    public Route via(Collection<Integer> nodes) {
         Set<Integer> more = new HashSet<>(own);
-        more.addAll(target);
-        return new Route(from, target, more);
+        more.addAll(nodes);
+        return new Route(from, to, more);
+    }
+
+    /** Whether a reassignment is a step towards the target. */
+    public boolean includes(OngoingReassignment found) {
+        return owns(found)
+                && to.containsAll(found.adding())
+                && found.removing().stream().noneMatch(to::contains);
     }
 
     public boolean endsAt(List<Integer> replicas) {
@@ -77,9 +91,7 @@ public record Route(List<Integer> from, List<Integer> to, Set<Integer> own) {
             if (found.adding().stream().anyMatch(found.removing()::contains)) {
                 return Standing.WEDGED;
             }
-            boolean leadsHere =
-                    to.containsAll(found.adding()) && found.removing().stream().noneMatch(to::contains);
-            return owns(found) && leadsHere ? Standing.IN_FLIGHT : Standing.FOREIGN;
+            return includes(found) ? Standing.IN_FLIGHT : Standing.FOREIGN;
         }
         if (seen.replicas().equals(to)) {
             return Standing.ARRIVED;
@@ -94,30 +106,41 @@ public record Route(List<Integer> from, List<Integer> to, Set<Integer> own) {
     }
 
     /**
-     * The replicas to ask for next. One new replica is added, or as many as are to take the place of replicas that are
-     * offline: up to Kafka 4.2 nothing completes while a replica that stays is out of sync (KAFKA-15665). One that goes is
-     * dropped if the partition has as many as it should have in the end: what stood last before the run first, so that the
-     * leader goes last.
+     * Returns the replicas to ask for next. One new replica is added, or as many as replace those on brokers that are not {@code usable}: up
+     * to Kafka 4.2 nothing completes while a replica that stays is out of sync (KAFKA-15665), and Kafka 4.4 rejects a target that keeps a
+     * cordoned broker. The leader is dropped last, unless that would cost a rack, because a run may end after any step.
+     *
+     * @param racks counts the racks of some brokers
      */
-    public List<Integer> next(List<Integer> current, Set<Integer> online, Pace pace) {
-        List<Integer> missing = without(to, current);
+    public List<Integer> next(
+            List<Integer> current, Set<Integer> usable, Pace pace, ToIntFunction<List<Integer>> racks) {
+        List<Integer> missing = new ArrayList<>(without(to, current));
         if (pace == Pace.ALL_AT_ONCE || missing.size() <= 1) {
             return to;
         }
+        missing.sort(Comparator.comparing((Integer node) -> !usable.contains(node)));
         List<Integer> leaving = new ArrayList<>(without(current, to));
-        List<Integer> gone = without(leaving, online);
+        List<Integer> gone = without(leaving, usable);
         leaving.removeAll(gone);
-        List<Integer> next = new ArrayList<>(without(current, gone));
-        // A replica that can be copied now goes before one whose broker is away.
-        missing.stream()
-                .sorted(Comparator.comparing((Integer node) -> !online.contains(node)))
-                .limit(Math.max(1, gone.size()))
-                .forEach(next::add);
         leaving.sort(Comparator.comparing((Integer node) -> from.contains(node) ? from.indexOf(node) : from.size())
                 .reversed());
-        int tooMany = next.size() - Math.max(current.size(), to.size());
-        next.removeAll(leaving.subList(0, Math.min(leaving.size(), Math.max(0, tooMany))));
-        return List.copyOf(next);
+
+        List<List<Integer>> steps = new ArrayList<>();
+        for (int drop = 0; drop < Math.max(1, leaving.size()); drop++) {
+            for (int add = 0; add < missing.size(); add++) {
+                List<Integer> step = new ArrayList<>(without(current, gone));
+                missing.stream().limit(Math.max(1, gone.size())).forEach(step::add);
+                boolean tooMany = step.size() > Math.max(current.size(), to.size());
+                steps.add(without(step, leaving.stream().limit(tooMany ? 1 : 0).toList()));
+                Collections.rotate(missing, -1);
+            }
+            Collections.rotate(leaving, -1);
+        }
+        int enough = Math.min(racks.applyAsInt(current), racks.applyAsInt(to));
+        return Collections.min(
+                steps,
+                Comparator.comparing((List<Integer> step) -> -Math.min(enough, racks.applyAsInt(step)))
+                        .thenComparing(step -> without(step, usable).size()));
     }
 
     public static List<Integer> without(Collection<Integer> some, Collection<Integer> others) {

@@ -5,14 +5,17 @@ import io.quorate.cluster.ClusterState;
 import io.quorate.internal.text.Text;
 import io.quorate.observe.Section;
 import io.quorate.reassignment.internal.moves.LogDirMeter;
+import io.quorate.reassignment.internal.moves.Ongoing;
 import io.quorate.reassignment.internal.run.RunControl.Look;
 import io.quorate.reassignment.internal.run.RunControl.Stop;
 import io.quorate.reassignment.plan.LogDirMove;
 import io.quorate.reassignment.plan.ReassignmentGoal;
 import io.quorate.reassignment.progress.MoveState;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -21,6 +24,7 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.TopicPartitionReplica;
 import org.apache.kafka.common.config.ConfigResource;
 
 /** Puts replicas into the log dirs that the plan names, and waits until they are there (KIP-113). */
@@ -30,13 +34,33 @@ public final class LogDirPlacement {
     private final CatchUpAdvice advice = new CatchUpAdvice();
     private final Map<LogDirMove, String> refused = new HashMap<>();
 
-    /** For each copy that was asked for, the move back to where the replica still is. That request cancels the copy. */
-    private final Map<LogDirMove, LogDirMove> inFlight = new HashMap<>();
+    private final Set<LogDirMove> moves;
+
+    /** The copies that this or an earlier process may have requested, and that were not seen to end. */
+    private final Set<LogDirMove> inFlight = new HashSet<>();
 
     private int placed;
 
     public LogDirPlacement(RunContext context) {
         this.context = context;
+        this.moves = new LinkedHashSet<>(context.plan().logDirMoves());
+    }
+
+    /** Takes over the copies that an earlier process may have started. */
+    public void adopt(Collection<LogDirMove> copies) {
+        copies.stream().filter(moves::contains).forEach(inFlight::add);
+    }
+
+    /** Adds moves that the plan did not list. They replace others of the same replica. */
+    public void add(List<LogDirMove> more) {
+        Set<TopicPartitionReplica> replicas =
+                more.stream().map(LogDirPlacement::replica).collect(Collectors.toSet());
+        moves.removeIf(move -> replicas.contains(replica(move)));
+        moves.addAll(more);
+    }
+
+    private static TopicPartitionReplica replica(LogDirMove move) {
+        return new TopicPartitionReplica(move.topic(), move.partition(), move.broker());
     }
 
     /** Returns what the brokers will never do, a sentence for each. Empty if the run was stopped before the end. */
@@ -44,55 +68,41 @@ public final class LogDirPlacement {
         RunControl control = context.control();
         BooleanSupplier stopped =
                 () -> control.requested() == Stop.DRAIN ? inFlight.isEmpty() : control.requested() != null;
-        boolean done = context.plan().logDirMoves().isEmpty()
+        boolean done = moves.isEmpty()
                 || control.until("moving replicas between log dirs", missing -> {}, this::look, stopped);
         return done ? Optional.of(List.copyOf(refused.values())) : Optional.empty();
     }
 
     /** Counts the moves that were read back as done. Empty if the plan has none. */
     public Optional<String> summary() {
-        return Optional.of(context.plan().logDirMoves().size())
+        return Optional.of(moves.size())
                 .filter(all -> all > 0)
                 .map(all -> placed + " of " + Text.count(all, "log dir move") + " confirmed as done");
     }
 
     /** Cancels the copies that are under way. Returns a sentence for each that may continue. */
     public List<String> cancel() {
-        List<String> left = new ArrayList<>();
-        if (!inFlight.isEmpty()) {
-            context.control()
-                    .retry(2, () -> context.control().retryOnce(this::moveBack), errors -> errors.values().stream()
-                            .noneMatch(CallErrors::mayPass))
-                    .forEach((move, e) -> left.add(move + " was refused: " + e));
-        }
-        return left;
-    }
-
-    /** Reads first, because a request to a broker that is offline would only time out. */
-    private Map<LogDirMove, KafkaException> moveBack() {
-        Set<Integer> online = context.gateway().observe(Set.of(), name -> false).onlineBrokers();
-        Map<LogDirMove, KafkaException> errors = new HashMap<>(context.gateway()
-                .moveLogDirs(inFlight.values().stream()
-                        .filter(move -> online.contains(move.broker()))
-                        .toList()));
-        inFlight.values().stream()
-                .filter(move -> !online.contains(move.broker()))
-                .forEach(move -> errors.put(move, new KafkaException("the broker is offline")));
-        return errors;
+        return new LogDirCancellation(context.gateway(), context.control()).run(inFlight);
     }
 
     private Look look() {
         ClusterState state = context.gateway().observe(Set.of(Section.LOG_DIRS), name -> false);
         RunControl.requireLogDirs(state);
-        List<LogDirMove> ask = new ArrayList<>(context.plan().logDirMoves());
+        List<LogDirMove> ask = new ArrayList<>(moves);
         if (!context.plan().moves().isEmpty()
                 && !(context.plan().request().goal() instanceof ReassignmentGoal.ExplicitTarget)) {
             // The planner chose these for new replicas. One that was rerouted or not copied needs no log dir here.
             ask.removeIf(move -> current(state, move).isEmpty());
+        } else {
+            moves.removeAll(unassigned(ask.stream()
+                    .filter(move ->
+                            !refused.containsKey(move) && current(state, move).isEmpty())
+                    .toList()));
+            ask.retainAll(moves);
         }
         int expected = ask.size();
         ask.removeIf(move -> refused.containsKey(move) || current(state, move).equals(Optional.of(move)));
-        inFlight.keySet().retainAll(Set.copyOf(ask));
+        inFlight.retainAll(Set.copyOf(ask));
         placed = expected - refused.size() - ask.size();
         List<LogDirMove> pending = List.copyOf(ask);
         List<String> missing = ask.stream().map(move -> move + " is pending").toList();
@@ -113,7 +123,7 @@ public final class LogDirPlacement {
         brokers.retainAll(online);
         brokers.removeIf(id -> unthrottled.containsKey(new ConfigResource(ConfigResource.Type.BROKER, id.toString())));
         ask.removeIf(move -> !brokers.contains(move.broker()));
-        ask.forEach(move -> current(state, move).ifPresent(back -> inFlight.put(move, back)));
+        inFlight.addAll(ask);
         // A broker that is at it already says yes to the same request.
         Map<LogDirMove, KafkaException> errors =
                 ask.isEmpty() ? Map.of() : context.gateway().moveLogDirs(ask);
@@ -135,6 +145,21 @@ public final class LogDirPlacement {
         return new Look(missing, List.of(missing, futures), Optional.empty());
     }
 
+    /** Selects the moves whose topic was deleted, or whose replica another client has moved to another broker. */
+    private Set<LogDirMove> unassigned(List<LogDirMove> absent) {
+        if (absent.isEmpty()) {
+            return Set.of();
+        }
+        Set<String> topics = absent.stream().map(LogDirMove::topic).collect(Collectors.toSet());
+        ClusterState state = context.gateway().observe(Set.of(Section.TOPICS), topics::contains);
+        return absent.stream()
+                .filter(move -> state.topics().isComplete()
+                        && Ongoing.partition(state, new TopicPartition(move.topic(), move.partition()))
+                                .filter(partition -> partition.replicas().contains(move.broker()))
+                                .isEmpty())
+                .collect(Collectors.toSet());
+    }
+
     /** Reports the progress, and returns the sizes of the future replicas on {@code brokers}. */
     private Map<LogDirMove, Long> measure(ClusterState state, List<LogDirMove> pending, Set<Integer> brokers) {
         Map<LogDirMove, Long> futures =
@@ -142,8 +167,8 @@ public final class LogDirPlacement {
         List<LogDirMove> left =
                 pending.stream().filter(move -> !refused.containsKey(move)).toList();
         meter.measure(left, state.logDirs().orElse(Map.of()), futures, context.nanos());
-        int flying = (int) left.stream().filter(inFlight::containsKey).count();
-        var moves = new HashMap<>(Map.of(
+        int flying = (int) left.stream().filter(inFlight::contains).count();
+        var counts = new HashMap<>(Map.of(
                 MoveState.DONE,
                 placed,
                 MoveState.REFUSED,
@@ -152,17 +177,18 @@ public final class LogDirPlacement {
                 flying,
                 MoveState.PENDING,
                 left.size() - flying));
-        moves.values().removeIf(count -> count == 0);
-        context.reporter().advanced(meter.progress(context.now(), moves, context.nanos()));
+        counts.values().removeIf(count -> count == 0);
+        context.reporter().advanced(meter.progress(context.now(), counts, context.nanos()));
         return futures;
     }
 
     /** The brokers are asked, too, because a killed process may have started copies. */
     private void slowDown(Set<Integer> brokers, Set<Integer> online) {
         Set<Integer> alive = brokers.stream().filter(online::contains).collect(Collectors.toSet());
-        if (inFlight.isEmpty()
+        if (inFlight.stream().allMatch(move -> alive.contains(move.broker()))
                 && (alive.isEmpty()
                         || context.gateway().futureReplicaBytes(alive).isEmpty())) {
+            inFlight.clear();
             context.throttle().suspend(online);
         } else {
             context.throttle().renew(lease -> lease.renewLogDirs(brokers, online), online);
@@ -170,7 +196,7 @@ public final class LogDirPlacement {
     }
 
     /** The same replica with the log dir that it is in now. */
-    private static Optional<LogDirMove> current(ClusterState state, LogDirMove move) {
+    static Optional<LogDirMove> current(ClusterState state, LogDirMove move) {
         TopicPartition partition = new TopicPartition(move.topic(), move.partition());
         return state.logDirs().orElse(Map.of()).getOrDefault(move.broker(), List.of()).stream()
                 .filter(dir -> dir.size(partition).isPresent())

@@ -27,8 +27,6 @@ import io.quorate.reassignment.internal.moves.Route;
 import io.quorate.reassignment.internal.run.ReassignmentRequests.Started;
 import io.quorate.reassignment.internal.run.RunControl.Look;
 import io.quorate.reassignment.internal.run.RunControl.Stop;
-import io.quorate.reassignment.plan.PartitionMove;
-import io.quorate.reassignment.plan.ReassignmentGoal;
 import io.quorate.reassignment.progress.MoveState;
 import io.quorate.reassignment.progress.ReassignmentEvent;
 import io.quorate.reassignment.progress.ReassignmentPhase;
@@ -55,6 +53,7 @@ public final class MoveLoop {
     private final MoveTable table;
     private final ReassignmentPhase phase;
     private final BrokerWatch brokers;
+    private final Cordons cordons;
     private final MoveTracker tracker;
     private final MoveOrder order;
     private final ProgressMeter meter;
@@ -73,13 +72,16 @@ public final class MoveLoop {
     private HealthGate gate = HealthGate.open();
     private boolean first = true;
 
-    public MoveLoop(
-            RunContext context, MoveTable table, BrokerWatch brokers, ReassignmentPhase phase, ProgressMeter meter) {
+    /** What the loops of one run know about its brokers. */
+    public record Brokers(BrokerWatch watch, Cordons cordons, ReplacementBrokers replacements) {}
+
+    public MoveLoop(RunContext context, MoveTable table, Brokers shared, ReassignmentPhase phase, ProgressMeter meter) {
         this.context = context;
         this.reporter = context.reporter();
         this.table = table;
         this.phase = phase;
-        this.brokers = brokers;
+        this.brokers = shared.watch();
+        this.cordons = shared.cordons();
         Set<Integer> copying = IntStream.range(0, table.size())
                 .mapToObj(table::route)
                 .filter(route -> !route.from().containsAll(route.to()))
@@ -96,16 +98,11 @@ public final class MoveLoop {
                 table,
                 order,
                 brokers,
-                isGoingBack() ? Optional.empty() : Optional.of(replacements(context)),
+                shared.replacements(),
+                isGoingBack() ? Optional.of(context.control().stallTimeout()) : Optional.empty(),
                 context.limits().pace());
         this.requests = new ReassignmentRequests(context, table, tracker);
         this.rate = new StartRate(context.limits().startsPerSecond(), context.nanos());
-    }
-
-    private static ReplacementBrokers replacements(RunContext context) {
-        boolean exact = context.plan().request().goal() instanceof ReassignmentGoal.ExplicitTarget
-                && !context.limits().reroutesExplicitTargets();
-        return exact ? ReplacementBrokers.none() : ReplacementBrokers.of(context.plan());
     }
 
     private boolean isGoingBack() {
@@ -147,6 +144,7 @@ public final class MoveLoop {
         }
         first = false;
         brokers.look(state.onlineBrokers(), now);
+        updateCordons(cluster);
         gate = view.examine(gate, state, (name, partition) -> hasAHandIn(name) || waitsForTheLost(partition), now);
         Observation seen = tracker.look(state, cluster.ongoing(), topics, now);
         seen.settled().forEach(this::settled);
@@ -164,8 +162,7 @@ public final class MoveLoop {
         List<Candidate> chosen = admit(seen.standing(), cluster, holding);
         Optional<String> conflict = inFlight.isEmpty() ? throttleConflict(chosen, cluster) : Optional.empty();
         conflict.ifPresent(holding::add);
-        Started started =
-                requests.start(conflict.isPresent() ? List.of() : chosen, copying(inFlight, seen), brokers.online());
+        Started started = requests.start(conflict.isPresent() ? List.of() : chosen, inFlight, brokers.online());
         rate.started(started.count());
         started.refused().forEach(this::settled);
         holding.addAll(started.reasons());
@@ -194,13 +191,15 @@ public final class MoveLoop {
                 flying > 0 ? Optional.of(news) : Optional.empty());
     }
 
-    /** An adopted copy needs the throttle also if the plan only waits for it, and then moves its partition elsewhere. */
-    private List<ObservedMove> copying(List<ObservedMove> inFlight, Observation seen) {
-        List<ObservedMove> copying = new ArrayList<>(inFlight);
-        seen.foreign().stream()
-                .filter(move -> table.isAdopted(move.number()) && move.route().owns(move.reassignment()))
-                .forEach(copying::add);
-        return copying;
+    private void updateCordons(View cluster) {
+        Set<Integer> toLift = cordons.liftUnwanted(brokers.online());
+        Set<Integer> all = cordons.all();
+        cluster.logDirs().forEach((broker, dirs) -> {
+            if (!dirs.isEmpty() && dirs.stream().allMatch(LogDir::cordoned)) {
+                all.add(broker);
+            }
+        });
+        brokers.cordons(all, toLift);
     }
 
     /** Another run may have begun since this one was checked, for example while the time window was closed. */
@@ -273,6 +272,10 @@ public final class MoveLoop {
             own.stream().filter(this::mayGoBack).forEach(cancel::add);
         }
         cancel.addAll(goingToLostBrokers(seen.inFlight()));
+        // An adopted copy to a broker that this plan does not want would be deleted as soon as it is complete.
+        seen.inFlight().stream()
+                .filter(move -> move.copiesInVain() && mayGoBack(move) && !cancel.contains(move))
+                .forEach(cancel::add);
         requests.cancel(cancel);
         return cancel;
     }
@@ -305,7 +308,7 @@ public final class MoveLoop {
     private List<Candidate> admit(List<ObservedMove> standing, View seen, List<String> holding) {
         List<String> closed = context.control().windowReasons();
         holding.addAll(closed);
-        if (context.control().requested() == Stop.DRAIN) {
+        if (context.control().requested() == Stop.DRAIN && !isGoingBack()) {
             holding.add("the run is draining");
         } else if (context.control().isPaused() && !isGoingBack()) {
             holding.add("the run is paused");
@@ -322,6 +325,10 @@ public final class MoveLoop {
                             .toList();
             Decision decided =
                     decision.decide(allowed, seen, gate.slots(context.limits().slots()), rate.allowed(context.nanos()));
+            RunHistory.amend(
+                    context.journal(),
+                    table,
+                    decided.redirected().keySet().stream().mapToInt(move -> move));
             tell(decided);
             holding.addAll(decided.reasons());
             return decided.start();
@@ -341,9 +348,7 @@ public final class MoveLoop {
         }
         decided.redirected().forEach((move, before) -> {
             meter.redirected(move, before);
-            Route now = table.route(move);
-            reporter.tell(new ReassignmentEvent.Redirected(
-                    new PartitionMove(table.partition(move), now.from(), now.to()), before.to()));
+            reporter.tell(new ReassignmentEvent.Redirected(table.move(move), before.to()));
         });
         decided.impossible().forEach((move, reason) -> settled(tracker.settle(move, MoveState.IMPOSSIBLE, reason)));
     }

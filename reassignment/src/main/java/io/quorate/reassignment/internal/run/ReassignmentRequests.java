@@ -18,6 +18,7 @@ import io.quorate.reassignment.progress.MoveState;
 import io.quorate.reassignment.progress.ReassignmentEvent;
 import io.quorate.reassignment.throttle.InFlightMove;
 import io.quorate.reassignment.throttle.ThrottleStatus;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -34,6 +35,12 @@ import org.apache.kafka.common.TopicPartition;
  * not started.
  */
 public final class ReassignmentRequests {
+    /** The controller learns from a broker's heartbeat that a cordon was lifted. This outlasts the default session of 9 s. */
+    private static final Duration CORDON_LAG = Duration.ofSeconds(10);
+
+    /** When each cordon, named by Kafka's message, first caused a rejection. */
+    private final Map<String, Long> cordonedSince = new HashMap<>();
+
     private final RunContext context;
     private final MoveTable table;
     private final MoveTracker tracker;
@@ -153,12 +160,18 @@ public final class ReassignmentRequests {
         CallErrors.throwIfFatal(error);
         tracker.refused(move);
         // An unknown error may hide anything, even that it was done: the next look tells.
-        if (CallErrors.mayPass(error) || AdminErrors.isUnknownServerError(error)) {
+        if (CallErrors.mayPass(error) || AdminErrors.isUnknownServerError(error) || mayBeUncordoned(error)) {
             started.reasons()
                     .add("Kafka returned a retriable error: " + table.partition(move) + ": " + error.getMessage());
         } else {
             started.refused().add(tracker.settle(move, MoveState.REFUSED, error.toString()));
         }
+    }
+
+    private boolean mayBeUncordoned(KafkaException error) {
+        long now = context.nanos();
+        return Cordons.rejected(error)
+                && now - cordonedSince.computeIfAbsent(error.toString(), any -> now) < CORDON_LAG.toNanos();
     }
 
     public static void journal(JournalSession journal, JournalRecord.Intent.Action action, List<PartitionMove> moves) {

@@ -47,7 +47,7 @@ public final class RunControl {
     private static final IntervalFunction BACKOFF = RequiredJar.RESILIENCE4J.call(
             () -> IntervalFunction.ofExponentialRandomBackoff(Duration.ofMillis(250), 1.5, 0.3, Duration.ofSeconds(5)));
 
-    /** Why a run ends before its end. */
+    /** Why a run ends before its end. Each overrides the ones above it. */
     public enum Stop {
         /** Start nothing more, wait for what is in flight, then end. */
         DRAIN,
@@ -84,6 +84,7 @@ public final class RunControl {
     private final Optional<TimeWindow> window;
     private volatile @Nullable Stop requested;
     private volatile boolean paused;
+    private volatile boolean cancelled;
 
     private final long began;
 
@@ -99,8 +100,23 @@ public final class RunControl {
         this.began = time.nanos();
     }
 
-    public void stop(Stop stop) {
-        this.requested = stop;
+    public synchronized void stop(Stop stop) {
+        Stop before = requested;
+        if (before == null || stop.compareTo(before) > 0) {
+            if (stop == Stop.CANCEL) {
+                cancelled = true;
+            }
+            requested = stop;
+        }
+    }
+
+    /** Whether a rollback was requested, also if the run was detached afterwards. */
+    public boolean wasCancelled() {
+        return cancelled;
+    }
+
+    public Duration stallTimeout() {
+        return stallTimeout;
     }
 
     public @Nullable Stop requested() {

@@ -7,6 +7,7 @@ import io.quorate.internal.LostBroker;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.reassignment.journal.JournalSession;
 import io.quorate.reassignment.journal.JournalState;
+import io.quorate.reassignment.journal.PlanRecords;
 import io.quorate.reassignment.plan.PartitionMove;
 import io.quorate.reassignment.progress.ReassignmentEvent;
 import io.quorate.reassignment.throttle.ConfigChange;
@@ -40,7 +41,8 @@ import org.slf4j.LoggerFactory;
  * the run.
  */
 public final class ThrottleKeeper {
-    private static final String LOST = ". The next run restores it once the broker is back. " + LostBroker.REMOVE
+    /** The remedy for a setting that stays on an offline broker. */
+    static final String LOST = ". The next run restores it once the broker is back. " + LostBroker.REMOVE
             + " Before Kafka 4.0, use a new journal after that.";
 
     private static final Logger LOGGER = LoggerFactory.getLogger(ThrottleKeeper.class);
@@ -50,7 +52,11 @@ public final class ThrottleKeeper {
     private final DataRate lowest;
     private final RunReporter reporter;
     private final RunControl control;
-    private volatile Optional<DataRate> wanted;
+    private volatile RunRates wanted;
+
+    /** The rates that the journal has. */
+    private RunRates recorded;
+
     private final Map<String, String> keptRates = new TreeMap<>();
     private final Set<String> keptLists = new TreeSet<>();
     /** Throttle configs that were set before the run, and that no journal knows. */
@@ -64,16 +70,14 @@ public final class ThrottleKeeper {
 
     private Optional<KafkaException> fatal = Optional.empty();
 
-    /** The throttle that a run starts with, if any, and the lowest that it accepts. */
-    public record Rates(Optional<DataRate> initial, DataRate lowest) {}
-
     /** Takes no throttle yet; without a rate, only outside the time window. */
     public ThrottleKeeper(
-            ThrottleGateway gateway, JournalSession journal, Rates rates, RunControl control, RunReporter reporter) {
+            ThrottleGateway gateway, JournalSession journal, RunRates rates, RunControl control, RunReporter reporter) {
         this.gateway = new RecordingGateway(gateway.reportingTo(reporter::warn));
         this.journal = journal;
         this.lowest = rates.lowest();
-        this.wanted = rates.initial();
+        this.wanted = rates;
+        this.recorded = rates;
         this.control = control;
         this.reporter = reporter;
     }
@@ -89,14 +93,32 @@ public final class ThrottleKeeper {
 
     public void want(DataRate rate) {
         check(rate, lowest);
-        wanted = Optional.of(rate);
+        wanted = wanted.withThrottle(rate);
+    }
+
+    /** Continues a run with this process's rates, and warns if that lifts a limit. */
+    public void resume(JournalState run) {
+        RunRates.of(run).flatMap(recorded::dropped).ifPresent(warning -> {
+            LOGGER.warn("{}", warning);
+            reporter.warn(warning);
+        });
+        PlanRecords.writeRates(journal, recorded.toJson(), control.time().now());
+    }
+
+    /** Writes a changed throttle to the journal. */
+    public void record() {
+        RunRates now = wanted;
+        if (!now.equals(recorded)) {
+            PlanRecords.writeRates(journal, now.toJson(), control.time().now());
+            recorded = now;
+        }
     }
 
     /** The rate that applies now: outside the time window, the lower of the two. */
     Optional<DataRate> rate() {
         Optional<DataRate> outside =
                 control.closedWindow().map(window -> window.rateOutside().orElse(lowest));
-        return Stream.concat(wanted.stream(), outside.stream()).min(Comparator.naturalOrder());
+        return Stream.concat(wanted.throttle().stream(), outside.stream()).min(Comparator.naturalOrder());
     }
 
     /** Describes another throttled reassignment that must end before this run sets its first rate. */
@@ -115,6 +137,7 @@ public final class ThrottleKeeper {
 
     /** Makes the throttle fit. Without a rate, everything may be copied. */
     ThrottleStatus renew(Function<ThrottleLease, ThrottleStatus> renewal, Set<Integer> online) {
+        record();
         Optional<DataRate> rate = rate();
         if (rate.isEmpty()) {
             if (control.hasWindow()) {
@@ -134,6 +157,7 @@ public final class ThrottleKeeper {
 
     /** Restores the previous values until the next renewal. A run that waits for hours must leave the brokers' rates to others. */
     void suspend(Set<Integer> online) {
+        record();
         if (!suspended) {
 
             suspended = checked(lease(lowest).release(online)).isComplete();

@@ -1,0 +1,122 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.reassignment.internal.ending;
+
+import io.quorate.cluster.ClusterState;
+import io.quorate.cluster.LogDir;
+import io.quorate.internal.text.Text;
+import io.quorate.observe.Section;
+import io.quorate.reassignment.internal.run.LogDirPlacement;
+import io.quorate.reassignment.internal.run.RunContext;
+import io.quorate.reassignment.internal.run.RunControl;
+import io.quorate.reassignment.plan.ReassignmentGoal;
+import io.quorate.reassignment.plan.ReassignmentPlan;
+import io.quorate.reassignment.plan.ReassignmentPlanner;
+import io.quorate.reassignment.plan.ReassignmentRequest;
+import io.quorate.reassignment.plan.ReplicaMap;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads back that a log dir is empty, and moves the replicas that were created in it during the run. It sets no cordon: Kafka refuses to
+ * cancel a copy out of a cordoned log dir, and one that stayed would keep a replaced disk empty.
+ */
+public record LogDirDrain(RunContext context, ReassignmentGoal.EmptyLogDir goal, LogDirPlacement placement) {
+    /** About 15 s without moves: a broker needs a moment to delete a replica. */
+    private static final int MAX_ROUNDS = 40;
+
+    private static final String ACTIVITY = "checking that the log dir is empty";
+
+    private record Round(boolean isEmpty, boolean isLast, List<String> facts) {}
+
+    /** Returns whether no replica in scope is left, and adds what it found to {@code facts}. */
+    public boolean run(List<String> facts) {
+        Round last = context.control().retry(MAX_ROUNDS, this::round, Round::isLast);
+        facts.addAll(last.facts());
+        return last.isEmpty();
+    }
+
+    private Round round() {
+
+        ClusterState state = observe();
+        if (state == null) {
+            return new Round(false, true, List.of());
+        }
+        String name = "log dir " + goal.logDir() + " of broker " + goal.broker();
+        LogDir dir = logDirs(state).stream()
+                .filter(any -> any.path().equals(goal.logDir()))
+                .findFirst()
+                .orElse(null);
+        if (dir == null || dir.problem().isPresent()) {
+            return new Round(
+                    false,
+                    true,
+                    List.of(name + " has failed or was removed, so it cannot be checked; plan RepairLogDirs"));
+        }
+        String hosts = name + " hosts " + Text.count(dir.sizes().size(), "replica");
+        List<TopicPartition> left =
+                dir.sizes().keySet().stream().filter(this::isCovered).toList();
+        if (left.isEmpty()) {
+            return new Round(
+                    true,
+                    true,
+                    List.of(hosts
+                            + (dir.cordoned()
+                                    ? ""
+                                    : "; it is not cordoned, so it can receive new ones until it is removed")));
+        }
+
+        // The planner counts a replica that is leaving the broker as gone.
+        new OtherReassignments(
+                        context, found -> found.removing().contains(goal.broker()) && left.contains(found.partition()))
+                .await(ACTIVITY);
+        ReassignmentPlan rest = ReassignmentPlanner.plan(
+                state.clusterId(), ReplicaMap.of(state), context.plan().request());
+        placement.add(rest.logDirMoves());
+        List<String> obstacles =
+                new ArrayList<>(placement.run().orElse(List.of("The run was stopped before it had moved them")));
+        rest.problems().forEach(problem -> obstacles.add(problem.describe()));
+        return new Round(
+                false,
+                !obstacles.isEmpty(),
+                Stream.concat(
+                                Stream.of(hosts + ", including " + Leftovers.names(left)
+                                        + ". Do not remove its disk; plan again."),
+                                obstacles.stream())
+                        .toList());
+    }
+
+    /** Waits until the broker reports its log dirs. Returns null if the run is told to end first. */
+    private @Nullable ClusterState observe() {
+        AtomicReference<ClusterState> seen = new AtomicReference<>();
+        Supplier<RunControl.Look> poll = () -> {
+            ClusterState state = context.gateway()
+                    .observe(Set.of(Section.TOPICS, Section.REASSIGNMENTS, Section.LOG_DIRS), name -> true);
+            seen.set(state);
+            List<String> missing = RunControl.unseen(state.topics());
+            if (logDirs(state).isEmpty()) {
+                missing.add("broker " + goal.broker() + " has not reported its log dirs");
+                missing.addAll(RunControl.unseen(state.logDirs()));
+            }
+            return new RunControl.Look(missing);
+        };
+        return context.control().until(ACTIVITY, context.reporter()::holding, poll, context.control()::isAborted)
+                ? seen.get()
+                : null;
+    }
+
+    private List<LogDir> logDirs(ClusterState state) {
+        return state.logDirs().orElse(Map.of()).getOrDefault(goal.broker(), List.of());
+    }
+
+    private boolean isCovered(TopicPartition name) {
+        ReassignmentRequest request = context.plan().request();
+        return request.inScope(name.topic()) && !request.isPinned(name.topic(), name.partition());
+    }
+}

@@ -1,0 +1,162 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.reassignment.internal.run;
+
+import io.quorate.internal.admin.AdminErrors;
+import io.quorate.reassignment.internal.moves.Route;
+import io.quorate.reassignment.journal.JournalRecord;
+import io.quorate.reassignment.journal.JournalSession;
+import io.quorate.reassignment.journal.JournalState;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.IntPredicate;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.errors.InvalidConfigurationException;
+import org.apache.kafka.common.errors.InvalidReplicaAssignmentException;
+
+/**
+ * The cordons of a run (KIP-1066), which need Kafka 4.3 and its {@code metadata.version}. They keep new partitions off brokers that are
+ * being emptied. Kafka 4.4 also rejects every reassignment whose target includes a cordoned broker. Not thread-safe.
+ */
+public final class Cordons {
+    /** All log dirs of a broker. */
+    private static final String ALL = "*";
+
+    private final RunContext context;
+
+    /** Brokers that are being emptied and are cordoned, whoever did that. */
+    private final Set<Integer> draining = new TreeSet<>();
+
+    /** Cordons that the journal obliges this run to lift. */
+    private final Set<Integer> own = new HashSet<>();
+
+    private Set<Integer> wanted;
+
+    public Cordons(RunContext context, Set<Integer> leaving, JournalState journal) {
+        this.context = context;
+        this.wanted = leaving;
+        journal.cordonsOwed().forEach(image -> own.add(image.nodeId()));
+    }
+
+    /** Cordons the leaving brokers that are online. The previous value is journalled first. Returns {@link #all()}. */
+    public Set<Integer> set(Set<Integer> online) {
+        Set<Integer> alive = new HashSet<>(wanted);
+        alive.retainAll(online);
+        Map<Integer, Optional<String>> found = new HashMap<>();
+        if (!alive.isEmpty()) {
+            CallErrors.ignoring(
+                    AdminErrors.Kind.UNSUPPORTED,
+                    () -> found.putAll(context.gateway().cordons(alive)));
+        }
+        found.forEach((broker, before) -> {
+            if (before.equals(Optional.of(ALL)) || cordon(broker, before)) {
+                draining.add(broker);
+            }
+        });
+        return all();
+    }
+
+    private boolean cordon(int broker, Optional<String> before) {
+        context.journal().append(new JournalRecord.CordonPreImage(broker, before));
+        own.add(broker);
+        try {
+            context.gateway().cordon(broker, Optional.of(ALL), context.reporter()::warn);
+            return true;
+        } catch (KafkaException e) {
+            if (hasNoCordons(e) || CallErrors.isFatal(e)) {
+                context.journal().append(new JournalRecord.CordonRestored(broker));
+                own.remove(broker);
+            }
+            if (hasNoCordons(e)) {
+                return false;
+            }
+            throw e;
+        }
+    }
+
+    /** Binaries that know the key reject it while the metadata.version does not. Denials are subtypes of the same error. */
+    private static boolean hasNoCordons(KafkaException error) {
+        AdminErrors.Kind kind = AdminErrors.classify(error);
+        return kind == AdminErrors.Kind.UNSUPPORTED
+                || (kind == AdminErrors.Kind.REJECTED && error instanceof InvalidConfigurationException);
+    }
+
+    /** Returns the brokers that the run knows to be cordoned. */
+    public Set<Integer> all() {
+        Set<Integer> all = new TreeSet<>(draining);
+        all.addAll(own);
+        return all;
+    }
+
+    public boolean isOwn(int broker) {
+        return own.contains(broker);
+    }
+
+    /** From now on the brokers stay in use. */
+    public void rollBack() {
+        wanted = Set.of();
+    }
+
+    /** Lifts the run's cordons of brokers that stay, as soon as they are online. Returns those that are still to be lifted. */
+    Set<Integer> liftUnwanted(Set<Integer> online) {
+        for (int broker : Route.without(own, wanted)) {
+            if (online.contains(broker)) {
+                var failures = restore(
+                        context.gateway(), context.journal(), node -> node == broker, online, context.reporter()::warn);
+                failures.values().forEach(CallErrors::throwIfFatal);
+                if (failures.isEmpty()) {
+                    own.remove(broker);
+                    draining.remove(broker);
+                }
+            }
+        }
+        return Set.copyOf(Route.without(own, wanted));
+    }
+
+    /** Restores the previous values of some brokers. Returns a sentence for each that stays cordoned, with its error. */
+    public static Map<String, KafkaException> restore(
+            ClusterGateway gateway,
+            JournalSession journal,
+            IntPredicate brokers,
+            Set<Integer> online,
+            Consumer<String> warnings) {
+        Map<String, KafkaException> pending = new LinkedHashMap<>();
+        for (JournalRecord.CordonPreImage image : JournalState.of(journal).cordonsOwed()) {
+            int broker = image.nodeId();
+            if (brokers.test(broker)) {
+                // The request goes to the broker itself, so it would only time out.
+                Optional<KafkaException> error = online.contains(broker)
+                        ? restore(gateway, image, warnings)
+                        : Optional.of(new KafkaException("it is offline" + ThrottleKeeper.LOST));
+                error.ifPresentOrElse(
+                        e -> pending.put(
+                                "broker " + broker + " is still cordoned: "
+                                        + (online.contains(broker) ? AdminErrors.reason(e) : e.getMessage()),
+                                e),
+                        () -> journal.append(new JournalRecord.CordonRestored(broker)));
+            }
+        }
+        return pending;
+    }
+
+    private static Optional<KafkaException> restore(
+            ClusterGateway gateway, JournalRecord.CordonPreImage image, Consumer<String> warnings) {
+        try {
+            gateway.cordon(image.nodeId(), image.before(), warnings);
+            return Optional.empty();
+        } catch (KafkaException e) {
+            return Optional.of(e).filter(error -> !hasNoCordons(error));
+        }
+    }
+
+    /** Whether the controller rejected a reassignment because of a cordon. Its error code is that of any invalid assignment. */
+    static boolean rejected(KafkaException error) {
+        return error instanceof InvalidReplicaAssignmentException
+                && String.valueOf(error.getMessage()).contains("cordoned");
+    }
+}

@@ -1,0 +1,58 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.reassignment.internal.run;
+
+import io.quorate.cluster.ClusterState;
+import io.quorate.observe.Section;
+import io.quorate.reassignment.plan.LogDirMove;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.errors.TimeoutException;
+
+/** Cancels copies between log dirs, whichever process started them. A request for the log dir in which a replica is cancels its copy. */
+public record LogDirCancellation(ClusterGateway gateway, RunControl control) {
+    /** Cancels those of the moves that are in progress. Returns a sentence for each that may continue. */
+    public List<String> run(Set<LogDirMove> moves) {
+        if (moves.isEmpty()) {
+            return List.of();
+        }
+        List<String> left = new ArrayList<>();
+        control.retry(2, () -> control.retryOnce(() -> moveBack(moves)), errors -> errors.values().stream()
+                        .noneMatch(CallErrors::mayPass))
+                .forEach((move, error) -> left.add("The log dir copy of " + move.topic() + "-" + move.partition()
+                        + " on broker " + move.broker()
+                        + " could not be cancelled, and may continue without a throttle: " + error.getMessage()));
+        return left;
+    }
+
+    private Map<LogDirMove, KafkaException> moveBack(Set<LogDirMove> moves) {
+        ClusterState state = gateway.observe(Set.of(Section.LOG_DIRS), name -> false);
+        Map<LogDirMove, KafkaException> errors = new HashMap<>();
+        Set<Integer> online = state.onlineBrokers();
+        Set<Integer> brokers = new HashSet<>();
+        for (LogDirMove move : moves) {
+            if (online.contains(move.broker())) {
+                brokers.add(move.broker());
+            } else {
+                errors.put(move, new KafkaException("the broker is offline"));
+            }
+        }
+        List<LogDirMove> back = new ArrayList<>();
+        for (LogDirMove copy : gateway.futureReplicaBytes(brokers).keySet()) {
+            if (moves.contains(copy)) {
+                LogDirPlacement.current(state, copy)
+                        .ifPresentOrElse(
+                                back::add,
+                                () -> errors.put(copy, new TimeoutException("the broker did not report its log dirs")));
+            }
+        }
+        if (!back.isEmpty()) {
+            errors.putAll(gateway.moveLogDirs(back));
+        }
+        return errors;
+    }
+}

@@ -1,0 +1,89 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.reassignment.internal.run;
+
+import io.quorate.internal.JsonObject;
+import io.quorate.internal.JsonTree;
+import io.quorate.internal.StoredJson;
+import io.quorate.internal.json.JsonWriter;
+import io.quorate.internal.text.Text;
+import io.quorate.reassignment.journal.JournalState;
+import io.quorate.reassignment.throttle.DataRate;
+import io.quorate.reassignment.throttle.TimeWindow;
+import java.time.LocalTime;
+import java.time.ZoneId;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * When and how fast a run may copy. The journal keeps it for the process that resumes the run.
+ *
+ * @param lowest the lowest throttle that is accepted, and the default outside the window
+ */
+public record RunRates(Optional<DataRate> throttle, Optional<TimeWindow> window, DataRate lowest) {
+    /** The field of the stored plan that has the rates with which the run began. */
+    public static final String FIELD = "rates";
+
+    /** Returns the last rates of a run; empty if a release that did not store them began it. */
+    public static Optional<RunRates> of(JournalState run) {
+        return run.changedRates()
+                .or(() -> run.storedPlan()
+                        .flatMap(plan ->
+                                StoredJson.read(plan, json -> json.get(FIELD).ifThere(JsonTree::text))))
+                .map(text -> StoredJson.read(
+                        text,
+                        json -> new RunRates(
+                                json.get("throttle").ifThere(RunRates::readRate),
+                                json.get("window").ifThere(RunRates::readWindow),
+                                readRate(json.get("lowest")))));
+    }
+
+    private static DataRate readRate(JsonTree json) {
+        return DataRate.ofBytesPerSecond(json.number());
+    }
+
+    private static TimeWindow readWindow(JsonTree json) {
+        return TimeWindow.daily(
+                        json.get("start").parse(LocalTime::parse, "a time"),
+                        json.get("end").parse(LocalTime::parse, "a time"),
+                        json.get("zone").parse(ZoneId::of, "a time zone"))
+                .throttleOutside(readRate(json.get("throttleOutside")));
+    }
+
+    public String toJson() {
+        return JsonWriter.line(JsonObject.of("lowest", lowest.bytesPerSecond())
+                .put("throttle", throttle.map(DataRate::bytesPerSecond))
+                .put("window", window.map(hours -> JsonObject.of(
+                                "start", hours.start().toString())
+                        .put("end", hours.end().toString())
+                        .put("zone", hours.zone().getId())
+                        .put(
+                                "throttleOutside",
+                                hours.rateOutside().orElse(lowest).bytesPerSecond()))));
+    }
+
+    /** Takes what is not set here from the earlier process. */
+    public RunRates orElse(RunRates earlier) {
+        return new RunRates(
+                throttle.or(earlier::throttle),
+                window.map(hours -> hours.throttleOutside(hours.rateOutside().orElse(lowest)))
+                        .or(earlier::window),
+                Collections.min(List.of(lowest, earlier.lowest)));
+    }
+
+    /** Describes what the earlier process had set, and this one has not. */
+    Optional<String> dropped(RunRates earlier) {
+        List<String> dropped = new ArrayList<>();
+        earlier.throttle.filter(any -> throttle.isEmpty()).ifPresent(rate -> dropped.add("its throttle of " + rate));
+        earlier.window.filter(any -> window.isEmpty()).ifPresent(hours -> dropped.add("its time window " + hours));
+        return dropped.isEmpty()
+                ? Optional.empty()
+                : Optional.of("The run was started again without " + Text.and(dropped)
+                        + ". To keep a run's settings, call resume().");
+    }
+
+    RunRates withThrottle(DataRate rate) {
+        return new RunRates(Optional.of(rate), window, lowest);
+    }
+}

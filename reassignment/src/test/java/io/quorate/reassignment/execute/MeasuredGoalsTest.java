@@ -1,0 +1,130 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.reassignment.execute;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.reassignment.execute.PartitionModel.Rules;
+import io.quorate.reassignment.execute.ReassignmentResult.Outcome;
+import io.quorate.reassignment.plan.LogDirMove;
+import io.quorate.reassignment.plan.ReassignmentGoal;
+import io.quorate.reassignment.plan.ReassignmentPlan;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Goals that finished moves do not prove, on a cluster that changes after the plan. */
+class MeasuredGoalsTest {
+    private static final ReassignmentGoal EMPTY = ReassignmentGoal.emptyLogDir(1, "/data");
+
+    private final Rig rig = new Rig();
+    private final ControllerModel cluster = new ControllerModel(Rules.FROM_4_3, 1, 2, 3, 4)
+            .allowingAtOnce(2)
+            .topic("orders", 1, Collections.nCopies(4, List.of(1, 2)));
+
+    @Test
+    void aLogDirAlsoLosesTheTopicsThatWereCreatedMeanwhile() {
+        ReassignmentPlan plan = emptying();
+        cluster.topic("late", 1, List.of(List.of(1)));
+
+        ReassignmentResult result = rig.run(cluster, plan);
+
+        assertThat(result.isSuccess()).as(result.describe()).isTrue();
+        assertThat(result.describe()).contains("log dir /data of broker 1 hosts 0 replicas");
+        assertThat(cluster.logDirs.moves()).contains(new LogDirMove("late", 0, 1, "/other"));
+    }
+
+    @Test
+    void aLogDirThatCannotBeEmptiedIsNoSuccess() {
+        ReassignmentPlan plan = emptying();
+        cluster.topic("late", 1, List.of(List.of(1))).usable(50);
+
+        ReassignmentResult result = rig.run(cluster, plan);
+
+        assertThat(result.outcome()).isEqualTo(Outcome.INCOMPLETE);
+        assertThat(result.describe()).contains("including late-0. Do not remove its disk", "too full");
+    }
+
+    @Test
+    void aDeletedTopicDoesNotHoldUpALogDir() {
+        ReassignmentPlan plan = emptying();
+        cluster.logDirs.copyWith(() -> cluster.delete("orders"));
+
+        assertThat(rig.run(cluster, plan).isSuccess()).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void copiesBetweenLogDirsAreCancelledByTheNextProcess(boolean byAnotherPlan) {
+        ReassignmentPlan plan = emptying();
+        cluster.logDirs.copyWith(() -> {});
+        rig.atFirstFlight(() -> {
+            if (!byAnotherPlan) {
+                rig.cancel();
+            }
+            rig.detach();
+        });
+        assertThat(rig.run(cluster, plan).outcome()).isEqualTo(Outcome.DETACHED);
+        assertThat(cluster.logDirs.futures).hasSize(4);
+
+        rig.run(cluster, byAnotherPlan ? Plans.of(cluster, Map.of()) : plan).throwIfFailed();
+
+        assertThat(cluster.logDirs.futures).isEmpty();
+        assertThat(cluster.throttles.set()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2, INCOMPLETE", "3, COMPLETED"})
+    void racksAreCheckedForANewTopic(int follower, Outcome expected) {
+        ReassignmentPlan plan = Plans.observed(cluster.inRacks("a", "a", "b", "b"), ReassignmentGoal.repairRacks());
+        cluster.topic("late", 1, List.of(List.of(1, follower)));
+        assertEnds(expected, plan, "late-0 is not spread over racks");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"100, INCOMPLETE", "1, COMPLETED"})
+    void theShareOfABrokerIsMeasured(long megabytes, Outcome expected) {
+        ReassignmentPlan plan = Plans.observed(cluster, ReassignmentGoal.relieveBrokers(1.01));
+        addToBroker1(megabytes);
+        assertEnds(expected, plan, "broker 1 holds");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"100, INCOMPLETE", "26, COMPLETED"})
+    void theUsageOfADiskIsMeasured(long megabytes, Outcome expected) {
+        cluster.logDirs.total = 1000 * ControllerModel.MB;
+        ReassignmentPlan plan = Plans.observed(cluster.usable(600), ReassignmentGoal.relieveDisks(0.5));
+        addToBroker1(megabytes);
+
+        ReassignmentResult result = rig.run(cluster, plan);
+
+        assertThat(result.outcome()).as(result.describe()).isEqualTo(expected);
+    }
+
+    private ReassignmentPlan emptying() {
+        cluster.logDirs.spare.add("/other");
+        return Plans.observed(cluster, EMPTY);
+    }
+
+    private void addToBroker1(long megabytes) {
+        cluster.topic("late", 1, Collections.nCopies(4, List.of(1)));
+        for (int index = 0; index < 4; index++) {
+            cluster.partitions.put(
+                    new TopicPartition("late", index), new PartitionModel(List.of(1), megabytes * ControllerModel.MB));
+        }
+    }
+
+    private void assertEnds(Outcome expected, ReassignmentPlan plan, String reason) {
+        ReassignmentResult result = rig.run(cluster, plan);
+
+        assertThat(result.outcome()).as(result.describe()).isEqualTo(expected);
+        if (expected == Outcome.INCOMPLETE) {
+            assertThat(result.describe()).contains(reason, "Plan again");
+            rig.run(cluster, Plans.observed(cluster, plan.request())).requireSuccess();
+        }
+    }
+}
