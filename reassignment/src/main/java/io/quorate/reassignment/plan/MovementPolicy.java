@@ -5,6 +5,8 @@ package io.quorate.reassignment.plan;
 public enum MovementPolicy {
     /**
      * Only what must move does: replicas on brokers that go, new replicas, and replicas that break the rack rule.
+     * {@code Decommission}, {@code ReplaceBroker} and {@code RepairLogDirs} move the latter only with {@link RackRule#STRICT}, and
+     * {@code ChangeReplicationFactor} never does; their plans recommend {@code RepairRacks} instead.
      * An offline broker keeps its replicas unless the goal names it.
      */
     FORCED_ONLY,

@@ -74,7 +74,16 @@ class OptimalityProperties {
                     locked[partition] = factor[partition] != map.replicationFactor(partition);
                 }
             }
-            return new Oracle(map, RandomCluster.racks(map, request.racks()), goes, fixed, factor, locked);
+            // Racks choose the receivers of a decommission, but force no move of their own.
+            boolean leavesRacks =
+                    goal instanceof ReassignmentGoal.Decommission && request.movement() == MovementPolicy.FORCED_ONLY;
+            return new Oracle(
+                    map,
+                    RandomCluster.racks(map, leavesRacks ? RackRule.IGNORE : request.racks()),
+                    goes,
+                    fixed,
+                    factor,
+                    locked);
         }
 
         /** Whether the oracle's assumptions hold: with a change of the factor, offline brokers are another matter. */

@@ -121,7 +121,7 @@ class PlannerProperties {
         ReassignmentPlan plan = Clusters.plan(
                 cluster.map,
                 ReassignmentRequest.builder(new ReassignmentGoal.Decommission(Set.of(leaving)))
-                        .racks(RackRule.IGNORE)
+                        .racks(cluster.random.nextBoolean() ? RackRule.IGNORE : RackRule.BEST_EFFORT)
                         .build());
 
         plan.moves().forEach(move -> assertThat(gone).containsAll(move.removing()));

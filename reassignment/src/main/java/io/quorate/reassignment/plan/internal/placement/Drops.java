@@ -7,7 +7,7 @@ import java.util.function.IntToDoubleFunction;
 
 /**
  * Takes replicas off where they cannot stay: brokers that do not keep, more replicas than wanted, racks that hold more than
- * their share, topics above their cap on a broker. Nothing else is taken, so what is left is the most that can stay; with a
+ * their share (if the goal repairs racks), topics above their cap on a broker. Nothing else is taken, so what is left is the most that can stay; with a
  * cap that binds it is as much as one pass finds.
  */
 public final class Drops {
@@ -59,8 +59,10 @@ public final class Drops {
             for (int filled = slots.filled(partition); filled > task.factor[partition]; filled--) {
                 slots.clear(partition, dispensable(partition));
             }
-            if (!onlyFactor) {
+            if (task.repairsRacks()) {
                 uncrowd(partition);
+            }
+            if (!onlyFactor) {
                 uncap(partition);
             }
             int missing = task.factor[partition] - slots.filled(partition);

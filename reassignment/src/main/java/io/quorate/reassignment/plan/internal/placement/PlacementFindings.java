@@ -2,14 +2,18 @@
 package io.quorate.reassignment.plan.internal.placement;
 
 import io.quorate.internal.text.Text;
+import io.quorate.reassignment.plan.MovementPolicy;
 import io.quorate.reassignment.plan.PlanProblem;
 import io.quorate.reassignment.plan.PlanWarning;
 import io.quorate.reassignment.plan.RackRule;
 import io.quorate.reassignment.plan.ReassignmentGoal;
 import io.quorate.reassignment.plan.ReplicaMap;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.IntUnaryOperator;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
 
@@ -41,7 +45,7 @@ public final class PlacementFindings {
                 : ", or already hosts the request's limit of " + Text.count(task.topicCap, "replica") + " of the topic";
         return "each broker that could take a replica of " + name + " ("
                 + Text.bytes(Math.max(0, task.cluster.size(partition)))
-                + ") has too little free space in its fullest log dir (required: its part of the incoming data plus 10 %, and"
+                + ") has too little free space in its log dirs (required in each: its part of the incoming data plus 10 %, and"
                 + " twice the largest replica)"
                 + cap + ". Free space, add brokers, or plan fewer topics at a time.";
     }
@@ -82,54 +86,93 @@ public final class PlacementFindings {
         }
     }
 
-    /** Looks at how the partitions that could be changed are spread over racks. */
+    /** Reports partitions with two replicas in one rack, if that can be repaired, is new, or defeats the purpose of the goal. */
     public void racks(ReplicaSlots slots) {
         PlacementTask task = slots.task;
         if (task.rackCount == 1) {
             return;
         }
-        List<String> named = new ArrayList<>();
-        int shared = 0;
-        int widest = 0;
-        for (int partition = 0; partition < task.cluster.partitionCount(); partition++) {
-            if (!task.frozen.get(partition) && slots.sharesRack(partition)) {
-                widest = Math.max(widest, task.factor[partition]);
-                shared++;
-                if (named.size() < NAMED) {
-                    named.add(task.cluster.name(partition).toString());
-                }
+        int[] shared = IntStream.range(0, task.cluster.partitionCount())
+                .filter(slots::sharesRack)
+                .toArray();
+        int[] open = Arrays.stream(shared)
+                .filter(partition -> !task.frozen.get(partition))
+                .toArray();
+        if (open.length > 0 && task.request.racks() == RackRule.STRICT) {
+            problems.add(new PlanProblem.RacksNotSpread(
+                    names(task, open), open.length, "two replicas stay in one rack (" + widest(task, open) + ")."));
+            return;
+        }
+        boolean asked = task.request.goal() instanceof ReassignmentGoal.RepairRacks;
+        RackSpread spread = new RackSpread(
+                task,
+                broker -> task.receives[broker]
+                        || (task.request.movement() == MovementPolicy.NEW_BROKERS_ONLY && task.mayLead(broker)));
+        Map<String, IntStream.Builder> byRemedy = new TreeMap<>();
+        for (int partition : shared) {
+            spread.of(slots, partition);
+            boolean repairable = spread.crowded() >= 0;
+            boolean worse =
+                    pairsInOneRack(slots, partition, slots::now) > pairsInOneRack(slots, partition, slots::origin);
+            boolean grows = task.factor[partition] > task.cluster.replicationFactor(partition);
+            if ((repairable || worse || grows || asked) && isRequested(task, partition)) {
+                boolean blocked = asked || (slots.limited() && (worse || task.repairsRacks()));
+                byRemedy.computeIfAbsent(remedy(task, repairable, blocked), any -> IntStream.builder())
+                        .add(partition);
             }
         }
-        if (shared > 0 && task.request.racks() == RackRule.STRICT) {
-            problems.add(new PlanProblem.RacksNotSpread(
-                    named,
-                    shared,
-                    "two replicas stay in one rack (up to " + Text.count(widest, "replica") + ", "
-                            + Text.count(task.rackCount, "rack") + ")."));
-        } else if (shared > 0) {
+        byRemedy.forEach((remedy, found) -> {
+            int[] partitions = found.build().toArray();
             warn(
                     PlanWarning.Kind.RACKS,
-                    Text.count(shared, "partition has", "partitions have") + " two replicas in one rack ("
-                            + String.join(", ", named) + (shared > named.size() ? ", ..." : "") + "): up to "
-                            + Text.count(widest, "replica") + ", " + Text.count(task.rackCount, "rack") + ". "
-                            + spreadBy(slots, widest));
-        }
+                    Text.count(partitions.length, "partition has", "partitions have") + " two replicas in one rack ("
+                            + String.join(", ", names(task, partitions)) + (partitions.length > NAMED ? ", ..." : "")
+                            + "): " + widest(task, partitions) + ". " + remedy);
+        });
     }
 
-    private static String spreadBy(ReplicaSlots slots, int replicas) {
-        PlacementTask task = slots.task;
-        if (task.request.goal() instanceof ReassignmentGoal.MoveTopics) {
-            return "Include brokers from more racks to spread them.";
+    private static boolean isRequested(PlacementTask task, int partition) {
+        TopicPartition name = task.cluster.name(partition);
+        return !task.frozen.get(partition)
+                || (!task.changesFactor
+                        && task.request.inScope(name.topic())
+                        && !task.request.isPinned(name.topic(), name.partition()));
+    }
+
+    private static int pairsInOneRack(ReplicaSlots slots, int partition, IntUnaryOperator brokerAt) {
+        int pairs = 0;
+        for (int slot = slots.first(partition); slot < slots.end(partition); slot++) {
+            for (int other = slots.first(partition); other < slot; other++) {
+                int a = brokerAt.applyAsInt(slot);
+                int b = brokerAt.applyAsInt(other);
+                pairs += a >= 0 && b >= 0 && slots.task.rackOf[a] == slots.task.rackOf[b] ? 1 : 0;
+            }
         }
-        long open = IntStream.range(0, task.brokerCount())
-                .filter(broker -> task.receives[broker])
-                .map(broker -> task.rackOf[broker])
-                .distinct()
-                .count();
-        if (open < replicas) {
-            return "Add brokers in other racks to spread them.";
+        return pairs;
+    }
+
+    private static List<String> names(PlacementTask task, int[] partitions) {
+        return Arrays.stream(partitions)
+                .limit(NAMED)
+                .mapToObj(partition -> task.cluster.name(partition).toString())
+                .toList();
+    }
+
+    private static String widest(PlacementTask task, int[] partitions) {
+        int replicas = Arrays.stream(partitions)
+                .map(partition -> task.factor[partition])
+                .max()
+                .orElse(0);
+        return "up to " + Text.count(replicas, "replica") + ", " + Text.count(task.rackCount, "rack");
+    }
+
+    private static String remedy(PlacementTask task, boolean repairable, boolean blocked) {
+        if (!repairable) {
+            return task.request.goal() instanceof ReassignmentGoal.MoveTopics
+                    ? "Include brokers from more racks to spread them."
+                    : "Add brokers in other racks to spread them.";
         }
-        return task.request.goal() instanceof ReassignmentGoal.RepairRacks || slots.limited()
+        return blocked
                 ? "Pinned partitions, the request's limits or a lack of disk space keep them there."
                 : "There are enough racks: spread them with the goal RepairRacks.";
     }

@@ -4,6 +4,7 @@ package io.quorate.reassignment.plan.internal.placement;
 import io.quorate.reassignment.plan.MovementPolicy;
 import io.quorate.reassignment.plan.PlacementBroker;
 import io.quorate.reassignment.plan.PlacementStrategy;
+import io.quorate.reassignment.plan.RackRule;
 import io.quorate.reassignment.plan.ReassignmentGoal;
 import io.quorate.reassignment.plan.ReassignmentRequest;
 import io.quorate.reassignment.plan.ReplicaMap;
@@ -113,6 +114,16 @@ public final class PlacementTask {
     /** Whether replicas in failed log dirs must move. */
     public boolean repairsLogDirs() {
         return request.goal() instanceof ReassignmentGoal.RepairLogDirs;
+    }
+
+    /** Whether replicas move only to spread a partition over racks. A strict rack rule asks for that, except of a new factor. */
+    public boolean repairsRacks() {
+        ReassignmentGoal goal = request.goal();
+        boolean replaces = goal instanceof ReassignmentGoal.Decommission
+                || goal instanceof ReassignmentGoal.ReplaceBroker
+                || repairsLogDirs();
+        boolean onlyOwnMoves = changesFactor || (replaces && request.racks() != RackRule.STRICT);
+        return !goal.relieves() && !(onlyOwnMoves && request.movement() == MovementPolicy.FORCED_ONLY);
     }
 
     /** Whether any replica in a failed log dir is replaced. */

@@ -2,6 +2,7 @@
 package io.quorate.reassignment.plan.internal.placement;
 
 import java.util.Arrays;
+import java.util.function.IntPredicate;
 
 /**
  * How many replicas of one partition each rack holds when they are spread evenly.
@@ -12,6 +13,7 @@ import java.util.Arrays;
  */
 public final class RackSpread {
     private final PlacementTask task;
+    private final IntPredicate receives;
     private final int[] receivers;
     private final int[] room;
     private final int[] has;
@@ -19,10 +21,15 @@ public final class RackSpread {
     private int above;
 
     public RackSpread(PlacementTask task) {
+        this(task, broker -> task.receives[broker]);
+    }
+
+    RackSpread(PlacementTask task, IntPredicate receives) {
+        this.receives = receives;
         this.task = task;
         this.receivers = new int[task.rackCount];
         for (int broker = 0; broker < task.brokerCount(); broker++) {
-            receivers[task.rackOf[broker]] += task.receives[broker] ? 1 : 0;
+            receivers[task.rackOf[broker]] += receives.test(broker) ? 1 : 0;
         }
         this.room = new int[task.rackCount];
         this.has = new int[task.rackCount];
@@ -36,7 +43,7 @@ public final class RackSpread {
             int broker = slots.now(slot);
             if (broker != ReplicaSlots.NONE) {
                 has[task.rackOf[broker]]++;
-                room[task.rackOf[broker]] += task.receives[broker] ? 0 : 1;
+                room[task.rackOf[broker]] += receives.test(broker) ? 0 : 1;
             }
         }
         fill(task.factor[partition]);

@@ -86,6 +86,16 @@ final class VerifierFigures {
         return plan.request().racks() != RackRule.IGNORE && !onlyFactor && !onlyOrders();
     }
 
+    /** These goals need not repair racks. Their stored plans of earlier releases do, and remain valid. */
+    private boolean mayLeaveRacks() {
+        ReassignmentGoal goal = plan.request().goal();
+        return plan.request().movement() == MovementPolicy.FORCED_ONLY
+                && plan.request().racks() != RackRule.STRICT
+                && (goal instanceof ReassignmentGoal.Decommission
+                        || goal instanceof ReassignmentGoal.ReplaceBroker
+                        || goal instanceof ReassignmentGoal.RepairLogDirs);
+    }
+
     private boolean repairs() {
         ReassignmentGoal goal = plan.request().goal();
         return goal instanceof ReassignmentGoal.RepairLogDirs
@@ -144,7 +154,7 @@ final class VerifierFigures {
                 }
                 dropFirst(partition, kept, to.size());
             }
-            boolean racks = !fixed && racksForce();
+            boolean racks = !fixed && racksForce() && !(mayLeaveRacks() && to.containsAll(kept));
             int stays = Math.min(kept.size(), to.size()) - (racks ? brokers.crowd(kept, to.size()) : 0);
             wanted += weight * to.size();
             forced += weight * (to.size() - stays);
