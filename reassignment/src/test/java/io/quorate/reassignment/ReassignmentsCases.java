@@ -14,6 +14,7 @@ import io.quorate.reassignment.execute.ReassignmentExecutor;
 import io.quorate.reassignment.journal.FileJournal;
 import io.quorate.reassignment.plan.ReassignmentGoal;
 import io.quorate.reassignment.plan.ReassignmentPlan;
+import io.quorate.reassignment.plan.ReassignmentRequest;
 import io.quorate.reassignment.plan.TargetReplicas;
 import io.quorate.reassignment.progress.MoveState;
 import io.quorate.reassignment.progress.ReassignmentEvent;
@@ -31,13 +32,17 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
@@ -297,6 +302,41 @@ abstract class ReassignmentsCases {
 
     private static TimeWindow night() {
         return TimeWindow.daily(LocalTime.of(22, 0), LocalTime.of(6, 0), ZoneOffset.UTC);
+    }
+
+    @Test
+    void balancingLeadersHoldsTheElectionsThatItsPlanShows() throws Exception {
+        create("led", 1, List.of(List.of(1, 2), List.of(1, 2)));
+        TopicPartition second = new TopicPartition("led", 1);
+        // A new order of the same replicas keeps the leader.
+        admin().alterPartitionReassignments(Map.of(second, Optional.of(new NewPartitionReassignment(List.of(2, 1)))))
+                .all()
+                .get();
+        await(() -> replicas("led").get(1).equals(List.of(2, 1)));
+        Reassignments moves = Reassignments.of(Quorate.using(admin()));
+        var request = ReassignmentRequest.builder(ReassignmentGoal.balanceLeaders())
+                .topics("led"::equals)
+                .build();
+        // Any broker may answer, so keep the first plan that has seen the new order.
+        AtomicReference<ReassignmentPlan> seen = new AtomicReference<>();
+        await(() -> {
+            ReassignmentPlan next = moves.plan(request);
+            if (next.moves().isEmpty()) {
+                seen.set(next);
+            }
+            return seen.get() != null;
+        });
+        ReassignmentPlan plan = Objects.requireNonNull(seen.get());
+
+        assertThat(plan.isEmpty()).isFalse();
+        assertThat(plan.elections()).isEqualTo(Map.of(second, 2));
+        moves.start(plan).await(LIMIT).requireSuccess();
+
+        await(() -> admin().describeTopics(List.of("led")).allTopicNames().get().values().stream()
+                .flatMap(topic -> topic.partitions().stream())
+                .map(partition -> partition.leader().id())
+                .toList()
+                .equals(List.of(1, 2)));
     }
 
     private Admin admin() {

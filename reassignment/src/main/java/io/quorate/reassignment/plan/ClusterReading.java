@@ -89,7 +89,7 @@ final class ClusterReading {
         return problems;
     }
 
-    /** Adds to a plan what was only partly visible. */
+    /** Adds to a plan its elections, and what was only partly visible. */
     static ReassignmentPlan withGaps(ReassignmentPlan plan, ClusterState state) {
         ReassignmentRequest request = plan.request();
         List<PlanWarning> warnings = new ArrayList<>();
@@ -123,14 +123,14 @@ final class ClusterReading {
                     "Reassignments in flight: " + moving + ". The plan assumes that they complete."));
         }
         if (problems.isEmpty()) {
-            return plan.withWarnings(warnings);
+            return Elections.addTo(plan, state).withWarnings(warnings);
         }
         problems.addAll(0, plan.problems());
         Placement none = Placement.failed(plan.before(), List.of(), List.copyOf(problems));
         return PlacementSummary.plan(plan.clusterId(), plan.before(), request, none);
     }
 
-    private static boolean copies(ReassignmentRequest request) {
+    static boolean copies(ReassignmentRequest request) {
         return !(request.goal() instanceof ReassignmentGoal.BalanceLeaders
                 || request.goal() instanceof ReassignmentGoal.EvacuateLeadership);
     }

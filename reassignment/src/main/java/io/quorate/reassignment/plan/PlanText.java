@@ -21,11 +21,13 @@ final class PlanText {
                     plan.problems().stream().map(PlanProblem::describe).toList(), SHOWN, "  "));
             return String.join("\n", lines);
         }
-        lines.add(plan.whyEmpty()
-                .map(why -> "Nothing to do. " + why)
-                .orElseGet(() -> "The plan changes " + plan.moves().size() + " of "
-                        + Text.count(plan.before().partitionCount(), "partition") + ". "
-                        + plan.bound().describe()));
+        boolean reassigns = !plan.moves().isEmpty() || !plan.logDirMoves().isEmpty();
+        plan.whyEmpty().ifPresent(why -> lines.add("Nothing to do. " + why));
+        if (reassigns) {
+            lines.add("The plan changes " + plan.moves().size() + " of "
+                    + Text.count(plan.before().partitionCount(), "partition") + ". "
+                    + plan.bound().describe());
+        }
         List<String> moves = new ArrayList<>();
         for (int i = 0; i < Math.min(plan.moves().size(), SHOWN); i++) {
             moves.add(plan.moves().get(i) + " ("
@@ -42,7 +44,8 @@ final class PlanText {
                     + Text.count(plan.logDirMoves().size(), "new replica")
                     + ", because brokers choose by count and could fill one disk.");
         }
-        if (!plan.isEmpty()) {
+        elections(plan, lines);
+        if (reassigns) {
             balance(plan.request()).ifPresent(lines::add);
             lines.add("Load before and after:");
             lines.addAll(LoadTable.of(plan));
@@ -53,6 +56,22 @@ final class PlanText {
             lines.add("and " + Text.count(plan.warnings().size() - SHOWN, "more warning"));
         }
         return String.join("\n", lines);
+    }
+
+    /** Lists the elections of the goals that are about leaders. Those of other goals follow from their moves. */
+    private static void elections(ReassignmentPlan plan, List<String> lines) {
+        var elections = plan.elections();
+        if (!elections.isEmpty()) {
+            lines.add("The run elects the preferred leader of " + Text.count(elections.size(), "partition") + ".");
+        }
+        if (!ClusterReading.copies(plan.request())) {
+            lines.addAll(Text.lines(
+                    elections.entrySet().stream()
+                            .map(one -> one.getKey() + ": broker " + one.getValue())
+                            .toList(),
+                    SHOWN,
+                    "  "));
+        }
     }
 
     /** Says which balance the bound is for. */

@@ -204,7 +204,10 @@ public sealed interface ReassignmentGoal {
     /** Repairs partitions that are not spread over racks. Uses {@link MovementPolicy#FORCED_ONLY} by default. */
     record RepairRacks() implements ReassignmentGoal {}
 
-    /** Makes every broker the preferred leader of its share of partitions, by reordering only. Copies no data. */
+    /**
+     * Makes every broker the preferred leader of its share of partitions, by reordering only, and elects the preferred leaders that
+     * are in sync ({@link ReassignmentPlan#elections()}). Copies no data.
+     */
     record BalanceLeaders() implements ReassignmentGoal {}
 
     /**

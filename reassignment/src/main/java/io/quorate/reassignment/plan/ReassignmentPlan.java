@@ -9,11 +9,15 @@ import io.quorate.internal.text.Text;
 import io.quorate.reassignment.plan.internal.verify.PlanVerifier;
 import io.quorate.result.Finding;
 import io.quorate.result.Plan;
+import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.stream.Stream;
+import org.apache.kafka.common.TopicPartition;
 
 /**
  * The moves that reach a goal, with their reasons and a lower bound; or the problems that prevent a valid plan.
@@ -27,6 +31,7 @@ public final class ReassignmentPlan implements Plan {
     private final ReplicaMap after;
     private final List<PartitionMove> moves;
     private final Explanation explanation;
+    private final int[] elections;
 
     /**
      * What a planner says about its plan.
@@ -58,6 +63,17 @@ public final class ReassignmentPlan implements Plan {
         this.after = after;
         this.moves = before.movesTo(after, before.changed(after));
         this.explanation = explanation;
+        this.elections = new int[0];
+    }
+
+    private ReassignmentPlan(ReassignmentPlan plan, Explanation explanation, int[] elections) {
+        this.clusterId = plan.clusterId;
+        this.request = plan.request;
+        this.before = plan.before;
+        this.after = plan.after;
+        this.moves = plan.moves;
+        this.explanation = explanation;
+        this.elections = elections;
     }
 
     /**
@@ -116,6 +132,21 @@ public final class ReassignmentPlan implements Plan {
     }
 
     /**
+     * Returns the partitions whose leader the run will change to the preferred one, whether or not their replicas change. The run
+     * reads the leaders again, so these are not among the {@link #facts()}: a leader change does not invalidate a stored plan.
+     *
+     * @return each partition with the node id of its new leader, in the order of topics and partitions; empty if the plan was made
+     *     from a {@link ReplicaMap}, which has no current leaders
+     */
+    public Map<TopicPartition, Integer> elections() {
+        Map<TopicPartition, Integer> leaders = new LinkedHashMap<>();
+        for (int partition : elections) {
+            leaders.put(after.name(partition), after.replicas(partition).get(0));
+        }
+        return Collections.unmodifiableMap(leaders);
+    }
+
+    /**
      * Returns how much the plan copies, and the lower bound.
      *
      * @return the bound, with its proof
@@ -137,19 +168,19 @@ public final class ReassignmentPlan implements Plan {
     /**
      * Returns whether there is nothing to do.
      *
-     * @return {@code true} if there are no moves
+     * @return {@code true} if there are no moves and no {@link #elections()}
      */
     public boolean isEmpty() {
-        return moves.isEmpty() && explanation.logDirMoves().isEmpty();
+        return moves.isEmpty() && explanation.logDirMoves().isEmpty() && elections.length == 0;
     }
 
     /**
      * Returns why there is nothing to do.
      *
-     * @return one sentence; empty if the plan has moves or problems
+     * @return one sentence; empty if the plan has moves, elections or problems
      */
     public Optional<String> whyEmpty() {
-        return explanation.whyEmpty();
+        return explanation.whyEmpty().filter(why -> elections.length == 0);
     }
 
     /**
@@ -229,10 +260,10 @@ public final class ReassignmentPlan implements Plan {
         }
         var all = Stream.concat(first.stream(), warnings().stream()).toList();
         return new ReassignmentPlan(
-                clusterId,
-                request,
-                before,
-                after,
-                new Explanation(bound(), reasons(), logDirMoves(), all, problems(), whyEmpty()));
+                this, new Explanation(bound(), reasons(), logDirMoves(), all, problems(), whyEmpty()), elections);
+    }
+
+    ReassignmentPlan withElections(int[] partitions) {
+        return new ReassignmentPlan(this, explanation, partitions);
     }
 }

@@ -68,6 +68,11 @@ final class PlanPage {
                     "warn",
                     plan.warnings().stream().map(warning -> warning.text()).toList()));
         }
+        List<String> elections = Verdict.elections(plan);
+        if (run == null && !elections.isEmpty()) {
+            parts.add(section(h2("Elections"), ul(each(elections, line -> li(line))))
+                    .withClass("card"));
+        }
         List<String> advice = plan.copyAdvice();
         if (run == null && !advice.isEmpty()) {
             parts.add(section(h2("Copying"), ul(each(advice, line -> li(line)))).withClass("card"));
@@ -77,13 +82,13 @@ final class PlanPage {
         } else {
             parts.add(div(charts().toArray(DomContent[]::new)).withClass("pair"));
         }
-        if (!plan.isEmpty() && plan.problems().isEmpty()) {
+        if (Verdict.reassigns(plan) && plan.problems().isEmpty()) {
             parts.add(div(why(), flow()).withClass("pair"));
         }
         if (!figures.rows().isEmpty()) {
             parts.add(brokers());
         }
-        if (!plan.isEmpty()) {
+        if (Verdict.reassigns(plan)) {
             parts.add(moves());
         }
         parts.add(footer("Quorate. This page is self-contained. Sizes are per replica, where known."));

@@ -33,8 +33,13 @@ final class PlanText {
             return out.toString();
         }
         numbers();
-        if (!plan.isEmpty()) {
+        if (Verdict.reassigns(plan)) {
             reasons();
+        }
+        List<String> elections = Verdict.elections(plan);
+        if (!elections.isEmpty()) {
+            heading("Elections");
+            elections.forEach(election -> line("  - %s", election));
         }
         brokers();
         List<String> advice = plan.copyAdvice();

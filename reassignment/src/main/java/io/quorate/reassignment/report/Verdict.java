@@ -9,6 +9,8 @@ import io.quorate.reassignment.plan.ReassignmentPlan;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 /** What a plan comes to, in plain words. */
 final class Verdict {
@@ -75,6 +77,9 @@ final class Verdict {
         if (plan.isEmpty()) {
             return "Nothing to do";
         }
+        if (!reassigns(plan)) {
+            return Numbers.counted(plan.elections().size(), "leader") + " to elect, no data is copied";
+        }
         long moves = plan.bound().moves();
         if (moves == 0) {
             return figures.dropped() > 0
@@ -94,7 +99,25 @@ final class Verdict {
         if (plan.isEmpty()) {
             return plan.whyEmpty().orElse("No move would improve the balance.");
         }
-        return Optimum.of(plan).describe();
+        return reassigns(plan) ? Optimum.of(plan).describe() : "The replicas and their order stay as they are.";
+    }
+
+    /** Whether the plan does more than elect leaders. */
+    static boolean reassigns(ReassignmentPlan plan) {
+        return !plan.moves().isEmpty() || !plan.logDirMoves().isEmpty();
+    }
+
+    /** How many partitions each broker takes over, a line for each. */
+    static List<String> elections(ReassignmentPlan plan) {
+        Map<Integer, Integer> counts = new TreeMap<>();
+        plan.elections().values().forEach(broker -> counts.merge(broker, 1, Integer::sum));
+        return Text.lines(
+                counts.entrySet().stream()
+                        .map(one -> "Broker " + one.getKey() + " becomes the leader of "
+                                + Numbers.counted(one.getValue(), "partition"))
+                        .toList(),
+                MOST_BROKERS,
+                "");
     }
 
     /** Where the bound comes from, in a sentence. */

@@ -66,8 +66,10 @@ public final class PlanVerifier {
                     + Text.count(moves.size(), "move") + " and "
                     + Text.count(plan.reasons().size(), "reason") + ".");
         }
-        boolean idle =
-                next == 0 && plan.logDirMoves().isEmpty() && plan.problems().isEmpty();
+        boolean idle = next == 0
+                && plan.logDirMoves().isEmpty()
+                && plan.elections().isEmpty()
+                && plan.problems().isEmpty();
         if (plan.whyEmpty().isPresent() != idle) {
             findings.add(Text.count(next, "partition changes", "partitions change") + ", but whyEmpty() is "
                     + plan.whyEmpty() + ".");
