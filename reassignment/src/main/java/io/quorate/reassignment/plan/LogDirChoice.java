@@ -38,8 +38,11 @@ final class LogDirChoice {
         }
 
         /** Space is freed only when a move has ended, so a log dir that would be too full until then comes last. */
-        double cost(double size) {
+        double cost(double size, long limit) {
             double peak = usage(arriving + size);
+            if (arriving + size > limit) {
+                return 2 + peak;
+            }
             return peak > DiskRoom.HIGH_USAGE ? 1 + peak : usage(arriving + size - leaving);
         }
     }
@@ -67,6 +70,7 @@ final class LogDirChoice {
             return;
         }
         count(after, changed);
+        DiskRoom disks = new DiskRoom(before, goal);
         boolean explicit = goal instanceof ReassignmentGoal.ExplicitTarget;
         for (int broker = 0; broker < dirs.size(); broker++) {
             List<Dir> open = dirs.get(broker).stream()
@@ -75,7 +79,11 @@ final class LogDirChoice {
             if (dirs.get(broker).size() > 1 && !open.isEmpty()) {
                 double byCount = byCount(broker, open);
                 boolean known = open.stream().allMatch(dir -> dir.total > 0);
-                most = Math.max(most, isWorse(byCount) && known && !explicit ? choose(broker, open) : byCount);
+                for (int partition : incoming.get(broker)) {
+                    disks.receive(broker, (long) size(partition));
+                }
+                boolean chooses = known && !explicit && (isWorse(byCount) || disks.needsChosenLogDirs(broker));
+                most = Math.max(most, chooses ? choose(broker, open, disks) : byCount);
             }
         }
     }
@@ -121,12 +129,15 @@ final class LogDirChoice {
     }
 
     /** Gives the largest replicas their log dirs first, and returns how full one gets. Empty ones will grow, and are left to the broker. */
-    private double choose(int broker, List<Dir> open) {
+    private double choose(int broker, List<Dir> open, DiskRoom disks) {
         ToDoubleFunction<Integer> size = this::size;
         incoming.get(broker).sort(Comparator.comparingDouble(size).reversed());
         for (int partition : incoming.get(broker)) {
             if (size(partition) > 0) {
-                Dir best = Collections.min(open, Comparator.comparingDouble(dir -> dir.cost(size(partition))));
+                long largest = before.size(incoming.get(broker).get(0));
+                Dir best = Collections.min(
+                        open,
+                        Comparator.comparingDouble(dir -> dir.cost(size(partition), disks.room(dir.room, largest))));
                 best.arriving += size(partition);
                 TopicPartition name = before.name(partition);
                 moves.add(new LogDirMove(
@@ -147,12 +158,14 @@ final class LogDirChoice {
         return List.copyOf(moves);
     }
 
-    /** Warns if a log dir of a broker that has several may still get fuller than the fullest log dir is now. */
+    /** Warns if a log dir of a broker that has several may still get nearly full, and fuller than the fullest log dir is now. */
     Optional<PlanWarning> warning() {
         String text = "A log dir may get up to " + Math.round(100 * most) + " % full, and the fullest is at "
                 + Math.round(100 * now)
                 + " % now. Check that the disks have room, or add brokers first; EvenLogDirs balances those of one broker.";
-        return isWorse(most) ? Optional.of(new PlanWarning(PlanWarning.Kind.SIZES, text)) : Optional.empty();
+        return isWorse(most) && most > DiskRoom.HIGH_USAGE
+                ? Optional.of(new PlanWarning(PlanWarning.Kind.SIZES, text))
+                : Optional.empty();
     }
 
     private boolean isWorse(double usage) {

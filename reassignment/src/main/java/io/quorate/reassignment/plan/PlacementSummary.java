@@ -37,10 +37,10 @@ final class PlacementSummary {
                         logDirMoves,
                         List.copyOf(warnings),
                         placement.problems(),
-                        empty ? Optional.of(whyEmpty(cluster, request)) : Optional.empty()));
+                        empty ? Optional.of(whyEmpty(cluster, request, placement)) : Optional.empty()));
     }
 
-    private static String whyEmpty(ReplicaMap cluster, ReassignmentRequest request) {
+    private static String whyEmpty(ReplicaMap cluster, ReassignmentRequest request, Placement placement) {
         if (cluster.partitionCount() == 0) {
             return "The cluster has no partitions.";
         }
@@ -65,7 +65,9 @@ final class PlacementSummary {
         } else if (goal instanceof ReassignmentGoal.RepairLogDirs) {
             return "No replica in scope is in a failed log dir and has an in-sync replica to copy from and a broker to copy to.";
         } else if (goal.relieves()) {
-            return "No broker and no disk is above the limit.";
+            return placement.bound().cut().isEmpty()
+                    ? "No broker and no disk is above the limit."
+                    : "No replica that is above the limit can be moved.";
         } else if (goal instanceof ReassignmentGoal.MoveTopics) {
             return "The topics are already on these brokers, and no move spreads them better.";
         } else if (!BrokerRoles.leaving(cluster, goal).isEmpty()) {

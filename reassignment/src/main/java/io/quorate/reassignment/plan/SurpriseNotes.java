@@ -19,6 +19,9 @@ final class SurpriseNotes {
     private static final double FAR_ABOVE_SHARE = 1.5;
     private static final double UNUSUAL_CAPACITY_RATIO = 20;
     private static final double WORSE = 1.05;
+
+    /** More replicas or fewer brokers raise every broker's load. Only growth this far above the average is a surprise. */
+    private static final double UNEVEN_GROWTH = 1.25;
     /** Growth that is not worth a warning, in bytes and in bytes per second. */
     private static final double FEW_BYTES = 1 << 30;
 
@@ -156,7 +159,7 @@ final class SurpriseNotes {
     }
 
     private void disks(int[] changed) {
-        DiskRoom disks = new DiskRoom(before);
+        DiskRoom disks = new DiskRoom(before, request.goal());
         for (int partition : changed) {
             List<Integer> had = before.replicas(partition);
             for (int node : after.replicas(partition)) {
@@ -176,9 +179,12 @@ final class SurpriseNotes {
     }
 
     private void harm() {
-        growth("stores", FEW_BYTES, map -> map.loads().stream()
-                .mapToDouble(BrokerLoad::bytes)
-                .toArray());
+        // Where disk sizes are known, disks() warns of those that get full.
+        if (IntStream.range(0, capacities.length).anyMatch(this::growsOnUnknownDisks)) {
+            growth("stores", FEW_BYTES, map -> map.loads().stream()
+                    .mapToDouble(BrokerLoad::bytes)
+                    .toArray());
+        }
         request.traffic().ifPresent(rates -> {
             TrafficRates.Rate[] rate = new TrafficRates.Rate[before.partitionCount()];
             Arrays.setAll(rate, partition -> rates.rates().getOrDefault(before.name(partition), IDLE));
@@ -192,6 +198,12 @@ final class SurpriseNotes {
                     .mapToDouble(BrokerLoad::leaders)
                     .toArray());
         }
+    }
+
+    private boolean growsOnUnknownDisks(int broker) {
+        List<LogDirRoom> dirs = before.brokers().get(broker).logDirs();
+        return loadsAfter.get(broker).bytes() > loadsBefore.get(broker).bytes()
+                && (dirs.isEmpty() || !dirs.stream().allMatch(DiskRoom::isKnown));
     }
 
     /** Larger disks give a broker a larger share, but no faster network. */
@@ -231,15 +243,28 @@ final class SurpriseNotes {
     }
 
     private void growth(String verb, double negligible, Function<ReplicaMap, double[]> load) {
-        double was = peak(load.apply(before));
-        double is = peak(load.apply(after));
-        if (was > 0 && is > Math.max(WORSE * was, was + negligible)) {
+        double[] from = load.apply(before);
+        double[] to = load.apply(after);
+        double was = peak(from);
+        double is = peak(to);
+        double expected = average(to, loadsAfter) / average(from, loadsBefore);
+        double tolerated = expected > 1.001 ? UNEVEN_GROWTH * expected : WORSE;
+        if (was > 0 && is > Math.max(tolerated * was, was + negligible)) {
             warn(
                     PlanWarning.Kind.BALANCE,
                     "After this plan, the broker that " + verb + " most for its capacity " + verb + " "
                             + Math.round(100 * (is / was - 1))
                             + " % more than any does now. Check that it can, or add brokers first.");
         }
+    }
+
+    /** The load per capacity of the brokers that host replicas. */
+    private double average(double[] load, List<BrokerLoad> hosted) {
+        return Arrays.stream(load).sum()
+                / IntStream.range(0, load.length)
+                        .filter(broker -> hosted.get(broker).replicas() > 0)
+                        .mapToDouble(this::capacity)
+                        .sum();
     }
 
     private double peak(double[] load) {

@@ -4,7 +4,6 @@ package io.quorate.reassignment.bench;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.reassignment.bench.StripedCluster.Shape;
-import io.quorate.reassignment.plan.PlanProblem;
 import io.quorate.reassignment.plan.PlanWarning;
 import io.quorate.reassignment.plan.ReassignmentGoal;
 import io.quorate.reassignment.plan.ReassignmentPlan;
@@ -52,25 +51,16 @@ class StripedClusterProperties {
     }
 
     @Property(tries = 30, shrinking = ShrinkingMode.OFF)
-    void aDecommissionSaysWhenDisksGetFuller(@ForAll Shape shape, @ForAll long seed, @ForAll boolean rates) {
+    void aDecommissionSaysWhenDisksGetNearlyFull(@ForAll Shape shape, @ForAll long seed, @ForAll boolean rates) {
         StripedCluster cluster = cluster(shape, seed, 0);
         Assume.that(cluster.brokers >= 9);
         ReassignmentPlan plan = cluster.plan(cluster.replicas, ReassignmentGoal.decommission(0), rates);
         StripedScore score = StripedScore.of(cluster, cluster.replicas, plan);
 
-        // Kafka sends all new replicas to the small disks of this shape, which may have no room for them.
-        if (shape == Shape.EVENED_DISKS && !plan.problems().isEmpty()) {
-            assertThat(plan.problems()).hasOnlyElementsOfType(PlanProblem.NoRoom.class);
-            return;
-        }
         assertThat(score.after()).noneMatch(replicas -> replicas.contains(0));
-        if (shape == Shape.EVENED_DISKS && score.racksLost() > 0) {
-            assertThat(plan.describe()).contains("two replicas in one rack", "a lack of disk space");
-        } else {
-            assertThat(score.racksLost()).isZero();
-        }
-        assertThat(plan.warnings().stream().map(PlanWarning::text).anyMatch(text -> text.contains("stores most")))
-                .isEqualTo(score.fullest() > 1.05);
+        assertThat(score.racksLost()).isZero();
+        assertThat(plan.warnings().stream().anyMatch(warning -> warning.kind() == PlanWarning.Kind.SIZES))
+                .isEqualTo(cluster.fullestDisk(score.after(), plan.logDirMoves()) > 0.85);
     }
 
     @Property(tries = 40, shrinking = ShrinkingMode.OFF)

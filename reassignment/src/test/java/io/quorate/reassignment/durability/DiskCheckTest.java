@@ -55,6 +55,16 @@ class DiskCheckTest {
     }
 
     @Test
+    void usesAllDisksOfAReceiver() {
+        LogDir[] dirs = {dir("/a", 110), dir("/b", 110), dir("/c", 110), dir("/d", 110)};
+
+        assertThat(problems(withLogDirs(orders(50, 50, 50, 50, 50, 50, 50, 50), 2, dirs)))
+                .isEmpty();
+        assertThat(problems(withLogDirs(orders(50, 50, 50, 50, 50, 50, 50, 50, 50), 2, dirs)))
+                .hasSize(4);
+    }
+
+    @Test
     void expectsAllReplicasInALogDirThatHasFarFewerThanTheOther() {
         LogDir full = new LogDir(
                 "/full",

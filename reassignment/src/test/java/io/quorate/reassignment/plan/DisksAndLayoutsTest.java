@@ -103,7 +103,7 @@ class DisksAndLayoutsTest {
     }
 
     @Test
-    void aLogDirWithFewerReplicasMustHaveRoomForAllThatItGets() {
+    void thePlanChoosesLogDirsIfTheOneWithFewerReplicasHasNoRoomForAll() {
         ReplicaMapBuilder map =
                 brokers(2, id -> withDisks(id, 2, 100 * GB, 15 * GB)).topic("t", Uuid.ZERO_UUID, 1);
         for (int i = 0; i < 20; i++) {
@@ -111,8 +111,10 @@ class DisksAndLayoutsTest {
         }
         ReplicaMap cluster = map.build();
 
-        assertThat(Clusters.plan(cluster, ReassignmentGoal.decommission(0)).problems())
-                .hasExactlyElementsOfTypes(PlanProblem.NoRoom.class);
+        assertThat(plan(cluster, ReassignmentGoal.decommission(0)).logDirMoves())
+                .hasSize(20)
+                .filteredOn(move -> move.logDir().equals("/d1"))
+                .hasSize(10);
         assertThat(plan(cluster, ReassignmentGoal.decommission(1)).moves()).hasSize(20);
     }
 

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Test;
@@ -100,6 +101,26 @@ class SurprisesTest {
 
         assertThat(Clusters.plan(Clusters.of("0 / 0", 0, 1), request).describe())
                 .contains("Pinned partitions that stay", "from 1.0 to 2000.0");
+    }
+
+    @Test
+    void growthIsAWarningOnlyIfItFallsOnFewBrokers() {
+        ReplicaMap map = Plans.map(
+                6, 0, IntStream.range(0, 60).mapToObj(i -> new int[] {i % 6}).toArray(int[][]::new));
+        TrafficRates rates = TrafficRates.of(IntStream.range(0, 60)
+                .boxed()
+                .collect(Collectors.toMap(map::name, i -> new TrafficRates.Rate(1e6, 1e6))));
+
+        for (ReassignmentGoal goal :
+                List.of(ReassignmentGoal.changeReplicationFactor(2), ReassignmentGoal.decommission(0))) {
+            ReassignmentRequest.Builder request =
+                    ReassignmentRequest.builder(goal).traffic(rates);
+
+            assertThat(Clusters.plan(map, request.build()).describe()).doesNotContain("Check that it can");
+            assertThat(Clusters.plan(map, request.exclude(Set.of(2, 3, 4, 5)).build())
+                            .describe())
+                    .contains("stores most", "receives and sends most");
+        }
     }
 
     /** Brokers with one disk of 1,000 GiB each. */

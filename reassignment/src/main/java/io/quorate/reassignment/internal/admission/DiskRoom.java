@@ -16,6 +16,16 @@ import java.util.OptionalLong;
 public final class DiskRoom {
     private DiskRoom() {}
 
+    /** As below, but if the plan has {@code chosen} a log dir that accepts replicas, only that one needs the room. */
+    static Optional<String> refusal(
+            int node, long bytes, long onTheWay, Map<Integer, List<LogDir>> dirs, Optional<String> chosen) {
+        List<LogDir> target = dirs.getOrDefault(node, List.of()).stream()
+                .filter(dir ->
+                        chosen.equals(Optional.of(dir.path())) && dir.problem().isEmpty() && !dir.cordoned())
+                .toList();
+        return refusal(node, bytes, onTheWay, target.isEmpty() ? dirs : Map.of(node, target));
+    }
+
     /**
      * Decides.
      *

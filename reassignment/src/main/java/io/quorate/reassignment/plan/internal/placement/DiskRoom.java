@@ -2,6 +2,7 @@
 package io.quorate.reassignment.plan.internal.placement;
 
 import io.quorate.reassignment.plan.LogDirRoom;
+import io.quorate.reassignment.plan.ReassignmentGoal;
 import io.quorate.reassignment.plan.ReplicaMap;
 import java.util.Arrays;
 import java.util.List;
@@ -14,6 +15,9 @@ import java.util.stream.IntStream;
  * replicas have caught up, and the first to fill is the limit. What
  * leaves the broker frees nothing until its move has ended. Partitions grow while they are copied, so there must be space for a tenth
  * more, and at least for the largest replica twice. The executor applies the same rule before it starts a copy.
+ *
+ * <p>Where that is too little and the disk sizes are known, the space of all log dirs counts, and the plan must choose the log dirs
+ * ({@link #needsChosenLogDirs}).
  */
 public final class DiskRoom {
     /** A disk is filled beyond this only by replicas that must move and fit nowhere else. */
@@ -36,7 +40,19 @@ public final class DiskRoom {
 
     private final int[] dirs;
 
-    public DiskRoom(ReplicaMap cluster) {
+    /** The log dirs that the plan may choose from; none if there is no choice, or a size is unknown. */
+    private final LogDirRoom[][] choices;
+
+    /** The usage that no receiving disk may pass, and the least that a log dir of each broker can take until then. */
+    private final double maxUsage;
+
+    private final long[] belowMax;
+
+    public DiskRoom(ReplicaMap cluster, ReassignmentGoal goal) {
+        this.maxUsage = goal instanceof ReassignmentGoal.RelieveDisks relieve ? relieve.maxDiskUsage() : 1;
+        this.choices = cluster.brokers().stream()
+                .map(broker -> choices(broker.logDirs(), goal))
+                .toArray(LogDirRoom[][]::new);
         this.usable = new long[cluster.brokers().size()];
         this.received = new long[usable.length];
         this.largest = new long[usable.length];
@@ -46,6 +62,7 @@ public final class DiskRoom {
         this.allUsable = usable.clone();
         this.allSpare = usable.clone();
         this.belowHigh = usable.clone();
+        this.belowMax = usable.clone();
         double[][] held = held(cluster);
         for (int broker = 0; broker < usable.length; broker++) {
             List<LogDirRoom> rooms = cluster.brokers().get(broker).logDirs();
@@ -61,12 +78,34 @@ public final class DiskRoom {
                 long exact = total > 0 ? (long) (free - (1 - HIGH_USAGE) * total) : UNKNOWN;
                 long low = Math.max(exact, (long) (NEGLIGIBLE * total));
                 belowHigh[broker] = Math.min(belowHigh[broker], until(exact, own[dir], own, open));
+                if (maxUsage < 1) {
+                    belowMax[broker] = Math.min(belowMax[broker], roomUpTo(rooms.get(dir), maxUsage));
+                }
                 usable[broker] = Math.min(usable[broker], free);
                 spare[broker] = Math.min(spare[broker], low);
                 allUsable[broker] = Math.min(allUsable[broker], until(free, own[dir], own, open));
                 allSpare[broker] = Math.min(allSpare[broker], until(low, own[dir], own, open));
             }
         }
+    }
+
+    private static LogDirRoom[] choices(List<LogDirRoom> dirs, ReassignmentGoal goal) {
+        LogDirRoom[] open = dirs.stream().filter(dir -> !dir.cordoned()).toArray(LogDirRoom[]::new);
+        boolean chooses = open.length > 1
+                && Arrays.stream(open).allMatch(DiskRoom::isKnown)
+                && !(goal instanceof ReassignmentGoal.ExplicitTarget);
+        return chooses ? open : new LogDirRoom[0];
+    }
+
+    /** Whether the size and the free space of a disk are known. */
+    public static boolean isKnown(LogDirRoom dir) {
+        return dir.usableBytes().isPresent() && dir.totalBytes().orElse(0) > 0;
+    }
+
+    /** How many bytes can be written until a disk reaches a usage: negative if it is above that, and 0 if it is unknown. */
+    public static long roomUpTo(LogDirRoom dir, double usage) {
+        long total = dir.totalBytes().orElse(0);
+        return isKnown(dir) ? (long) (usage * total) - total + dir.usableBytes().orElse(0) : 0;
     }
 
     /** The number of replicas in each log dir, times the average size of a partition. */
@@ -103,20 +142,61 @@ public final class DiskRoom {
     }
 
     public boolean fits(int broker, long bytes) {
+        return fitsByCount(broker, bytes) || fitsByChoice(broker, bytes, 1);
+    }
+
+    private boolean fitsByCount(int broker, long bytes) {
         long needed = received[broker] + bytes;
         long one = Math.max(bytes, largest[broker]);
         return Math.max(one, needed / Math.max(1, dirs[broker])) + one <= usable[broker]
-                && needed + Math.max(needed / 10, one) <= allUsable[broker];
+                && needed + Math.max(needed / 10, one) <= allUsable[broker]
+                && needed <= belowMax[broker];
+    }
+
+    /**
+     * Whether the replicas are sure to fit if the largest get their log dirs first. A replica finds no place only when each log dir has
+     * less than its size left, and is more than half used unless it was too small from the start.
+     */
+    private boolean fitsByChoice(int broker, long bytes, double usage) {
+        long one = Math.max(bytes, largest[broker]);
+        long sure = 0;
+        long mostUnused = -1;
+        for (LogDirRoom dir : choices[broker]) {
+            long room = Math.min(room(dir, one), roomUpTo(dir, usage));
+            if (room >= one) {
+                long unused = Math.min(one, room / 2);
+                sure += room - unused;
+                mostUnused = Math.max(mostUnused, unused);
+            }
+        }
+        return received[broker] + bytes <= sure + mostUnused;
+    }
+
+    /** The bytes that a plan may direct to a log dir, in replicas of up to {@code largest} bytes. */
+    public long room(LogDirRoom dir, long largest) {
+        long free = dir.usableBytes().orElse(0);
+        return Math.min(roomUpTo(dir, maxUsage), free - Math.max(largest, free / 11));
+    }
+
+    /** Whether a disk may get too full if the broker chooses the log dirs of what it receives. */
+    public boolean needsChosenLogDirs(int broker) {
+        return !fitsByCount(broker, 0)
+                || ((received[broker] > allSpare[broker] || largest[broker] > spare[broker])
+                        && fitsByChoice(broker, 0, HIGH_USAGE));
     }
 
     /** Whether a broker can receive this much more without passing {@link #HIGH_USAGE}. */
     public boolean staysLow(int broker, long bytes) {
-        return bytes <= spare[broker] && received[broker] + bytes <= allSpare[broker];
+        return (bytes <= spare[broker] && received[broker] + bytes <= allSpare[broker])
+                || fitsByChoice(broker, bytes, HIGH_USAGE);
     }
 
     /** Whether what a broker receives may leave a disk above {@link #HIGH_USAGE}, unless it is only {@code few} bytes. */
     public boolean endsHigh(int broker, double few) {
-        return !staysLow(broker, 0) || (received[broker] >= few && received[broker] > belowHigh[broker]);
+        return !staysLow(broker, 0)
+                || (received[broker] >= few
+                        && received[broker] > belowHigh[broker]
+                        && !(needsChosenLogDirs(broker) && fitsByChoice(broker, 0, HIGH_USAGE)));
     }
 
     /** Notes a replica that a broker receives; with negative bytes, one that it does not receive after all. */

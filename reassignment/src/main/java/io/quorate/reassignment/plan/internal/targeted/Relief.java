@@ -9,6 +9,7 @@ import io.quorate.reassignment.plan.PlanWarning;
 import io.quorate.reassignment.plan.ReassignmentGoal;
 import io.quorate.reassignment.plan.ReplicaMap;
 import io.quorate.reassignment.plan.internal.placement.BrokerHeaps;
+import io.quorate.reassignment.plan.internal.placement.DiskRoom;
 import io.quorate.reassignment.plan.internal.placement.Placement;
 import io.quorate.reassignment.plan.internal.placement.PlacementFindings;
 import io.quorate.reassignment.plan.internal.placement.PlacementTask;
@@ -18,7 +19,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
-import java.util.OptionalLong;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
 
@@ -66,15 +66,13 @@ public final class Relief {
     private Placement disks(double maxDiskUsage) {
         boolean known = false;
         for (int broker = 0; broker < room.length; broker++) {
-            room[broker] = dirs(broker).isEmpty() ? 0 : Long.MAX_VALUE;
             for (int dir = 0; dir < dirs(broker).size(); dir++) {
-                OptionalLong left = roomUpTo(dirs(broker).get(dir), maxDiskUsage);
-                known |= left.isPresent();
-                above[firstUnit[broker] + dir] = Math.max(0, -left.orElse(0));
-                // A broker chooses the log dir by itself, so each must have room. One that is cordoned gets nothing.
-                if (!dirs(broker).get(dir).cordoned()) {
-                    room[broker] = Math.min(room[broker], Math.max(0, left.orElse(0)));
-                }
+                LogDirRoom disk = dirs(broker).get(dir);
+                long left = DiskRoom.roomUpTo(disk, maxDiskUsage);
+                known |= DiskRoom.isKnown(disk);
+                above[firstUnit[broker] + dir] = Math.max(0, -left);
+                // DiskRoom checks that the replicas also fit the single disks.
+                room[broker] += disk.cordoned() ? 0 : Math.max(0, left);
             }
         }
         return known
@@ -82,16 +80,6 @@ public final class Relief {
                 : failed(List.of(new PlanProblem.NotSeen(
                         "the disk sizes",
                         "no broker reports its disk size (this needs Kafka 3.3). Use RelieveBrokers instead.")));
-    }
-
-    /** How many bytes can be written until so much of the disk is used, negative if more is; empty where that is not known. */
-    private static OptionalLong roomUpTo(LogDirRoom dir, double share) {
-        if (dir.usableBytes().isEmpty() || dir.totalBytes().isEmpty()) {
-            return OptionalLong.empty();
-        }
-        long total = dir.totalBytes().getAsLong();
-        return OptionalLong.of(
-                (long) (share * total) - total + dir.usableBytes().getAsLong());
     }
 
     private Placement brokers(double maxShare) {
@@ -196,7 +184,11 @@ public final class Relief {
         int from = slots.now(slot);
         long size = slots.size(partition);
         int to = heaps.inPlaceOf(
-                from, partition, slots, Math.nextUp(-(double) size), broker -> slots.mayTake(partition, broker));
+                from,
+                partition,
+                slots,
+                Math.nextUp(-(double) size),
+                broker -> slots.originSlot(partition, broker) == ReplicaSlots.NONE && slots.mayTake(partition, broker));
         if (to < 0) {
             return false;
         }

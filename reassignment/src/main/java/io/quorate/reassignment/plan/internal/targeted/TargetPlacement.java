@@ -19,6 +19,7 @@ import io.quorate.reassignment.plan.internal.placement.Placement;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Map;
 import org.apache.kafka.common.TopicPartition;
 
@@ -32,13 +33,17 @@ public final class TargetPlacement {
     private final Map<TopicPartition, TargetReplicas> wanted = new HashMap<>();
     private final Map<String, ReplicaMap.Topic> topics = new HashMap<>();
     private final DiskRoom disks;
+
+    /** The sizes of the new replicas, by broker index and the log dir that the target names. */
+    private final Map<Integer, Map<String, LongSummaryStatistics>> incoming = new HashMap<>();
+
     private boolean changes;
     private long moves;
     private long bytes;
 
     private TargetPlacement(ReplicaMap cluster, ReassignmentRequest request) {
         this.cluster = cluster;
-        this.disks = new DiskRoom(cluster);
+        this.disks = new DiskRoom(cluster, request.goal());
         this.request = request;
         cluster.topics().forEach(topic -> topics.put(topic.name(), topic));
     }
@@ -167,6 +172,9 @@ public final class TargetPlacement {
             moves++;
             bytes += Math.max(0, size);
             disks.receive(index, Math.max(0, size));
+            incoming.computeIfAbsent(index, any -> new HashMap<>())
+                    .computeIfAbsent(dir, any -> new LongSummaryStatistics())
+                    .accept(Math.max(0, size));
         } else if (!dir.equals(TargetReplicas.ANY_LOG_DIR) && broker.logDirs().size() > 1) {
             int now = cluster.logDirAt(cluster.firstSlot(partition) + before.indexOf(node));
             changes |= now >= 0 && !broker.logDirs().get(now).path().equals(dir);
@@ -179,7 +187,7 @@ public final class TargetPlacement {
 
     private void disks() {
         for (int broker = 0; broker < cluster.brokers().size(); broker++) {
-            if (disks.received(broker) > 0 && !disks.fits(broker, 0)) {
+            if (disks.received(broker) > 0 && !disks.fits(broker, 0) && !fitsNamedLogDirs(broker)) {
                 problems.add(new PlanProblem.NoRoom(
                         cluster.brokers().get(broker).id(),
                         "it would receive " + Text.bytes(disks.received(broker)) + ", but its fullest log dir has "
@@ -188,6 +196,19 @@ public final class TargetPlacement {
                                 + " or free disk space."));
             }
         }
+    }
+
+    /** Whether the target directs all data that a broker receives to log dirs that have room for it. */
+    private boolean fitsNamedLogDirs(int broker) {
+        long fitting = 0;
+        for (LogDirRoom dir : cluster.brokers().get(broker).logDirs()) {
+            LongSummaryStatistics sizes =
+                    incoming.getOrDefault(broker, Map.of()).get(dir.path());
+            if (sizes != null && !dir.cordoned() && sizes.getSum() <= disks.room(dir, sizes.getMax())) {
+                fitting += sizes.getSum();
+            }
+        }
+        return fitting == disks.received(broker);
     }
 
     private ReplicaMap after() {
