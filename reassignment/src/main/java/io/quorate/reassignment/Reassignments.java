@@ -239,7 +239,8 @@ public final class Reassignments {
 
     /**
      * Resumes the unfinished run from the {@linkplain #journal journal} alone: one that was killed, detached or has failed. It
-     * keeps its goal and its id, and runs with the throttle and the other settings of this instance. To give such a run up, or after one that
+     * keeps its goal, its id, its reroutes and a cancellation. It also keeps its throttle and its window, unless this instance sets
+     * others; the limits are always those of this instance. To give such a run up, or after one that
      * ended {@code INCOMPLETE}, plan again. Throws what {@link #start(ReassignmentPlan)} throws.
      *
      * <p>If there is no such run, it restores the throttles and cordons that earlier runs had to leave on brokers that were offline.

@@ -63,7 +63,8 @@ public final class ReassignmentExecution implements AutoCloseable {
      * because the partition would lose its leader; it continues, and is rolled back when that is safe. Returns immediately;
      * use {@link #await} to wait for the rollback. Does nothing if the run has ended.
      *
-     * <p>If the process ends meanwhile, starting the same plan again continues the rollback. Outside a time window, what is in flight
+     * <p>The run first lifts its own cordons. It waits for an original broker that is offline until the stall timeout.
+     * If the process ends meanwhile, resuming the run or starting the same plan again continues the rollback. Outside a time window, what is in flight
      * is cancelled at once, and copying back waits for the window.
      *
      * <p>Only this plan is undone, with the copies that it adopted. What an earlier run of another plan finished stays, and so do finished

@@ -64,7 +64,8 @@ import org.apache.kafka.common.KafkaException;
  * <p>After the last move, a run waits for other clients' reassignments on which its goal depends, and checks the goal
  * on the cluster: new brokers have their planned replicas and are not empty; no replica in scope is on a broker that
  * the goal forbids; every partition in scope has the wanted factor, replicas, leader or log dir; copies that the plan
- * counted on have arrived. A goal that balances or repairs is also incomplete if another client has reverted a finished
+ * counted on have arrived; an emptied log dir holds no replica in scope; a repair has left nothing to repair; a relieved broker or
+ * disk holds no more than its limit plus the request's {@code byteTolerance}. A goal that balances or repairs is also incomplete if another client has reverted a finished
  * move. A deleted topic does not matter, nor does a leader or replica order that the goal does not name. Balance is not
  * measured again, so a new plan may have moves. An empty broker is accepted if there are fewer replicas in scope than
  * brokers.
@@ -74,7 +75,7 @@ import org.apache.kafka.common.KafkaException;
  * outdated one for yours and restore it. Durability runs and {@code ThrottleJanitor} only log the warning.
  *
  * <p>When a run takes over the journal of another plan, adopted copies stay throttled until the new rate replaces the
- * old; a run with neither a throttle nor a window removes it. Copies that the earlier run had only adopted, or that
+ * old; a run with neither a throttle nor a window removes it. The earlier plan is over, and is never resumed. Copies that
  * cannot be cancelled safely, continue without a throttle, and are named. To keep the copies that would be cancelled,
  * finish the earlier plan first. Without a journal, the result names the rates on its own brokers, and the throttles of
  * copies that were in flight at its start.
@@ -158,7 +159,8 @@ public final class ReassignmentExecutor {
     /**
      * Starts a plan on a new thread, or resumes a run of the same plan that was interrupted. Changes the cluster: replicas, leaders,
      * throttle configs while it runs, and the cordon of brokers that are emptied. Copies of an unfinished run of another plan in the same
-     * journal are adopted if this plan relies on them; the others are cancelled, and named in the result.
+     * journal are adopted if this plan relies on them; the others are cancelled, and named in the result. It uses only the throttle and the
+     * window of this executor; {@link #resume()} keeps those of the interrupted run.
      *
      * @param plan what to do
      * @return the handle
@@ -536,7 +538,8 @@ public final class ReassignmentExecutor {
 
         /**
          * Sets how long a broker may be offline before copies to it are cancelled and redirected. If not set, 30 s. A second is added for each MB
-         * that it would have to copy again, up to 30 minutes, unless a partition at {@code min.insync.replicas} waits for it.
+         * that it would have to copy again, up to 30 minutes, unless a partition at {@code min.insync.replicas} waits for it. A copy is redirected
+         * only to a broker that keeps the plan's racks, limits and goal; otherwise it waits until the {@linkplain #stallTimeout stall timeout}.
          *
          * @param grace positive
          * @return this builder

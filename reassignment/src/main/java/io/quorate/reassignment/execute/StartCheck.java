@@ -88,7 +88,8 @@ record StartCheck(Leftovers leftovers, ForeignReassignments foreign, boolean thr
     private Map<ConfigResource, Map<String, String>> unknownThrottles(
             ReassignmentPlan plan, ClusterState state, RunControl control) {
         Set<ConfigResource> resources = new HashSet<>();
-        Set<Integer> brokers = new HashSet<>(throttled && plan.isEmpty() ? state.onlineBrokers() : Set.of());
+        Set<Integer> brokers = new HashSet<>(
+                throttled && plan.moves().isEmpty() && plan.logDirMoves().isEmpty() ? state.onlineBrokers() : Set.of());
         for (OngoingReassignment found : state.reassignments().orElse(List.of())) {
             resources.add(ConfigCalls.topic(found.partition().topic()));
             brokers.addAll(found.replicas());

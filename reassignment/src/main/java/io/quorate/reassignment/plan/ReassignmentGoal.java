@@ -187,7 +187,8 @@ public sealed interface ReassignmentGoal {
 
     /**
      * Moves all replicas of a log dir to the other log dirs of its broker, so that its disk can be removed. Nothing crosses
-     * the network. Unless the log dir is cordoned (Kafka 4.3), the broker goes on to put new replicas there.
+     * the network. The run also moves the replicas that are created there meanwhile. Afterwards, the broker puts new ones there again
+     * unless you have cordoned the log dir (Kafka 4.3).
      *
      * @param broker the node id of the broker
      * @param logDir the path, as the broker reports it

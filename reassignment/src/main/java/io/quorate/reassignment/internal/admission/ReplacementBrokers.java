@@ -175,7 +175,8 @@ public final class ReplacementBrokers {
     private DiskRoom disks() {
         if (disks == null) {
             ReplicaMap before = plan.before();
-            disks = new DiskRoom(before);
+            // As for an explicit target, the broker chooses the log dir of a rerouted copy.
+            disks = new DiskRoom(before, ReassignmentGoal.explicitTarget());
             for (int partition = 0; partition < before.partitionCount(); partition++) {
                 TopicPartition name = before.name(partition);
                 List<Integer> original = before.replicas(partition);

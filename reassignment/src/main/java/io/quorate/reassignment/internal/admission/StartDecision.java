@@ -156,10 +156,13 @@ public record StartDecision(
         }
     }
 
-    private static boolean fitsOnDisk(Candidate step, View view, Traffic traffic, Decision found) {
+    private boolean fitsOnDisk(Candidate step, View view, Traffic traffic, Decision found) {
         long bytes = Math.max(0, step.bytes());
         Optional<String> refusal = step.adding().stream()
-                .flatMap(node -> DiskRoom.refusal(node, bytes, traffic.bytesIn(node), view.logDirs()).stream())
+                .flatMap(
+                        node -> DiskRoom.refusal(
+                                node, bytes, traffic.bytesIn(node), view.logDirs(), table.logDir(step.move(), node))
+                                .stream())
                 .findFirst();
         refusal.filter(any -> found.reasons().size() < MOST_REASONS).ifPresent(found.reasons()::add);
         return refusal.isEmpty();

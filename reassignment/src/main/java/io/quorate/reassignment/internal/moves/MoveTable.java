@@ -18,9 +18,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.TopicPartitionReplica;
 import org.apache.kafka.common.Uuid;
 
 /**
@@ -49,6 +51,7 @@ public final class MoveTable {
     private final int[] indexes;
     private final long[] sizes;
     private final BitSet repairs;
+    private final Map<TopicPartitionReplica, String> logDirs = new HashMap<>();
     private final Map<Integer, PartitionMove> adopted = new TreeMap<>();
     private final Map<Integer, Route> redirected = new HashMap<>();
     private final Map<Integer, String> details = new HashMap<>();
@@ -68,7 +71,11 @@ public final class MoveTable {
 
     /** The moves of a plan, which are ordered by topic and partition. */
     public static MoveTable of(ReassignmentPlan plan) {
-        return of(plan.moves(), Map.of(), plan.before());
+        MoveTable table = of(plan.moves(), Map.of(), plan.before());
+        plan.logDirMoves()
+                .forEach(move -> table.logDirs.put(
+                        new TopicPartitionReplica(move.topic(), move.partition(), move.broker()), move.logDir()));
+        return table;
     }
 
     /** Returns a table in which these routes are added, or replace others. The other moves keep their state, unless their topic was recreated. */
@@ -87,6 +94,7 @@ public final class MoveTable {
         routes.forEach((name, route) -> all.put(name, new PartitionMove(name, route.from(), route.to())));
 
         MoveTable table = of(List.copyOf(all.values()), ids, cluster);
+        table.logDirs.putAll(logDirs);
         for (int move = 0; move < table.size(); move++) {
             int before = find(table.partition(move));
             Route route = routes.get(table.partition(move));
@@ -141,6 +149,12 @@ public final class MoveTable {
             extend(topics, partition.topic(), id, i);
         }
         return new MoveTable(moves, topics, sizes, repairs);
+    }
+
+    /** The log dir that the plan has chosen for a move's replica on a broker. */
+    public Optional<String> logDir(int move, int broker) {
+        TopicPartition name = partition(move);
+        return Optional.ofNullable(logDirs.get(new TopicPartitionReplica(name.topic(), name.partition(), broker)));
     }
 
     public static MoveTable empty() {

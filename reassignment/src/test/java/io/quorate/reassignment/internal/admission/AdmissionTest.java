@@ -111,6 +111,17 @@ class AdmissionTest {
         assertThat(DiskRoom.refusal(1, 100, 0, Map.of(1, List.of(full)))).isPresent();
     }
 
+    @Test
+    void onlyTheLogDirThatThePlanChoseNeedsRoom() {
+        var dirs =
+                Map.of(1, List.of(dir("/full", 10, false), dir("/open", 1_000, false), dir("/cordoned", 1_000, true)));
+
+        assertThat(List.of("/full", "/open", "/cordoned", "/gone"))
+                .filteredOn(path ->
+                        DiskRoom.refusal(1, 100, 0, dirs, Optional.of(path)).isEmpty())
+                .containsExactly("/open");
+    }
+
     private static LogDir dir(String path, long usable, boolean cordoned) {
         return new LogDir(path, Optional.empty(), Optional.of(new LogDir.Space(1L << 40, usable)), cordoned, Map.of());
     }
