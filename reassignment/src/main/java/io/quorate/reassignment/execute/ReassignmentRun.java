@@ -294,7 +294,7 @@ final class ReassignmentRun {
 
     private boolean emptyLogDir() {
         return !(context.plan().request().goal() instanceof ReassignmentGoal.EmptyLogDir dir)
-                || new LogDirDrain(context, dir, logDirs).run(facts);
+                || new LogDirDrain(context, dir, logDirs, this::online).run(facts);
     }
 
     private boolean checkPlacement() {

@@ -39,6 +39,23 @@ class MeasuredGoalsTest {
     }
 
     @Test
+    void aLogDirIsCheckedAfterTheThrottleIsRemoved() {
+        ReassignmentPlan plan = emptying();
+        cluster.under(() -> {
+            if (!cluster.logDirs.moves().isEmpty()
+                    && cluster.throttles.set().isEmpty()
+                    && !cluster.topicIds.containsKey("late")) {
+                cluster.topic("late", 1, List.of(List.of(1)));
+            }
+            return CallFault.none();
+        });
+
+        assertThat(rig.run(cluster, plan).describe()).startsWith("COMPLETED").doesNotContain("keeps");
+        assertThat(cluster.logDirs.moves()).contains(new LogDirMove("late", 0, 1, "/other"));
+        assertThat(cluster.throttles.set()).isEmpty();
+    }
+
+    @Test
     void aLogDirThatCannotBeEmptiedIsNoSuccess() {
         ReassignmentPlan plan = emptying();
         cluster.topic("late", 1, List.of(List.of(1))).usable(50);

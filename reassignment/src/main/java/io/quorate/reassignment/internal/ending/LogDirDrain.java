@@ -27,7 +27,11 @@ import org.jspecify.annotations.Nullable;
  * Reads back that a log dir is empty, and moves the replicas that were created in it during the run. It sets no cordon: Kafka refuses to
  * cancel a copy out of a cordoned log dir, and one that stayed would keep a replaced disk empty.
  */
-public record LogDirDrain(RunContext context, ReassignmentGoal.EmptyLogDir goal, LogDirPlacement placement) {
+public record LogDirDrain(
+        RunContext context,
+        ReassignmentGoal.EmptyLogDir goal,
+        LogDirPlacement placement,
+        Supplier<Set<Integer>> online) {
     /** About 15 s without moves: a broker needs a moment to delete a replica. */
     private static final int MAX_ROUNDS = 40;
 
@@ -44,6 +48,9 @@ public record LogDirDrain(RunContext context, ReassignmentGoal.EmptyLogDir goal,
 
     private Round round() {
 
+        // An empty log dir attracts the next new replica, so the check comes after the cleanup, as the last request of
+        // the run.
+        context.control().complete(ACTIVITY, () -> context.throttle().release(online));
         ClusterState state = observe();
         if (state == null) {
             return new Round(false, true, List.of());

@@ -152,6 +152,7 @@ public final class ThrottleKeeper {
         }
 
         suspended = false;
+        releasing = false;
         return checked(renewal.apply(held));
     }
 
