@@ -111,7 +111,7 @@ public final class ReassignmentExecution implements AutoCloseable {
     public void close() {
         if (!completion.isDone()) {
             LOGGER.warn(
-                    "Detaching from an unfinished reassignment; start the same plan again to finish it (progress: {})",
+                    "Detaching from an unfinished reassignment; call resume() with the same journal to finish it (progress: {})",
                     text());
             context.control().stop(RunControl.Stop.DETACH);
             RunThread.awaitDetached(completion);

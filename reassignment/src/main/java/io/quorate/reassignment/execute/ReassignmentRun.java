@@ -363,8 +363,9 @@ final class ReassignmentRun {
                         table.topicIds(),
                         found -> table.owns(found)
                                 && !table.route(table.find(found.partition())).includes(found));
-        facts.addAll(logDirs.cancel());
-        if (!move(ReassignmentPhase.GOING_BACK, ProgressMeter.rollingBack(table, reached))) {
+        facts.addAll(logDirs.rollBack());
+        if (context.control().requested() == Stop.DETACH
+                || !move(ReassignmentPhase.GOING_BACK, ProgressMeter.rollingBack(table, reached))) {
             return Outcome.DETACHED;
         }
         goal.electMoved(table);

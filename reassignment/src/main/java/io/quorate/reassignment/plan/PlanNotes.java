@@ -2,8 +2,10 @@
 package io.quorate.reassignment.plan;
 
 import io.quorate.internal.text.Text;
+import io.quorate.reassignment.plan.internal.placement.DiskRoom;
 import io.quorate.reassignment.plan.internal.placement.PlacementTask;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -36,6 +38,8 @@ final class PlanNotes {
         notes.changes();
         notes.leaders();
         notes.racks();
+        notes.replacement();
+        notes.ownDisks();
         request.traffic().ifPresent(notes::traffic);
         return notes.warnings;
     }
@@ -64,6 +68,43 @@ final class PlanNotes {
                     "broker.rack is not set on " + Text.plural(without.size(), "broker", "brokers") + " "
                             + Text.and(without)
                             + ", but is set on others. Brokers without a rack count as one extra rack. Set broker.rack on every broker.");
+        }
+    }
+
+    private void replacement() {
+        if (request.goal() instanceof ReassignmentGoal.ReplaceBroker replace) {
+            long elsewhere = Arrays.stream(changed)
+                    .filter(partition -> before.replicas(partition).contains(replace.broker())
+                            && !after.replicas(partition).contains(replace.replacement()))
+                    .count();
+            if (elsewhere > 0) {
+                warn(
+                        PlanWarning.Kind.BALANCE,
+                        Text.count(elsewhere, "replica goes", "replicas go")
+                                + " to other brokers than the replacement, broker " + replace.replacement()
+                                + ", because of its rack, its free disk space or the request's limits. Check its broker.rack and its disks.");
+            }
+        }
+    }
+
+    private void ownDisks() {
+        if (request.goal() instanceof ReassignmentGoal.RelieveDisks relieve) {
+            List<Integer> uneven = before.brokers().stream()
+                    .filter(broker -> {
+                        var room = broker.logDirs().stream()
+                                .filter(dir -> !dir.cordoned())
+                                .mapToLong(dir -> DiskRoom.roomUpTo(dir, relieve.maxDiskUsage()))
+                                .summaryStatistics();
+                        return room.getMin() < 0 && room.getSum() > 0;
+                    })
+                    .map(PlacementBroker::id)
+                    .toList();
+            if (!uneven.isEmpty()) {
+                warn(
+                        PlanWarning.Kind.BALANCE,
+                        "The other disks of " + Text.named("broker", uneven)
+                                + " have room for what is above the limit. EvenLogDirs would use it, without copying over the network.");
+            }
         }
     }
 
@@ -181,7 +222,10 @@ final class PlanNotes {
                 alone += before.replicationFactor(partition) == 1 && after.replicationFactor(partition) == 1 ? 1 : 0;
                 unknown += before.size(partition) == ReplicaMap.UNKNOWN_SIZE ? 1 : 0;
                 for (int slot = before.firstSlot(partition); slot < before.firstSlot(partition + 1); slot++) {
-                    outOfSync += before.isInSync(slot) ? 0 : 1;
+                    boolean canCatchUp =
+                            before.brokers().get(before.brokerAt(slot)).status() != PlacementBroker.Status.OFFLINE
+                                    && !before.isInFailedLogDir(slot);
+                    outOfSync += canCatchUp && !before.isInSync(slot) ? 1 : 0;
                 }
             }
         }

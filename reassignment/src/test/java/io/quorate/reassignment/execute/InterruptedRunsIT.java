@@ -18,6 +18,7 @@ import io.quorate.reassignment.plan.ReassignmentPlanner;
 import io.quorate.reassignment.plan.ReassignmentRequest;
 import io.quorate.reassignment.progress.MoveState;
 import io.quorate.reassignment.progress.ReassignmentEvent;
+import io.quorate.reassignment.progress.ReassignmentPhase;
 import io.quorate.reassignment.throttle.DataRate;
 import io.quorate.reassignment.throttle.ThrottleGateway;
 import io.quorate.reassignment.throttle.TimeWindow;
@@ -37,6 +38,7 @@ import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.LogDirDescription;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.Node;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 import org.junit.jupiter.api.AfterEach;
@@ -80,7 +82,7 @@ class InterruptedRunsIT extends LiveReassignments {
         assertThat(tool().build().resume()).isEmpty();
         assertThrottles(topic, Map.of());
         join(admin().deleteTopics(join(admin().listTopics().names())).all());
-        for (String broker : List.of("2", "3")) {
+        for (String broker : List.of("1", "2", "3")) {
             set(ConfigResource.Type.BROKER, broker, "cordoned.log.dirs", "");
         }
         Everywhere.await(
@@ -181,11 +183,7 @@ class InterruptedRunsIT extends LiveReassignments {
     @Test
     void anEmptiedLogDirAlsoLosesALaterTopic() throws Exception {
         fill(1);
-        String dir = logDirs().entrySet().stream()
-                .filter(each -> !each.getValue().replicaInfos().isEmpty())
-                .findFirst()
-                .orElseThrow()
-                .getKey();
+        String dir = usedLogDir();
         ReassignmentPlan plan = plan(ReassignmentGoal.emptyLogDir(1, dir));
         create("later 1>1 1>1 1>1", Map.of());
 
@@ -193,6 +191,33 @@ class InterruptedRunsIT extends LiveReassignments {
 
         assertThat(logDirs())
                 .allSatisfy((path, found) -> assertThat(found.replicaInfos()).hasSize(path.equals(dir) ? 0 : 4));
+    }
+
+    @Test
+    void aCopyOutOfACordonedLogDirEndsBeforeItsCancelledRun() throws Exception {
+        fill(1);
+        String dir = usedLogDir();
+        set(ConfigResource.Type.BROKER, "1", "cordoned.log.dirs", dir);
+        await(() -> logDirs().values().stream().anyMatch(LogDirDescription::isCordoned));
+
+        try (ReassignmentExecution run =
+                tool().throttle(CRAWL).build().start(plan(ReassignmentGoal.emptyLogDir(1, dir)))) {
+            await(() -> run.progress().isPresent());
+            run.cancel();
+            await(() -> events.contains(new ReassignmentEvent.PhaseChanged(ReassignmentPhase.GOING_BACK)));
+            assertThat(config(ConfigResource.Type.BROKER, "1")).containsKey(ThrottleGateway.LOG_DIR_RATE);
+            run.throttle(FAST);
+            assertThat(run.await(LONGEST).describe()).startsWith("CANCELLED").contains("the source is cordoned");
+        }
+        assertThat(usedLogDir()).isNotEqualTo(dir);
+    }
+
+    private String usedLogDir() {
+        return logDirs().entrySet().stream()
+                .filter(each -> each.getValue().replicaInfos().containsKey(new TopicPartition(topic, 0)))
+                .findFirst()
+                .orElseThrow()
+                .getKey();
     }
 
     private ReassignmentExecutor.Builder tool() {

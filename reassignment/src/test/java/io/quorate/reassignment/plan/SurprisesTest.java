@@ -11,6 +11,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Plans on awkward clusters do no harm, or say what they do. */
 class SurprisesTest {
@@ -67,6 +69,45 @@ class SurprisesTest {
                 .contains("offline or not listed: [2]", "All replicas of t-2 are offline", "planUnclean");
         assertThat(Clusters.plan(map, ReassignmentGoal.decommission(2)).describe())
                 .doesNotContain("offline or not listed");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"a, true", "b, false"})
+    void aReplacementThatIsPassedOverIsWarnedOf(String rack, boolean warns) {
+        ReplicaMap map = Clusters.of(
+                "0,1",
+                List.of(
+                        PlacementBroker.available(0, "a"),
+                        PlacementBroker.offline(1, "b"),
+                        PlacementBroker.available(2, rack),
+                        PlacementBroker.available(3, "b")));
+        String text = Clusters.plan(map, ReassignmentGoal.replaceBroker(1, 2)).describe();
+
+        assertThat(text.contains("other brokers than the replacement")).as(text).isEqualTo(warns);
+        assertThat(text).doesNotContain("catch up");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"25, true", "90, false"})
+    void theOtherDiskOfABrokerIsNamedIfItGetsFullOrHasRoom(long free, boolean full) {
+        List<LogDirRoom> dirs = List.of(
+                new LogDirRoom("/a", OptionalLong.of(5 * GIB), false, OptionalLong.of(100 * GIB)),
+                new LogDirRoom("/b", OptionalLong.of(free * GIB), false, OptionalLong.of(100 * GIB)));
+        ReplicaMap map = ReplicaMap.builder(
+                        List.of(new PlacementBroker(0, null, PlacementBroker.Status.AVAILABLE, 1, dirs)))
+                .topic("t", Uuid.ZERO_UUID, 1)
+                .partition(20 * GIB, 0)
+                .logDir(0, 0)
+                .build();
+
+        assertThat(Clusters.plan(map, ReassignmentGoal.emptyLogDir(0, "/a"))
+                        .describe()
+                        .contains("fills /b beyond 85 %"))
+                .isEqualTo(full);
+        assertThat(Clusters.plan(map, ReassignmentGoal.relieveDisks(0.8))
+                        .describe()
+                        .contains("EvenLogDirs would"))
+                .isEqualTo(!full);
     }
 
     @Test

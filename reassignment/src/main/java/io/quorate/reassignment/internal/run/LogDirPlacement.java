@@ -13,6 +13,7 @@ import io.quorate.reassignment.plan.ReassignmentGoal;
 import io.quorate.reassignment.progress.MoveState;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -29,6 +30,8 @@ import org.apache.kafka.common.config.ConfigResource;
 
 /** Puts replicas into the log dirs that the plan names, and waits until they are there (KIP-113). */
 public final class LogDirPlacement {
+    private static final String ACTIVITY = "moving replicas between log dirs";
+
     private final RunContext context;
     private final LogDirMeter meter = new LogDirMeter();
     private final CatchUpAdvice advice = new CatchUpAdvice();
@@ -68,8 +71,7 @@ public final class LogDirPlacement {
         RunControl control = context.control();
         BooleanSupplier stopped =
                 () -> control.requested() == Stop.DRAIN ? inFlight.isEmpty() : control.requested() != null;
-        boolean done = moves.isEmpty()
-                || control.until("moving replicas between log dirs", missing -> {}, this::look, stopped);
+        boolean done = moves.isEmpty() || control.until(ACTIVITY, missing -> {}, this::look, stopped);
         return done ? Optional.of(List.copyOf(refused.values())) : Optional.empty();
     }
 
@@ -83,6 +85,27 @@ public final class LogDirPlacement {
     /** Cancels the copies that are under way. Returns a sentence for each that may continue. */
     public List<String> cancel() {
         return new LogDirCancellation(context.gateway(), context.control()).run(inFlight);
+    }
+
+    /** Cancels the copies, and finishes under the throttle those that Kafka refuses to cancel, as out of a cordoned log dir. */
+    public List<String> rollBack() {
+        List<String> left = cancel();
+        if (left.isEmpty()) {
+            return left;
+        }
+        RunControl control = context.control();
+        Set<LogDirMove> running = control.retryOnce(() -> context.gateway()
+                        .futureReplicaBytes(context.gateway()
+                                .observe(Set.of(), name -> false)
+                                .onlineBrokers()))
+                .keySet();
+        if (Collections.disjoint(running, inFlight)) {
+            return left;
+        }
+        moves.retainAll(running);
+        control.until(ACTIVITY, missing -> {}, this::look, () -> control.requested() == Stop.DETACH);
+        return List.of("Kafka refused to cancel " + Text.count(moves.size(), "copy", "copies")
+                + " between log dirs, as it does if the source is cordoned, so the run kept the throttle for them.");
     }
 
     private Look look() {

@@ -47,7 +47,7 @@ public final class PlacementFindings {
                 + Text.bytes(Math.max(0, task.cluster.size(partition)))
                 + ") has too little free space in its log dirs (required in each: its part of the incoming data plus 10 %, and"
                 + " twice the largest replica)"
-                + cap + ". Free space, add brokers, or plan fewer topics at a time.";
+                + cap + ". Free space, add brokers or larger disks, or plan fewer topics at a time.";
     }
 
     public void warn(PlanWarning.Kind kind, String text) {

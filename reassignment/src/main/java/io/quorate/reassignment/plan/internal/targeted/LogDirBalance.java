@@ -11,6 +11,7 @@ import io.quorate.reassignment.plan.PlanWarning;
 import io.quorate.reassignment.plan.ReassignmentGoal;
 import io.quorate.reassignment.plan.ReassignmentRequest;
 import io.quorate.reassignment.plan.ReplicaMap;
+import io.quorate.reassignment.plan.internal.placement.DiskRoom;
 import io.quorate.reassignment.plan.internal.placement.Placement;
 import io.quorate.reassignment.plan.internal.placement.PlacementTask;
 import java.util.ArrayList;
@@ -86,12 +87,25 @@ public final class LogDirBalance {
             }
         }
         int moved = balance.moves.size();
-        List<PlanWarning> warnings = moved == there.size()
-                ? List.of()
-                : List.of(new PlanWarning(
-                        PlanWarning.Kind.BALANCE,
-                        goal.logDir() + " keeps " + Text.count(there.size() - moved, "replica")
-                                + " of pinned or out-of-scope partitions. Do not remove its disk yet."));
+        List<PlanWarning> warnings = new ArrayList<>();
+        if (moved < there.size()) {
+            warnings.add(new PlanWarning(
+                    PlanWarning.Kind.BALANCE,
+                    goal.logDir() + " keeps " + Text.count(there.size() - moved, "replica")
+                            + " of pinned or out-of-scope partitions. Do not remove its disk yet."));
+        }
+        for (int other = 0; other < room.length; other++) {
+            LogDirRoom disk = broker.logDirs().get(other);
+            long harmless = Math.max(
+                    DiskRoom.roomUpTo(disk, DiskRoom.HIGH_USAGE),
+                    disk.totalBytes().orElse(Long.MAX_VALUE) / 100);
+            if (room[other] >= 0 && free(disk) - room[other] > harmless) {
+                warnings.add(new PlanWarning(
+                        PlanWarning.Kind.SIZES,
+                        "The plan fills " + disk.path() + " beyond " + Math.round(100 * DiskRoom.HIGH_USAGE)
+                                + " %. Move replicas to other brokers first."));
+            }
+        }
         MovementBound bound = new MovementBound(moved, moved, bytes, bytes, MovementBound.Proof.FORCED, List.of());
         return new Placement(cluster, bound, warnings, List.of(), balance.moves);
     }
