@@ -61,6 +61,7 @@ class LoadBalanceTest {
 
         assertThat(plan.verify(cluster).findings()).isEmpty();
         assertThat(plan.bound().gap()).isLessThan(plan.bound().moves() / 100);
+        assertThat(plan.describe()).doesNotContain("concentrated");
         List<BrokerLoad> loads = plan.after().loads();
         double bytes = loads.stream().mapToLong(BrokerLoad::bytes).average().orElseThrow();
         assertThat(loads).allSatisfy(load -> {

@@ -90,6 +90,11 @@ class StripedClusterProperties {
                 .isLessThanOrEqualTo(0.5);
     }
 
+    @Example
+    void spreadingTopicsLeavesNoUnevenDisksForASecondPlan() {
+        copyingBuysBalance(Shape.NO_RACKS, 6543453506093667665L, false, false);
+    }
+
     /** With 40 or more partitions a broker, their sizes allow a share. */
     private static StripedCluster cluster(Shape shape, long seed, int added) {
         Random random = new Random(seed);

@@ -17,7 +17,7 @@ import org.apache.kafka.common.TopicPartition;
 /** What the default planner promises beyond a valid plan, on clusters of any shape. */
 class TopicSpreadProperties {
     @Property(tries = 300)
-    void aRebalanceEvensTheTotalsInEachRackAndEachTopicAsFarAsItMatters(@ForAll long seed) {
+    void aRebalanceLeavesEachTopicAndTheTotalsWithinOneReplicaInEachRack(@ForAll long seed) {
         RandomCluster cluster = new RandomCluster(seed, 20, 80);
         ReassignmentPlan plan = Clusters.plan(cluster.map, ReassignmentGoal.rebalance());
         Assume.that(plan.problems().isEmpty());
@@ -30,16 +30,12 @@ class TopicSpreadProperties {
         var racks = cluster.brokers.stream()
                 .filter(broker -> broker.status() == PlacementBroker.Status.AVAILABLE)
                 .collect(Collectors.groupingBy(broker -> String.valueOf(broker.rack())));
-        // A broker may keep a twentieth of an average broker's replicas too many, or too few, of a topic.
-        int slack = cluster.map.slotCount() / cluster.map.brokers().size() / 20;
-        for (int i = 0; i < counts.size(); i++) {
-            int[] count = counts.get(i);
-            int most = i == counts.size() - 1 ? 1 : 1 + 2 * slack;
+        for (int[] count : counts) {
             racks.values().forEach(rack -> {
                 var range = rack.stream().mapToInt(broker -> count[broker.id()]).summaryStatistics();
                 assertThat(range.getMax() - range.getMin())
                         .as(() -> OptimalityProperties.describe(cluster.map))
-                        .isLessThanOrEqualTo(most);
+                        .isLessThanOrEqualTo(1);
             });
         }
     }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.plan.internal.spread;
 
+import io.quorate.reassignment.plan.MovementPolicy;
 import java.util.function.BooleanSupplier;
 import java.util.function.DoubleConsumer;
 
@@ -37,6 +38,18 @@ final class AnnealingSearch implements Search {
             sweep.price = pass + 1 == passes ? LAST_PRICE : first * Math.pow(LOW_PRICE / first, (pass + 1.0) / passes);
             sweep.run(order, 0, order.length);
         }
+        spreadReplicas();
+        if (objective.evenReplicas
+                && layout.task.request.movement() == MovementPolicy.FULL_BALANCE
+                && Imbalance.isNoticeable(objective.disk)) {
+            // Exact counts may have unbalanced the disks, which a second plan would otherwise repair.
+            relax();
+            repeat(passes / 5);
+            spreadReplicas();
+        }
+    }
+
+    private void spreadReplicas() {
         Load count = objective.replicaCount;
         objective.capNewBrokers();
         sweep.surplusSpread = 2;

@@ -14,6 +14,9 @@ final class Imbalance {
     /** A broker that gets this much of its share of replicas was worth a plan, whatever else got a little worse. */
     private static final double FILLED = 0.25;
 
+    /** The number of {@link ConcentratedTopics}. */
+    final int concentrated;
+
     private final long topics;
     private final double counts;
     private final List<double[]> distances;
@@ -22,7 +25,8 @@ final class Imbalance {
     /** How far the fullest broker is above its band, where the request balances bytes. */
     private final double overfull;
 
-    private Imbalance(long topics, double counts, List<Load> loads, double lacking, double overfull) {
+    private Imbalance(long topics, double counts, List<Load> loads, double lacking, double overfull, int concentrated) {
+        this.concentrated = concentrated;
         this.overfull = overfull;
         this.lacking = lacking;
         this.topics = topics;
@@ -48,7 +52,8 @@ final class Imbalance {
                         : 0,
                 layout.task.request.weight() == BalanceWeight.BYTES
                         ? Arrays.stream(objective.disk.distances()).max().orElse(0)
-                        : 0);
+                        : 0,
+                ConcentratedTopics.of(layout, objective).size());
     }
 
     /** Sizes do not count: they are only a hint of traffic, and they change all the time. */
@@ -57,6 +62,7 @@ final class Imbalance {
                 objective.spreadsTopics ? layout.leaderPenalty() : 0,
                 objective.evenLeaders ? objective.leaderCount.penalty() : 0,
                 objective.traffic,
+                0,
                 0,
                 0);
     }
@@ -67,6 +73,9 @@ final class Imbalance {
         }
         if (overfull > before.overfull + NOTICEABLE) {
             return false;
+        }
+        if (concentrated < before.concentrated) {
+            return true;
         }
         // The search is not exact, and may find a few more in a large cluster each time that it runs.
         int noise = partitions / 500;
@@ -85,6 +94,11 @@ final class Imbalance {
             gain += norm(before.distances.get(load)) - norm(distances.get(load));
         }
         return gain > NOTICEABLE;
+    }
+
+    /** Whether evening out this load alone could justify a plan. */
+    static boolean isNoticeable(Load load) {
+        return norm(load.distances()) > NOTICEABLE;
     }
 
     private double peak() {

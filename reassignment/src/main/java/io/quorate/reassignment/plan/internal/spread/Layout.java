@@ -15,11 +15,6 @@ import java.util.stream.IntStream;
 
 /** The placement during the search: the replicas and the leader of each partition, and their counts for one topic at a time. */
 final class Layout {
-    /** So few of a broker's replicas hardly matter for its load. */
-    private static final double NEGLIGIBLE = 0.05;
-    /** A broker below this part of its share is taken to be new. */
-    private static final double FILLING = 0.7;
-
     final ReplicaSlots slots;
     final PlacementTask task;
     final int[] leader;
@@ -36,12 +31,7 @@ final class Layout {
     final double[] leaderFraction;
     final TopicCounts replicas;
     final TopicCounts leaders;
-    /** How far a topic may stay from a broker's share of it: see {@link #tolerate}. */
-    private final int slack;
-    /** The brokers that hold too little to be excused from any topic. */
-    private final boolean[] isFilling;
-
-    private final int[] had;
+    private final TopicTolerance tolerance;
     /** The partitions that have a replica in a failed log dir, and those that an excluded broker leads. */
     private final BitSet damaged = new BitSet();
 
@@ -85,14 +75,7 @@ final class Layout {
         this.leaderFraction = fractions(broker -> mayLead[broker], task.capacity);
         this.replicas = new TopicCounts(replicaFraction);
         this.leaders = new TopicCounts(leaderFraction);
-        this.had = new int[mayLead.length];
-        this.isFilling = new boolean[mayLead.length];
-        for (int broker = 0; broker < had.length; broker++) {
-            isFilling[broker] = slots.count(broker) < FILLING * replicaFraction[broker] * slots.slotCount();
-        }
-        boolean tolerates =
-                task.request.movement() != MovementPolicy.FORCED_ONLY && !(goal instanceof ReassignmentGoal.MoveTopics);
-        this.slack = tolerates ? (int) (NEGLIGIBLE * slots.slotCount() / had.length) : 0;
+        this.tolerance = new TopicTolerance(slots, replicaFraction);
     }
 
     private int firstLeader(int partition) {
@@ -161,42 +144,8 @@ final class Layout {
 
     /** Makes {@link #replicas} count a topic. */
     void countReplicas(ReplicaMap.Topic topic) {
-        int end = topic.firstPartition() + topic.partitionCount();
-        int size = 0;
-        for (int partition = topic.firstPartition(); partition < end; partition++) {
-            size += task.factor[partition];
-        }
-        replicas.open(size);
-        for (int slot = slots.first(topic.firstPartition()); slot < slots.first(end); slot++) {
-            if (slots.now(slot) != ReplicaSlots.NONE) {
-                replicas.add(slots.now(slot), 1);
-            }
-        }
-        // New brokers should take a wide topic's replicas from where there are most.
-        if (slack > 0 && (task.request.movement() == MovementPolicy.FULL_BALANCE || !replicas.isWide())) {
-            tolerate(
-                    slots.first(topic.firstPartition()),
-                    slots.first(end),
-                    size / Math.max(1, topic.partitionCount()) - 1);
-        }
-    }
-
-    /**
-     * Kafka puts a topic on consecutive brokers, so a broker may be off its share by the followers of one partition. To
-     * undo that copies up to half of a cluster and evens no load. So a broker may keep such a difference, but gets no new one.
-     */
-    private void tolerate(int from, int to, int followers) {
-        for (int slot = from; slot < to; slot++) {
-            if (slots.origin(slot) != ReplicaSlots.NONE) {
-                had[slots.origin(slot)]++;
-                replicas.add(slots.origin(slot), 0);
-            }
-        }
-        for (int i = 0; i < replicas.brokers(); i++) {
-            int broker = replicas.broker(i);
-            replicas.widen(broker, had[broker], isFilling[broker] ? 0 : Math.min(slack, followers));
-            had[broker] = 0;
-        }
+        int size = replicas.openReplicas(slots, topic);
+        tolerance.widen(replicas, topic, size);
     }
 
     /** Makes {@link #leaders} count a topic. */

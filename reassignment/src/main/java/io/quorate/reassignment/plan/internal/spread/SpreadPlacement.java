@@ -20,7 +20,7 @@ import java.util.List;
  *   <li>{@link Drops} and {@link HoleFilling} make the moves that are forced. From here on the placement is valid, and {@link MoveRules}
  *       keeps it so.
  *   <li>{@link Objective} gives each load of each broker a band around its share. Being outside costs the square of the distance.
- *       {@link SizeClasses} limits how many small replicas a broker collects.
+ *       {@link SizeClasses} limits how many small replicas a broker collects, and {@link TopicTolerance} says which topics may stay uneven.
  *   <li>{@link Search} improves one partition at a time ({@link Sweep}). A copied byte has a price, which falls from pass to pass. So
  *       leader changes come before copies, and copies come in the order of their gain per byte.
  *   <li>Then the cost of uneven counts rises until each topic's spread outweighs the brokers' totals, and those outweigh bytes. {@link
@@ -102,7 +102,7 @@ public final class SpreadPlacement {
             run.search.balanceLeaders();
         }
         Imbalance before = Imbalance.ofReplicas(run.layout, run.objective);
-        boolean searches = isForced || !run.objective.newBrokersAreFull();
+        boolean searches = isForced || before.concentrated > 0 || !run.objective.newBrokersAreFull();
         if (searches) {
             run.moveReplicas();
         }

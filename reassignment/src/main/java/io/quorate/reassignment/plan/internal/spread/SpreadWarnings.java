@@ -113,5 +113,12 @@ final class SpreadWarnings {
         if (findings.warnings().size() == warned) {
             shares(layout, objective, receivers, findings);
         }
+        List<String> concentrated = ConcentratedTopics.of(layout, objective);
+        if (!concentrated.isEmpty()) {
+            findings.warn(
+                    PlanWarning.Kind.BALANCE,
+                    "Still concentrated on some brokers after this plan: " + Text.named("topic", concentrated)
+                            + ". Check for pinned or offline partitions, the request's limits, and free disk space on the other brokers.");
+        }
     }
 }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.plan.internal.spread;
 
+import io.quorate.reassignment.plan.ReplicaMap;
+import io.quorate.reassignment.plan.internal.placement.ReplicaSlots;
 import java.util.Arrays;
 import java.util.function.IntPredicate;
 
@@ -53,6 +55,22 @@ final class TopicCounts {
         }
     }
 
+    /** Opens a topic, counts its replicas where they are now, and returns their number. */
+    int openReplicas(ReplicaSlots slots, ReplicaMap.Topic topic) {
+        int end = topic.firstPartition() + topic.partitionCount();
+        int size = 0;
+        for (int partition = topic.firstPartition(); partition < end; partition++) {
+            size += slots.task.factor[partition];
+        }
+        open(size);
+        for (int slot = slots.first(topic.firstPartition()); slot < slots.first(end); slot++) {
+            if (slots.now(slot) != ReplicaSlots.NONE) {
+                add(slots.now(slot), 1);
+            }
+        }
+        return size;
+    }
+
     /** In a topic that is not wide, every broker's band is 0 to 1, and most brokers have room. */
     boolean isWide() {
         return largestShare() >= 0.75;
@@ -60,6 +78,15 @@ final class TopicCounts {
 
     double largestShare() {
         return total * largestFraction;
+    }
+
+    double share(int broker) {
+        return total * fraction[broker];
+    }
+
+    /** Whether a broker has none, although its share is at least one. */
+    boolean skipsABroker() {
+        return Arrays.stream(touched, 0, touchedCount).anyMatch(broker -> count[broker] == 0 && floor[broker] > 0);
     }
 
     void add(int broker, int change) {
@@ -108,6 +135,18 @@ final class TopicCounts {
             return 2 * (from - ceiling[broker]) + 1;
         }
         return from < floor[broker] ? 1 - 2 * (floor[broker] - from) : 0;
+    }
+
+    /** The fewest moves that bring every broker into its band. */
+    int movesToSpread() {
+        int surplus = 0;
+        int lacking = 0;
+        for (int i = 0; i < touchedCount; i++) {
+            int broker = touched[i];
+            surplus += Math.max(0, count[broker] - ceiling[broker]);
+            lacking += Math.max(0, floor[broker] - count[broker]);
+        }
+        return Math.max(surplus, lacking);
     }
 
     /** The sum of the squared distances from the bands; 0 if the topic is spread. */
