@@ -57,8 +57,10 @@ final class Observation {
         TopicVisibility visibility = visibility(listed, state);
         state.topicVisibility(request.assumeVisible() ? visibility.acknowledged() : visibility);
         askController(state).forEach(Runnable::run);
-        return withRelease(new ChangedTopics(calls, new TopicReader(calls, online), configReader)
-                .resolve(state.build(), listed.orElse(Set.of())));
+        TopicReader reader = new TopicReader(calls, online);
+        ClusterState read = EndedReassignments.resolve(
+                state.build(), names -> reader.askTopics(names, Set.of()).get().orElse(Map.of()));
+        return withRelease(new ChangedTopics(calls, reader, configReader).resolve(read, listed.orElse(Set.of())));
     }
 
     /** Adds what tells the brokers' release, if writes depend on it. It was not requested, so a failure leaves no gap. */

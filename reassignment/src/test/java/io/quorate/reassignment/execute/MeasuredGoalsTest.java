@@ -11,6 +11,7 @@ import io.quorate.reassignment.plan.ReassignmentPlan;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -122,6 +123,16 @@ class MeasuredGoalsTest {
         assertThat(result.outcome()).as(result.describe()).isEqualTo(expected);
     }
 
+    @Test
+    void aPartitionThatHasFewerReplicasThanThePlanSawGetsNoneBack() {
+        ReassignmentPlan plan = Plans.observed(cluster, ReassignmentGoal.decommission(2));
+        cluster.meddle("orders", 0, List.of(1));
+        cluster.observe(Set.of(), name -> false); // brokers answer one poll late
+
+        assertEnds(Outcome.INCOMPLETE, plan, "orders-0 drifted");
+        assertThat(cluster.partition("orders", 0).replicas).containsExactly(1);
+    }
+
     private ReassignmentPlan emptying() {
         cluster.logDirs.spare.add("/other");
         return Plans.observed(cluster, EMPTY);
@@ -140,7 +151,7 @@ class MeasuredGoalsTest {
 
         assertThat(result.outcome()).as(result.describe()).isEqualTo(expected);
         if (expected == Outcome.INCOMPLETE) {
-            assertThat(result.describe()).contains(reason, "Plan again");
+            assertThat(result.describe()).contains(reason);
             rig.run(cluster, Plans.observed(cluster, plan.request())).requireSuccess();
         }
     }

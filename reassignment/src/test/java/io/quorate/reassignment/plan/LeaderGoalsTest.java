@@ -4,6 +4,7 @@ package io.quorate.reassignment.plan;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -18,6 +19,25 @@ class LeaderGoalsTest {
                         .mapToObj(replica -> String.valueOf(1 + (partition + replica) % brokers))
                         .collect(Collectors.joining(",")))
                 .collect(Collectors.joining(" / "));
+    }
+
+    @Test
+    void onlyGoalsThatBalanceWarnOfABrokerThatStaysBusy() {
+        ReplicaMap map = Clusters.of("0,1 / 1,2 / 2,0", 0, 3);
+        TrafficRates rates = TrafficRates.of(Map.of(map.name(0), new TrafficRates.Rate(1e6, 1e6)));
+
+        assertThat(List.of(
+                        ReassignmentGoal.rebalance(),
+                        ReassignmentGoal.balanceLeaders(),
+                        ReassignmentGoal.evacuateLeadership(2),
+                        ReassignmentGoal.replaceBroker(2, 3),
+                        ReassignmentGoal.repairRacks()))
+                .filteredOn(goal -> Clusters.plan(
+                                map,
+                                ReassignmentRequest.builder(goal).traffic(rates).build())
+                        .describe()
+                        .contains("still sends"))
+                .containsExactly(ReassignmentGoal.rebalance(), ReassignmentGoal.balanceLeaders());
     }
 
     @Test

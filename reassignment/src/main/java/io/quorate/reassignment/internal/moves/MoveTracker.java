@@ -161,8 +161,8 @@ public final class MoveTracker {
                 }
             }
             case ON_THE_WAY -> {
-                if (!begun.get(move) && hasExtraReplicas(observed)) {
-                    // No step of a route ends with these: the replication factor was raised after the plan was made.
+                if (!begun.get(move) && (hasExtraReplicas(observed) || lacksReplicas(observed))) {
+                    // No step of a route ends with these: the replication factor was changed after the plan was made.
                     if (lasts(move, observed.partition().replicas(), BUSY_LAG)) {
                         observation.settled().add(settle(move, MoveState.DRIFTED, drift(observed)));
                     }
@@ -188,6 +188,12 @@ public final class MoveTracker {
         Route route = observed.route();
         return observed.partition().replicas().size()
                 > Math.max(route.from().size(), route.to().size());
+    }
+
+    private static boolean lacksReplicas(ObservedMove observed) {
+        Route route = observed.route();
+        return observed.partition().replicas().size()
+                < Math.min(route.from().size(), route.to().size());
     }
 
     private static String drift(ObservedMove observed) {

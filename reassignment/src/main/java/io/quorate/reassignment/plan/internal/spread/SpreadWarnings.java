@@ -31,6 +31,11 @@ final class SpreadWarnings {
                     "Every broker sends less than 1 KiB/s, which is too little to balance. Rates are in bytes per second.");
             return;
         }
+        // A goal that makes only the required moves is not expected to balance traffic.
+        if (layout.task.request.movement() == MovementPolicy.FORCED_ONLY
+                && !(layout.task.request.goal() instanceof ReassignmentGoal.BalanceLeaders)) {
+            return;
+        }
         IntStream.range(0, out.total.length)
                 .filter(broker -> !objective.traffic.isEmpty()
                         && out.share[broker] > 0
