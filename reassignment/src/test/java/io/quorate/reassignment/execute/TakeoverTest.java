@@ -218,6 +218,20 @@ class TakeoverTest {
         assertThat(cluster.cordoned).isEmpty();
     }
 
+    @Test
+    void planningAgainSucceedsAfterAnAdoptedCopyHasDrifted() {
+        ReassignmentGoal goal = ReassignmentGoal.decommission(1);
+        kill(rig, goal);
+        rig.atFirstFlight(() -> {
+            cluster.meddleByCancelling("orders", 0);
+            cluster.meddle("orders", 0, List.of(3, 4));
+            cluster.copying(40);
+        });
+        assertThat(rig.run(cluster, Plans.observed(cluster, goal)).outcome()).isEqualTo(Outcome.INCOMPLETE);
+
+        assertThat(rig.run(cluster, Plans.observed(cluster, goal)).outcome()).isEqualTo(Outcome.COMPLETED);
+    }
+
     private void kill(Rig tool, ReassignmentGoal goal) {
         cluster.copying(0);
         tool.atFirstFlight(CallFault.kill());

@@ -9,6 +9,7 @@ import io.quorate.reassignment.journal.JournalState;
 import io.quorate.reassignment.journal.PlanRecords;
 import io.quorate.reassignment.plan.PartitionMove;
 import io.quorate.reassignment.plan.ReassignmentPlan;
+import io.quorate.reassignment.progress.ReassignmentPhase;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -66,6 +67,12 @@ public final class RunHistory {
             intent.moves().forEach(step -> route(step.partition()).ifPresent(route -> follow(route, step)));
         }
         state.accept(record);
+        if (record instanceof JournalRecord.PhaseEntered
+                && state.isIncomplete()
+                && !state.phase().equals(Optional.of(ReassignmentPhase.GOING_BACK.name()))) {
+            // Planning again may give the same plan, which must not fail over a partition that it does not list.
+            amended.keySet().retainAll(planned.keySet());
+        }
     }
 
     /** Earlier releases wrote no amendments. There, a last step to a broker that the plan does not name is a reroute. */
