@@ -5,9 +5,9 @@ import io.quorate.internal.JsonObject;
 import io.quorate.internal.JsonParts;
 import io.quorate.internal.PlanFacts;
 import io.quorate.internal.PlannedSteps;
-import io.quorate.internal.json.JsonWriter;
 import io.quorate.result.Finding;
 import io.quorate.result.Plan;
+import io.quorate.result.PlanChangedException;
 import io.quorate.topic.PlanReport;
 import io.quorate.topic.Risk;
 import java.util.Collection;
@@ -136,14 +136,15 @@ public record AccessChanges(String clusterId, List<AccessStep> steps, List<LeftO
      */
     @Override
     public String toJson() {
-        return JsonWriter.lines(PlanFacts.json(isExecutable(), facts())
-                .put("clusterId", clusterId)
-                .put("steps", JsonParts.each(steps, step -> JsonObject.of("text", text(step))))
-                .put("leftOut", JsonParts.each(leftOut, left -> JsonObject.of(
-                                "subject", left.drift().subject())
-                        .put("risk", left.drift().risk())
-                        .put("text", left.drift().describe())
-                        .put("reason", left.reason()))));
+        return PlannedSteps.approval(steps)
+                .write(PlanFacts.json(isExecutable(), facts())
+                        .put("clusterId", clusterId)
+                        .put("steps", JsonParts.each(steps, step -> JsonObject.of("text", text(step))))
+                        .put("leftOut", JsonParts.each(leftOut, left -> JsonObject.of(
+                                        "subject", left.drift().subject())
+                                .put("risk", left.drift().risk())
+                                .put("text", left.drift().describe())
+                                .put("reason", left.reason()))));
     }
 
     @Override
@@ -157,6 +158,11 @@ public record AccessChanges(String clusterId, List<AccessStep> steps, List<LeftO
         return Finding.of(
                 List.of(),
                 Stream.concat(leftOut.stream().map(LeftOut::text), ofSteps).toList());
+    }
+
+    @Override
+    public void requireSameAs(String approvedJson) {
+        PlanChangedException.throwIfAny(PlannedSteps.approval(steps).differences(facts(), approvedJson));
     }
 
     @Override

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.access;
 
+import io.quorate.internal.Approval;
 import io.quorate.internal.DriftText;
 import io.quorate.internal.PlannedSteps;
 import io.quorate.topic.Mode;
@@ -8,11 +9,13 @@ import io.quorate.topic.Risk;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.acl.AclBinding;
 
@@ -21,6 +24,45 @@ final class AccessPlanning {
     private AccessPlanning() {}
 
     static AccessChanges plan(AccessReport report, Mode mode, Set<AccessConsent> consents, Caller caller) {
+        Set<AccessConsent> given = Set.copyOf(consents);
+        AccessChanges changes = changes(report, mode, given::contains, caller);
+        List<AccessStep> steps = PlannedSteps.withApproval(changes.steps(), () -> {
+            AccessChanges allowed = changes(report, mode, any -> true, caller);
+            return new Approval()
+                    .terms(terms(report, changes.steps()))
+                    .onceAllowed(allowed.facts(), terms(report, allowed.steps()));
+        });
+        return new AccessChanges(changes.clusterId(), steps, changes.leftOut());
+    }
+
+    /** The consents that the steps need. Their subjects are API, so they can be stored. */
+    private static List<String> terms(AccessReport report, List<AccessStep> steps) {
+        Set<AccessStep> planned = new HashSet<>(steps);
+        List<AccessConsent> needed = new ArrayList<>();
+        report.violations().stream()
+                .filter(drift -> drift.risk().canBeConsentedTo()
+                        && drift.steps().stream().anyMatch(planned::contains))
+                .forEach(drift -> drift.risks().forEach(risk -> needed.add(new AccessConsent(drift.subject(), risk))));
+        List<AclBinding> seen = report.state().access().acls().orElse(List.of());
+        PlanBasis basis = PlanBasis.of(steps, seen);
+        // The guard asks for a consent where a removal opens a resource.
+        AclGuard guard = new AclGuard(
+                AclGuard.after(seen, steps),
+                steps,
+                new PlanBasis(basis.target(), basis.ignored(), needed::add),
+                report.state().withoutAcls());
+        for (AccessStep step : steps) {
+            if (step instanceof AccessStep.RemoveAcl) {
+                var unused = guard.objection(step);
+            }
+        }
+        return needed.stream()
+                .map(consent -> "risk " + consent.risk().name() + " for " + consent.subject())
+                .toList();
+    }
+
+    private static AccessChanges changes(
+            AccessReport report, Mode mode, Predicate<AccessConsent> consents, Caller caller) {
         List<AccessDrift> planned = new ArrayList<>();
         List<AccessChanges.LeftOut> leftOut = new ArrayList<>();
         for (AccessDrift drift : report.violations()) {
@@ -29,14 +71,14 @@ final class AccessPlanning {
                             reason -> leftOut.add(new AccessChanges.LeftOut(drift, reason)), () -> planned.add(drift));
         }
         List<AclBinding> seen = report.state().access().acls().orElse(List.of());
-        Set<AccessConsent> given = mode.compareTo(Mode.RECONCILE) < 0 ? Set.of() : Set.copyOf(consents);
+
         List<AccessDrift> unsupported = report.violations().stream()
                 .filter(AccessPlanning::isUnsupported)
                 .toList();
         PlanBasis basis = new PlanBasis(
                 AclGuard.after(seen, steps(report.violations())),
                 AclGuard.after(List.of(), steps(unsupported)),
-                given::contains);
+                consents.and(any -> mode.compareTo(Mode.RECONCILE) >= 0));
         Set<AccessStep> steps;
         LockOut lockOut;
         AclGuard guard;
@@ -90,7 +132,7 @@ final class AccessPlanning {
         });
     }
 
-    private static Optional<String> refusal(AccessDrift drift, Mode mode, Set<AccessConsent> consents) {
+    private static Optional<String> refusal(AccessDrift drift, Mode mode, Predicate<AccessConsent> consents) {
         if (drift.steps().isEmpty() || isUnsupported(drift)) {
             return Optional.of(drift.remedy());
         }
@@ -102,7 +144,7 @@ final class AccessPlanning {
             return Optional.empty();
         }
         String lacking = drift.risks().stream()
-                .filter(risk -> !consents.contains(new AccessConsent(drift.subject(), risk)))
+                .filter(risk -> !consents.test(new AccessConsent(drift.subject(), risk)))
                 .map(Risk::name)
                 .collect(Collectors.joining(" and "));
         return lacking.isEmpty()

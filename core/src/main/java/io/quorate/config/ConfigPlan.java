@@ -3,12 +3,15 @@ package io.quorate.config;
 
 import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.Gap;
+import io.quorate.internal.Approval;
 import io.quorate.internal.JsonObject;
+import io.quorate.internal.JsonTree;
 import io.quorate.internal.PlanFacts;
-import io.quorate.internal.json.JsonWriter;
+import io.quorate.internal.StoredJson;
 import io.quorate.internal.text.Text;
 import io.quorate.result.Finding;
 import io.quorate.result.Plan;
+import io.quorate.result.PlanChangedException;
 import io.quorate.topic.ConfigRisk;
 import io.quorate.topic.Risk;
 import java.util.ArrayList;
@@ -16,6 +19,8 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -205,15 +210,16 @@ public final class ConfigPlan implements Plan {
      */
     @Override
     public String toJson() {
-        return JsonWriter.lines(PlanFacts.json(isExecutable(), facts())
-                .put("clusterId", clusterId())
-                .put("type", resource().type())
-                .put("name", resource().name())
-                .put("keys", basis.writes().keySet())
-                .put("risks", risks())
-                .put("refusals", refusals)
-                .put("notes", notes)
-                .put("effects", effects.stream().map(ConfigPlan::json).toList()));
+        return new Approval()
+                .write(PlanFacts.json(isExecutable(), facts())
+                        .put("clusterId", clusterId())
+                        .put("type", resource().type())
+                        .put("name", resource().name())
+                        .put("keys", basis.writes().keySet())
+                        .put("risks", risks())
+                        .put("refusals", refusals)
+                        .put("notes", notes)
+                        .put("effects", effects.stream().map(ConfigPlan::json).toList()));
     }
 
     @Override
@@ -243,6 +249,36 @@ public final class ConfigPlan implements Plan {
                                 effect -> value(effect.before()) + " -> " + value(effect.after()), Collectors.toSet())))
                 .forEach(facts::put);
         return facts.toMap();
+    }
+
+    @Override
+    public void requireSameAs(String approvedJson) {
+        Plan.super.requireSameAs(approvedJson);
+        // From the effects, which the tickets of every release have.
+        Map<String, Set<String>> shown = new HashMap<>();
+        var unused = StoredJson.read(
+                approvedJson,
+                stored -> stored.list("effects", String.class, effect -> {
+                    String key = effect.get("key").text();
+                    for (String scope :
+                            List.of(key, key + " of " + effect.get("subject").text())) {
+                        shown.computeIfAbsent(scope, any -> new HashSet<>())
+                                .addAll(effect.get("risks")
+                                        .fields(JsonTree::text)
+                                        .keySet());
+                    }
+                    return key;
+                }));
+        List<String> added = new ArrayList<>();
+        for (Effect effect : effects) {
+            String scope = effect.key() + " of " + effect.subject();
+            // A topic that was created since may share a risk that was approved for the others.
+            Set<String> approved = shown.getOrDefault(scope, shown.getOrDefault(effect.key(), Set.of()));
+            effect.risks().keySet().stream()
+                    .filter(risk -> !approved.contains(risk.name()))
+                    .forEach(risk -> added.add("risk " + risk + " of " + scope + ": not in the approved plan"));
+        }
+        PlanChangedException.throwIfAny(added);
     }
 
     private static String value(Optional<ConfigValue> value) {

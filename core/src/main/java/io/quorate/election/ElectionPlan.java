@@ -5,9 +5,9 @@ import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.Partition;
+import io.quorate.internal.Approval;
 import io.quorate.internal.JsonParts;
 import io.quorate.internal.PlanFacts;
-import io.quorate.internal.json.JsonWriter;
 import io.quorate.internal.text.Text;
 import io.quorate.result.Finding;
 import io.quorate.result.Plan;
@@ -113,18 +113,19 @@ public final class ElectionPlan implements Plan {
      */
     @Override
     public String toJson() {
-        return JsonWriter.lines(PlanFacts.json(isExecutable(), facts())
-                .put("clusterId", clusterId())
-                .put("risk", risk())
-                .put("choices", JsonParts.each(choices, choice -> JsonParts.partition(choice.partition())
-                        .put("leader", choice.leader())
-                        .put("sizes", choice.sizes())
-                        .put("startFirst", choice.startFirst())))
-                .put("notNeeded", JsonParts.partitions(basis.notNeeded()))
-                .put("leftOut", JsonParts.gaps(leftOut))
-                .put("problems", JsonParts.gaps(problems))
-                .put("commits", ElectionResult.json(basis.commits()))
-                .put("text", describe()));
+        return new Approval()
+                .write(PlanFacts.json(isExecutable(), facts())
+                        .put("clusterId", clusterId())
+                        .put("risk", risk())
+                        .put("choices", JsonParts.each(choices, choice -> JsonParts.partition(choice.partition())
+                                .put("leader", choice.leader())
+                                .put("sizes", choice.sizes())
+                                .put("startFirst", choice.startFirst())))
+                        .put("notNeeded", JsonParts.partitions(basis.notNeeded()))
+                        .put("leftOut", JsonParts.gaps(leftOut))
+                        .put("problems", JsonParts.gaps(problems))
+                        .put("commits", ElectionResult.json(basis.commits()))
+                        .put("text", describe()));
     }
 
     @Override

@@ -101,9 +101,12 @@ public final class GroupChanges {
      * {@link #apply} refuses it if it no longer holds, and says what has changed.
      * Sends no request.
      *
+     * <p>A plan whose only problem was that the group had members can be read back, and applied once they have stopped. They may have
+     * read on meanwhile: a rewind then rereads more, and a plan that only skips leaves alone the partitions that have passed its target.
+     *
      * @param json the result of {@link ResetPlan#toJson()}
      * @return the plan, with the same fingerprint
-     * @throws IllegalArgumentException if it is not the JSON of an executable plan of this kind
+     * @throws IllegalArgumentException if it is not the JSON of a plan of this kind, or the plan had another problem
      * @throws io.quorate.result.PlanChangedException if its changes were edited
      */
     public ResetPlan restorePlan(String json) {

@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.group;
 
+import io.quorate.internal.Approval;
 import io.quorate.internal.PlanFacts;
 import io.quorate.internal.admin.PlanOrigin;
 import io.quorate.result.Finding;
 import io.quorate.result.Plan;
+import io.quorate.result.PlanChangedException;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.stream.Stream;
@@ -80,6 +82,22 @@ public record ResetPlan(
     public List<Finding> findings() {
         return Stream.<Finding>concat(problems.stream(), Finding.of(List.of(), notes).stream())
                 .toList();
+    }
+
+    @Override
+    public void requireSameAs(String approvedJson) {
+        PlanChangedException.throwIfAny(approval().differences(facts(), approvedJson));
+    }
+
+    Approval approval() {
+        return new Approval()
+                .terms(request.mayCreate() ? List.of("createGroup") : List.of())
+                .terms(request.allowsUnchecked() ? List.of("allowUncheckedOffsets") : List.of());
+    }
+
+    /** Whether the group's members are all that stands against it. */
+    boolean needsOnlyAStop() {
+        return problems.size() == 1 && problems.get(0).kind() == ResetProblem.Kind.GROUP_NOT_EMPTY;
     }
 
     @Override

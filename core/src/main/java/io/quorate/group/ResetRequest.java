@@ -24,6 +24,9 @@ public final class ResetRequest {
     private final boolean unchecked;
     private final boolean selects;
 
+    /** Whether its plan was stored while the group had members, whose commits have moved on since. */
+    private final boolean awaitsStop;
+
     /** Set in the request of a plan, whose own components are fixed. */
     private final Optional<PlanOrigin> origin;
 
@@ -34,6 +37,7 @@ public final class ResetRequest {
         this.origin = origin;
         this.done = Map.copyOf(done);
         this.selects = builder.selects;
+        this.awaitsStop = builder.awaitsStop;
         this.groupId = builder.groupId;
         this.target = builder.target;
         this.topics = builder.topics;
@@ -127,12 +131,23 @@ public final class ResetRequest {
         return new ResetRequest(copy(), origin, offsets);
     }
 
+    boolean awaitsStop() {
+        return awaitsStop;
+    }
+
+    ResetRequest awaitingStop() {
+        Builder copy = copy();
+        copy.awaitsStop = true;
+        return new ResetRequest(copy, origin, done);
+    }
+
     private Builder copy() {
         Builder copy =
                 builder(groupId, target).topics(topics).partitions(partitions).outOfRange(outOfRange);
         copy.create = create;
         copy.unchecked = unchecked;
         copy.selects = selects;
+        copy.awaitsStop = awaitsStop;
         return copy;
     }
 
@@ -161,6 +176,7 @@ public final class ResetRequest {
         private boolean create;
         private boolean unchecked;
         private boolean selects;
+        private boolean awaitsStop;
 
         private Builder(String groupId, ResetTarget target) {
             this.groupId = Objects.requireNonNull(groupId, "groupId");

@@ -32,14 +32,14 @@ final class ResetRun {
 
     ResetPlan plan(ResetRequest request) {
         ResetPlan plan = ResetDecision.of(request, resets.read(request, preceding), time.now());
-        if (!plan.problems().isEmpty()) {
+        if (!plan.isExecutable() && !plan.needsOnlyAStop()) {
             return plan;
         }
         Observed<PlanOrigin> origin = ResetOrigin.read(calls, plan);
         return new ResetPlan(
                 plan.request().withOrigin(origin.value()),
                 plan.changes(),
-                ResetOrigin.unreadable(origin),
+                plan.isExecutable() ? ResetOrigin.unreadable(origin) : plan.problems(),
                 plan.notes());
     }
 
@@ -81,8 +81,11 @@ final class ResetRun {
             return new ResetResult(plan, List.of(), problems);
         }
         SeenForReset now = resets.readAgain(plan);
-        problems.addAll(ResetDecision.since(plan, now));
-        return problems.isEmpty() ? write(plan, now.isShare()) : new ResetResult(plan, List.of(), problems);
+        ResetPlan current = plan.request().awaitsStop() ? StoredReset.afterStop(plan, now) : plan;
+        problems.addAll(ResetDecision.since(current, now));
+        return problems.isEmpty() && !current.changes().isEmpty()
+                ? write(current, now.isShare())
+                : new ResetResult(current, List.of(), problems);
     }
 
     private ResetResult write(ResetPlan plan, boolean share) {

@@ -1,16 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.group;
 
+import io.quorate.cluster.Observed;
 import io.quorate.internal.JsonParts;
 import io.quorate.internal.JsonTree;
 import io.quorate.internal.PlanFacts;
 import io.quorate.internal.StoredJson;
 import io.quorate.internal.admin.PlanOrigin;
-import io.quorate.internal.json.JsonWriter;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.apache.kafka.common.TopicPartition;
 
 /** The JSON of a reset. It keeps the offsets that were planned, not the target that they came from, and what they were checked against. */
@@ -22,20 +24,26 @@ final class StoredReset {
     static String write(ResetPlan plan) {
         ResetRequest request = plan.request();
         PlanOrigin origin = request.origin().orElse(PlanOrigin.UNKNOWN);
-        return JsonWriter.lines(PlanFacts.json(plan.isExecutable(), plan.facts())
-                .put("format", StoredJson.FORMAT)
-                .put("clusterId", origin.clusterId())
-                .put("topicIds", origin.topicIds())
-                .put("groupId", request.groupId())
-                .put("createGroup", request.mayCreate())
-                .put("allowUncheckedOffsets", request.allowsUnchecked())
-                .put("changes", JsonParts.each(plan.changes(), change -> GroupJson.change(change)
-                        .put(
-                                "acknowledged",
-                                Optional.of(request.done(change.partition())).filter(count -> count > 0))))
-                .put("problems", JsonParts.each(plan.problems(), GroupJson::problem))
-                .put("notes", plan.notes())
-                .put("text", plan.describe()));
+        boolean awaitsStop = plan.isExecutable()
+                ? request.awaitsStop()
+                : plan.needsOnlyAStop() && request.origin().isPresent();
+        return plan.approval()
+                .write(PlanFacts.json(plan.isExecutable(), plan.facts())
+                        .put("format", StoredJson.FORMAT)
+                        .put("clusterId", origin.clusterId())
+                        .put("topicIds", origin.topicIds())
+                        .put("groupId", request.groupId())
+                        .put("awaitsStop", awaitsStop)
+                        .put("createGroup", request.mayCreate())
+                        .put("allowUncheckedOffsets", request.allowsUnchecked())
+                        .put("changes", JsonParts.each(plan.changes(), change -> GroupJson.change(change)
+                                .put(
+                                        "acknowledged",
+                                        Optional.of(request.done(change.partition()))
+                                                .filter(count -> count > 0))))
+                        .put("problems", JsonParts.each(plan.problems(), GroupJson::problem))
+                        .put("notes", plan.notes())
+                        .put("text", plan.describe()));
     }
 
     static ResetPlan read(StoredJson json) {
@@ -64,9 +72,46 @@ final class StoredReset {
         }
         PlanOrigin origin = new PlanOrigin(json.get("clusterId").text(), json.topicIds());
         return new ResetPlan(
-                request.build().withOrigin(Optional.of(origin)).withDone(acknowledged),
+                (json.awaitsStop() ? request.build().awaitingStop() : request.build())
+                        .withOrigin(Optional.of(origin))
+                        .withDone(acknowledged),
                 changes,
                 List.of(),
                 json.get("notes").list(JsonTree::text));
+    }
+
+    /**
+     * Starts a plan that was stored while its group ran from where the group has stopped. A commit that went back is left for
+     * {@link ResetDecision#since} to refuse, and so is one that would make a rewind of a plan that showed no effect.
+     */
+    static ResetPlan afterStop(ResetPlan plan, SeenForReset seen) {
+        boolean rewinds = plan.changes().stream().anyMatch(change -> change.readAgain() > 0);
+        boolean skips = plan.changes().stream().anyMatch(change -> change.skipped() > 0);
+        List<OffsetChange> changes = new ArrayList<>();
+        List<String> notes = new ArrayList<>(plan.notes());
+        Map<TopicPartition, Long> acknowledged = new HashMap<>();
+        for (OffsetChange change : plan.changes()) {
+            TopicPartition partition = change.partition();
+            long commit = seen.commits().orElse(Map.of()).getOrDefault(partition, -1L);
+            Optional<SeenForReset.Range> log =
+                    Optional.ofNullable(seen.logs().get(partition)).flatMap(Observed::value);
+            long done = log.map(SeenForReset.Range::done).orElse(0L);
+            boolean passed = !rewinds && commit + done > change.to();
+            if (commit < plan.request().stored(change).orElse(0) || (passed && !skips)) {
+                changes.add(change);
+                acknowledged.put(partition, plan.request().done(partition));
+            } else if (passed) {
+                notes.add(partition + " stays at " + commit + ": the group has read past " + change.to());
+            } else {
+                changes.add(new OffsetChange(
+                        partition,
+                        OptionalLong.of(commit + done),
+                        change.to(),
+                        change.logStart(),
+                        log.map(SeenForReset.Range::end).orElse(change.logEnd())));
+                acknowledged.put(partition, done);
+            }
+        }
+        return new ResetPlan(plan.request().withDone(acknowledged), changes, List.of(), notes);
     }
 }

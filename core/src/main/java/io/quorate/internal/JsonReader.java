@@ -16,7 +16,11 @@ import org.jspecify.annotations.Nullable;
 final class JsonReader {
     static final int DEPTH = 100;
     static final int CHARACTERS = 20_000_000;
-    private static final int VALUES = 500_000;
+    static final int VALUES = 500_000;
+
+    /** In place of a translator: the value is passed over, so it takes no memory. */
+    static final Function<JsonTree, ?> SKIP = any -> any;
+
     private static final int SHARED_TEXTS = 16_384;
 
     /** A step of the paths at which values are translated while reading. */
@@ -71,6 +75,10 @@ final class JsonReader {
         count(1, name.length());
         if (step == null) {
             return value(null, "", depth);
+        }
+        if (SKIP.equals(step.translator)) {
+            json.skipChildren();
+            return null;
         }
         String path = parent.isEmpty() ? name : parent + "." + name;
         Object value = value(step, path, depth);

@@ -2,7 +2,6 @@
 package io.quorate.internal;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
-import io.quorate.internal.json.JsonWriter;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.nio.charset.StandardCharsets;
@@ -19,6 +18,8 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclBinding;
@@ -35,6 +36,9 @@ public final class PlanFacts {
     /** Facts that a plan has only because of one of its changes. */
     private static final Pattern CONTEXT =
             Pattern.compile("id of topic .*|broker \\d+|min\\.insync\\.replicas of topic .*");
+
+    private static final Pattern OF_TOPIC = Pattern.compile(
+            "\\S+ of topic (\\S+)|(?:replicas of|order of|log dir of|goal for) (\\S+)-\\d+(?: on broker \\d+)?");
 
     private final SortedMap<String, String> facts = new TreeMap<>();
 
@@ -113,45 +117,46 @@ public final class PlanFacts {
     }
 
     public static String fingerprint(SortedMap<String, String> facts) {
+        MessageDigest digest = sha256();
+        facts.forEach((subject, value) -> digest.update(
+                (subject.length() + ":" + subject + value.length() + ":" + value).getBytes(StandardCharsets.UTF_8)));
+        return HexFormat.of().formatHex(digest.digest());
+    }
+
+    static MessageDigest sha256() {
         try {
-            MessageDigest digest = MessageDigest.getInstance("SHA-256");
-            facts.forEach(
-                    (subject, value) -> digest.update((subject.length() + ":" + subject + value.length() + ":" + value)
-                            .getBytes(StandardCharsets.UTF_8)));
-            return HexFormat.of().formatHex(digest.digest());
+            return MessageDigest.getInstance("SHA-256");
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException("SHA-256 is not available", e);
         }
     }
 
-    /**
-     * Returns a ticket as this release writes it. An earlier one may have written a value that is hidden now.
-     *
-     * @param plain the facts of the plan with nothing hidden
-     */
-    public static String hiding(String ticket, Map<String, String> shown, Map<String, String> plain) {
-        SortedMap<String, String> approved = new TreeMap<>(StoredJson.facts(ticket));
-        approved.replaceAll(
-                (subject, value) -> value.equals(plain.get(subject)) ? shown.getOrDefault(subject, value) : value);
-        return JsonWriter.lines(json(true, approved));
+    /** The topic that a fact of a reassignment or a durability plan is about. */
+    public static Optional<String> topicOf(String subject) {
+        Matcher found = OF_TOPIC.matcher(subject);
+        return found.matches() ? Optional.ofNullable(found.group(found.group(1) == null ? 2 : 1)) : Optional.empty();
     }
 
     /** Leaves out the context of a change that only one of the plans has, unless nothing else differs. */
-    public static List<String> differences(SortedMap<String, String> approved, SortedMap<String, String> now) {
+    static List<String> differences(
+            SortedMap<String, String> approved, SortedMap<String, String> now, Predicate<String> harmless) {
         List<String> differences = new ArrayList<>();
         List<String> context = new ArrayList<>();
         approved.forEach((subject, value) -> {
             String current = now.get(subject);
+            if (value.equals(current) || harmless.test(subject)) {
+                return;
+            }
             if (current == null) {
                 (isContext(subject, value) ? context : differences)
                         .add(subject + ": approved " + value + ", now not in the plan"
                                 + (value.contains(ARROW) ? " (already applied, or no longer possible)" : ""));
-            } else if (!value.equals(current)) {
+            } else {
                 differences.add(subject + ": approved " + value + ", now " + current);
             }
         });
         now.forEach((subject, value) -> {
-            if (!approved.containsKey(subject)) {
+            if (!approved.containsKey(subject) && !harmless.test(subject)) {
                 (isContext(subject, value) ? context : differences)
                         .add(subject + ": not in the approved plan, now " + value);
             }

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.RandomAccess;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /**
  * The steps of a plan, and the assumptions that they are based on. The records of a plan are released and cannot get a component for
@@ -17,15 +18,27 @@ import java.util.Set;
 public final class PlannedSteps<S> extends AbstractList<S> implements RandomAccess {
     private final List<S> steps;
     private final Object basis;
+    private final Supplier<Approval> approval;
 
-    private PlannedSteps(List<S> steps, Object basis) {
+    private PlannedSteps(List<S> steps, Object basis, Supplier<Approval> approval) {
+        this.approval = approval;
         this.steps = List.copyOf(steps);
         this.basis = basis;
     }
 
     /** An immutable copy of the steps that carries this basis. */
     public static <S> List<S> withBasis(List<S> steps, Object basis) {
-        return new PlannedSteps<>(steps, basis);
+        return new PlannedSteps<>(steps, basis, Approval::new);
+    }
+
+    /** A copy that also carries what a ticket needs. That takes a second planning, so it is made on demand. */
+    public static <S> List<S> withApproval(List<S> steps, Supplier<Approval> approval) {
+        return new PlannedSteps<>(steps, basis(steps, Object.class).orElseThrow(), approval);
+    }
+
+    /** A new approval; without terms if the caller has put the steps together. */
+    public static Approval approval(List<?> steps) {
+        return steps instanceof PlannedSteps<?> planned ? planned.approval.get() : new Approval();
     }
 
     /** An immutable copy that keeps the basis, if there is one. */
@@ -51,7 +64,7 @@ public final class PlannedSteps<S> extends AbstractList<S> implements RandomAcce
 
     /** An immutable copy of some steps of a plan, with the plan's basis. */
     public static <S> List<S> partOf(List<S> plan, List<S> steps) {
-        return of(steps, uncompacted(plan), elrRisks(plan), warnings(plan));
+        return withApproval(of(steps, uncompacted(plan), elrRisks(plan), warnings(plan)), () -> approval(plan));
     }
 
     /** The accepted risks to eligible leader replicas; none if the list was not made by {@link #of}. */

@@ -2,13 +2,10 @@
 package io.quorate.internal;
 
 import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import java.io.IOException;
 import java.io.StringReader;
-import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.util.HashMap;
 import java.util.List;
@@ -25,36 +22,24 @@ public final class StoredJson {
     /** Rises when a reader of the older form would misread the newer one. */
     public static final int FORMAT = 1;
 
-    private static final JsonFactory JSON = JsonTree.parsers().build();
+    private static final JsonFactory JSON =
+            JsonTree.parsers().disable(JsonFactory.Feature.INTERN_FIELD_NAMES).build();
 
-    private final Map<String, String> fields = new HashMap<>();
+    /** No plan has more facts or changes than one in so many characters. More would take many times the memory of their text. */
+    private static final int CHARACTERS_PER_ENTRY = 40;
 
-    private StoredJson(String json) throws IOException {
-        try (JsonParser parser = JSON.createParser(new StringReader(json))) {
-            if (parser.nextToken() != JsonToken.START_OBJECT) {
-                throw new IllegalArgumentException("expected a JSON object");
-            }
-            while (parser.nextToken() == JsonToken.FIELD_NAME) {
-                String name = parser.currentName();
-                parser.nextToken();
-                StringWriter copy = new StringWriter();
-                try (JsonGenerator out = JSON.createGenerator(copy)) {
-                    out.writeStartObject();
-                    out.writeFieldName(name);
-                    out.copyCurrentStructure(parser);
-                }
-                if (fields.put(name, copy.toString()) != null) {
-                    throw new IllegalArgumentException("duplicate field " + name);
-                }
-            }
-        }
+    private final String json;
+    private int entries;
+
+    private StoredJson(String json) {
+        this.json = json;
     }
 
     /** Reads any object; every fault in it becomes an {@code IllegalArgumentException}. */
     public static <T> T read(String json, Function<StoredJson, T> reader) {
         try {
             return reader.apply(new StoredJson(json));
-        } catch (IOException | UncheckedIOException | IllegalArgumentException e) {
+        } catch (UncheckedIOException | IllegalArgumentException e) {
             throw new IllegalArgumentException(
                     "Could not read the stored plan: " + e.getMessage()
                             + ". Store the result of toJson() unchanged, or plan again.",
@@ -67,14 +52,14 @@ public final class StoredJson {
         return read(json, StoredJson::facts);
     }
 
-    /** Reads an executable plan of one kind. */
+    /** Reads a plan of one kind that is executable, or will be once its consumers have stopped. */
     public static <T> T restore(String json, String kind, Function<StoredJson, T> reader) {
         return read(json, stored -> {
             String found = stored.facts().get("plan");
             if (!kind.equals(found)) {
                 throw new IllegalArgumentException("expected a plan of the kind '" + kind + "', found '" + found + "'");
             }
-            if (!stored.flag("executable")) {
+            if (!stored.flag("executable") && !stored.awaitsStop()) {
                 throw new IllegalArgumentException("it had problems when it was made");
             }
             return reader.apply(stored.requireFormat());
@@ -91,12 +76,28 @@ public final class StoredJson {
     }
 
     public SortedMap<String, String> facts() {
-        SortedMap<String, String> facts =
-                new TreeMap<>(parse("facts", Map.of("facts.*", JsonTree::text)).fields(JsonTree::text));
+        SortedMap<String, String> facts = texts("facts");
         if (!PlanFacts.fingerprint(facts).equals(get("fingerprint").text())) {
             throw new IllegalArgumentException("its facts do not match its fingerprint");
         }
         return facts;
+    }
+
+    /** An object of texts; empty if there is none. */
+    SortedMap<String, String> texts(String name) {
+        SortedMap<String, String> texts = new TreeMap<>();
+        JsonTree all = parse(name, Map.of(name + ".*", counted(JsonTree::text)));
+        if (all.isThere()) {
+            Map<?, ?> fields = all.translated(Map.class);
+            fields.keySet()
+                    .forEach(key ->
+                            texts.put(key.toString(), all.get(key.toString()).text()));
+        }
+        return texts;
+    }
+
+    public boolean awaitsStop() {
+        return Boolean.TRUE.equals(get("awaitsStop").value());
     }
 
     public JsonTree get(String name) {
@@ -108,7 +109,7 @@ public final class StoredJson {
     }
 
     public <T> List<T> list(String name, Class<T> type, Function<JsonTree, T> element) {
-        return parse(name, Map.of(name + ".[]", element)).list(found -> found.translated(type));
+        return parse(name, Map.of(name + ".[]", counted(element))).list(found -> found.translated(type));
     }
 
     public Map<String, Uuid> topicIds() {
@@ -124,11 +125,37 @@ public final class StoredJson {
         return json.isThere() ? OptionalLong.of(json.number()) : OptionalLong.empty();
     }
 
+    private Function<JsonTree, ?> counted(Function<JsonTree, ?> translator) {
+        int most = Math.max(JsonReader.VALUES, json.length() / CHARACTERS_PER_ENTRY);
+        entries = 0;
+        return entry -> {
+            if (++entries > most) {
+                // The reader would go on after an IllegalArgumentException.
+                throw unreadable(new IOException("a field has more than " + most + " entries"));
+            }
+            return translator.apply(entry);
+        };
+    }
+
+    static UncheckedIOException unreadable(IOException cause) {
+        return new UncheckedIOException(cause.getMessage(), cause);
+    }
+
+    JsonParser parser() throws IOException {
+        StringReader text = new StringReader(json);
+        var unused = text.skip(json.startsWith("\uFEFF") ? 1 : 0);
+        return JSON.createParser(text);
+    }
+
     private JsonTree parse(String name, Map<String, Function<JsonTree, ?>> translators) {
-        try (JsonParser parser = JSON.createParser(fields.getOrDefault(name, "{}"))) {
-            return JsonTree.parse(parser, translators).get(name);
+        Map<String, Function<JsonTree, ?>> only = new HashMap<>(translators);
+        only.put("*", JsonReader.SKIP);
+        only.put(name, field -> field);
+        try (JsonParser parser = parser()) {
+            JsonTree field = JsonTree.parse(parser, only).get(name);
+            return field.isThere() ? field.translated(JsonTree.class) : field;
         } catch (IOException e) {
-            throw new UncheckedIOException(e);
+            throw unreadable(e);
         }
     }
 }

@@ -2,10 +2,13 @@
 package io.quorate.policy;
 
 import io.quorate.access.AccessChanges;
+import io.quorate.internal.Approval;
 import io.quorate.internal.PlanFacts;
+import io.quorate.internal.PlannedSteps;
 import io.quorate.internal.json.JsonWriter;
 import io.quorate.result.Finding;
 import io.quorate.result.Plan;
+import io.quorate.result.PlanChangedException;
 import io.quorate.topic.PlanReport;
 import io.quorate.topic.TopicChanges;
 import java.util.List;
@@ -52,9 +55,10 @@ public record PolicyChanges(TopicChanges topics, AccessChanges access) implement
      */
     @Override
     public String toJson() {
-        return JsonWriter.lines(PlanFacts.json(isExecutable(), facts())
-                .put("topics", JsonWriter.embedded(topics.toJson()))
-                .put("access", JsonWriter.embedded(access.toJson())));
+        return approval()
+                .write(PlanFacts.json(isExecutable(), facts())
+                        .put("topics", JsonWriter.embedded(topics.toJson()))
+                        .put("access", JsonWriter.embedded(access.toJson())));
     }
 
     @Override
@@ -66,6 +70,15 @@ public record PolicyChanges(TopicChanges topics, AccessChanges access) implement
     public List<Finding> findings() {
         return Stream.concat(topics.findings().stream(), access.findings().stream())
                 .toList();
+    }
+
+    @Override
+    public void requireSameAs(String approvedJson) {
+        PlanChangedException.throwIfAny(approval().differences(facts(), approvedJson));
+    }
+
+    private Approval approval() {
+        return PlannedSteps.approval(topics.steps()).and(PlannedSteps.approval(access.steps()));
     }
 
     @Override

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.result;
 
+import io.quorate.internal.Approval;
 import io.quorate.internal.PlanFacts;
-import io.quorate.internal.StoredJson;
 import java.util.List;
 import java.util.SortedMap;
 
@@ -41,16 +41,14 @@ public interface Plan {
     }
 
     /**
-     * Checks that this plan makes the same changes, from the same values, as one that was approved.
+     * Checks that this plan makes the same changes, from the same values, as one that was approved, and has no new risk. It may also
+     * make changes that the approved plan left out only for lack of consent, or because consumers were running; its fingerprint then differs.
      *
      * @param approvedJson the {@link #toJson()} of that plan
-     * @throws PlanChangedException if it does not; it says what differs
+     * @throws PlanChangedException if it does not, or the JSON was edited; it says what differs
      * @throws IllegalArgumentException if the text is not the JSON of a plan, or its facts were edited
      */
     default void requireSameAs(String approvedJson) {
-        List<String> differences = PlanFacts.differences(StoredJson.facts(approvedJson), facts());
-        if (!differences.isEmpty()) {
-            throw new PlanChangedException(differences);
-        }
+        PlanChangedException.throwIfAny(new Approval().differences(facts(), approvedJson));
     }
 }

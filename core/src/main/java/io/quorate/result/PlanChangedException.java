@@ -21,6 +21,18 @@ public final class PlanChangedException extends KafkaOperationException {
         this.changes = new ArrayList<>(changes);
     }
 
+    /**
+     * Refuses a plan that differs, for an implementation of {@link Plan#requireSameAs}.
+     *
+     * @param changes a clause for each difference
+     * @throws PlanChangedException if there is one
+     */
+    public static void throwIfAny(List<String> changes) {
+        if (!changes.isEmpty()) {
+            throw new PlanChangedException(changes);
+        }
+    }
+
     /** {@return each difference, with the approved and the current value} */
     public List<String> changes() {
         return List.copyOf(changes);

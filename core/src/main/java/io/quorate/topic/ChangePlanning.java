@@ -2,10 +2,13 @@
 package io.quorate.topic;
 
 import io.quorate.cluster.Topic;
+import io.quorate.internal.Approval;
 import io.quorate.internal.DriftText;
 import io.quorate.internal.PlannedSteps;
 import io.quorate.internal.Rejections;
+import io.quorate.internal.StreamsApplications;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -13,6 +16,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Turns drifts into steps, as far as the mode and the consents go. */
 final class ChangePlanning {
@@ -27,6 +31,7 @@ final class ChangePlanning {
     private final Set<String> uncompacted = new TreeSet<>();
     private final Map<String, String> elrRisks = new TreeMap<>();
     private final Map<String, String> warnings = new TreeMap<>();
+    private final Set<String> terms = new TreeSet<>();
     private final Contradictions contradictions;
     private final Set<String> recreated;
     private final Set<String> colliding;
@@ -52,23 +57,41 @@ final class ChangePlanning {
 
     static TopicChanges plan(TopicReport report, Mode mode, Set<TopicConsent> consents) {
         ChangePlanning planning = new ChangePlanning(report, mode, consents);
-        planning.reassign();
+        TopicChanges changes = planning.changes();
+        return new TopicChanges(
+                changes.clusterId(), PlannedSteps.withApproval(changes.steps(), planning::approval), changes.leftOut());
+    }
+
+    private Approval approval() {
+        Set<TopicConsent> all = new HashSet<>(consents);
+        leftOut.forEach(left -> Stream.of(Risk.values())
+                .filter(Risk::canBeConsentedTo)
+                .forEach(risk -> all.add(new TopicConsent(left.drift().topic(), risk))));
+        ChangePlanning allowed = new ChangePlanning(report, mode, all);
+        return new Approval().terms(terms).onceAllowed(allowed.changes().facts(), allowed.terms);
+    }
+
+    private void accept(List<Risk> found, String key, String topic) {
+        found.stream()
+                .filter(risk -> risk != Risk.SAFE)
+                .forEach(risk -> terms.add("risk " + risk.name() + " of " + key + " of topic " + topic));
+    }
+
+    private TopicChanges changes() {
+        reassign();
         for (TopicDrift drift : report.drifts()) {
-            Optional<String> reason = planning.refusal(drift);
+            Optional<String> reason = refusal(drift);
             if (reason.isEmpty()) {
-                planning.add(drift);
+                add(drift);
             } else if (drift.severity() == TopicDrift.Severity.VIOLATION) {
-                planning.leftOut.add(new TopicChanges.LeftOut(
-                        drift, planning.rejection(drift).orElse(reason.get())));
+                leftOut.add(new TopicChanges.LeftOut(drift, rejection(drift).orElse(reason.get())));
             }
         }
-        planning.risks.editsByTopic(planning.configs).forEach(planning::addConfigs);
-        planning.steps.addAll(planning.reassigned.values());
-        planning.dropRepairedRules();
+        risks.editsByTopic(configs).forEach(this::addConfigs);
+        steps.addAll(reassigned.values());
+        dropRepairedRules();
         return new TopicChanges(
-                report.state().clusterId(),
-                PlannedSteps.of(planning.steps, planning.uncompacted, planning.elrRisks, planning.warnings),
-                planning.leftOut);
+                report.state().clusterId(), PlannedSteps.of(steps, uncompacted, elrRisks, warnings), leftOut);
     }
 
     /** Comes first, because other changes of the same topics may have to wait for it. */
@@ -167,6 +190,9 @@ final class ChangePlanning {
             steps.add(new TopicStep.GrowPartitions(
                     topic.name(), topic.id(), few.seen(), few.declared().minimum()));
             warnings.put(topic.name(), risks.skippedRecords(drift));
+            accept(risks.of(drift), "partitions", topic.name());
+            StreamsApplications.clausesIn(risks.skippedRecords(drift))
+                    .ifPresent(any -> terms.add("risk to Kafka Streams of partitions of topic " + topic.name()));
             if (!isAccepted(topic.name(), Risk.DATA_LOSS)) {
                 uncompacted.add(topic.name());
             }
@@ -185,9 +211,10 @@ final class ChangePlanning {
                     .map(ConfigRisk::risk)
                     .toList();
             missingConsent(edit.drift(), DriftRisks.inOrder(found))
-                    .ifPresentOrElse(
-                            reason -> leftOut.add(new TopicChanges.LeftOut(edit.drift(), reason)),
-                            () -> made.add(edit));
+                    .ifPresentOrElse(reason -> leftOut.add(new TopicChanges.LeftOut(edit.drift(), reason)), () -> {
+                        made.add(edit);
+                        accept(found, edit.key(), topic);
+                    });
         }
         Map<String, String> set = new TreeMap<>();
         Set<String> removed = new TreeSet<>();

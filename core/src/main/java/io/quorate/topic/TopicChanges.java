@@ -6,9 +6,9 @@ import io.quorate.internal.JsonObject;
 import io.quorate.internal.JsonParts;
 import io.quorate.internal.PlanFacts;
 import io.quorate.internal.PlannedSteps;
-import io.quorate.internal.json.JsonWriter;
 import io.quorate.result.Finding;
 import io.quorate.result.Plan;
+import io.quorate.result.PlanChangedException;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -86,15 +86,16 @@ public record TopicChanges(String clusterId, List<TopicStep> steps, List<LeftOut
      */
     @Override
     public String toJson() {
-        return JsonWriter.lines(PlanFacts.json(isExecutable(), facts())
-                .put("clusterId", clusterId)
-                .put("steps", JsonParts.each(steps, step -> JsonObject.of("topic", step.topic())
-                        .put("text", text(step))))
-                .put("leftOut", JsonParts.each(leftOut, left -> JsonObject.of(
-                                "topic", left.drift().topic())
-                        .put("risk", left.drift().risk())
-                        .put("text", left.drift().describe())
-                        .put("reason", left.reason()))));
+        return PlannedSteps.approval(steps)
+                .write(PlanFacts.json(isExecutable(), facts())
+                        .put("clusterId", clusterId)
+                        .put("steps", JsonParts.each(steps, step -> JsonObject.of("topic", step.topic())
+                                .put("text", text(step))))
+                        .put("leftOut", JsonParts.each(leftOut, left -> JsonObject.of(
+                                        "topic", left.drift().topic())
+                                .put("risk", left.drift().risk())
+                                .put("text", left.drift().describe())
+                                .put("reason", left.reason()))));
     }
 
     @Override
@@ -110,6 +111,11 @@ public record TopicChanges(String clusterId, List<TopicStep> steps, List<LeftOut
         return Finding.of(
                 List.of(),
                 Stream.concat(streams, leftOut.stream().map(LeftOut::text)).toList());
+    }
+
+    @Override
+    public void requireSameAs(String approvedJson) {
+        PlanChangedException.throwIfAny(PlannedSteps.approval(steps).differences(facts(), approvedJson));
     }
 
     @Override

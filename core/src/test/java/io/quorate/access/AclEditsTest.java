@@ -116,6 +116,35 @@ class AclEditsTest {
     }
 
     @Test
+    void consentMayFollowTheTicketButCoversNoNewRisk() {
+        AccessConsent consent = new AccessConsent("User:shop", Risk.AVAILABILITY);
+        AccessState closed = Seen.acls(List.of());
+        AccessState open = Seen.state(List.of(), List.of(), AccessState.WithoutAcls.PERHAPS_ALLOWED);
+        AccessChanges allowed = plan(open, List.of(READS), List.of(), consent);
+
+        allowed.requireSameAs(plan(open, List.of(READS), List.of()).toJson());
+        assertThatThrownBy(() -> allowed.requireSameAs(
+                        plan(closed, List.of(READS), List.of()).toJson()))
+                .hasMessageContaining("risk AVAILABILITY for User:shop");
+    }
+
+    @Test
+    void aRemovalThatNowOpensItsResourceVoidsTheTicket() {
+        AccessConsent[] all = {
+            new AccessConsent("User:shop", Risk.UNKNOWN_OWNER),
+            new AccessConsent("User:shop", Risk.AVAILABILITY),
+            AclGuard.consentToOpen(READS.pattern())
+        };
+        AccessState last = Seen.state(List.of(READS), List.of(), AccessState.WithoutAcls.PERHAPS_ALLOWED);
+        AccessChanges allowed = plan(last, List.of(), List.of(READS), all);
+
+        allowed.requireSameAs(plan(last, List.of(), List.of(READS)).toJson());
+        assertThatThrownBy(() -> allowed.requireSameAs(plan(Seen.acls(List.of(READS)), List.of(), List.of(READS))
+                        .toJson()))
+                .hasMessageContaining("risk UNKNOWN_OWNER for prefixed");
+    }
+
+    @Test
     void aMisspeltRemovalIsNotMistakenForARevokedRight() {
         AccessState state = Seen.acls(List.of(READS));
         AccessConsent consent = new AccessConsent("User:shop", Risk.UNKNOWN_OWNER);

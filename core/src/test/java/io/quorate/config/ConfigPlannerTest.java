@@ -357,6 +357,21 @@ class ConfigPlannerTest {
     }
 
     @Test
+    void aNewRiskVoidsATicketButAnotherTopicWithAnApprovedOneDoesNot() {
+        ConfigPlan harmless = scene.withTopic("accounts", Map.of("cleanup.policy", "compact"), 1)
+                .plan(ONE_DAY);
+        String risky = scene.withTopic("logs", Map.of(), 1).plan(ONE_DAY).toJson();
+
+        harmless.requireSameAs(risky);
+        scene.withTopic("later", Map.of(), 1).plan(ONE_DAY).requireSameAs(risky);
+        assertThatThrownBy(() -> scene.plan(ONE_DAY).requireSameAs(harmless.toJson()))
+                .hasMessageContaining("risk DATA_LOSS of retention.ms of topic logs");
+        assertThatThrownBy(() ->
+                        scene.withTopic("accounts", Map.of(), 1).plan(ONE_DAY).requireSameAs(risky))
+                .hasMessageContaining("risk DATA_LOSS of retention.ms of topic accounts");
+    }
+
+    @Test
     void aBrokerWithoutLog4jIsNotMistakenForAMisspeltLogger() {
         assertThat(scene.plan(ConfigUpdate.of(Configs.loggers(1)).set("root", "DEBUG"))
                         .describe())

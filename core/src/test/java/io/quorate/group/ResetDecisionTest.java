@@ -8,6 +8,8 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import io.quorate.cluster.Clusters;
 import io.quorate.cluster.Observed;
+import io.quorate.internal.StoredJson;
+import io.quorate.internal.admin.PlanOrigin;
 import io.quorate.result.Finding;
 import java.time.Duration;
 import java.time.Instant;
@@ -23,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -333,6 +336,48 @@ class ResetDecisionTest {
         assertThat(ResetRun.hasNoCommits(decide(current, unread))).isFalse();
         assertThat(ResetRun.hasNoCommits(decide(current, seen(running, 40L, -1L))))
                 .isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "20, 40, 40 -> 20",
+        "20, 70, 70 -> 20",
+        "60, 50, 50 -> 60",
+        "60, 70, stays at 70",
+        "20, 20, from 40 to 20",
+        "40, 70, from 40 to 70"
+    })
+    void aTicketOfARunningGroupStartsFromWhereItHasStopped(long target, long stoppedAt, String outcome) {
+        SeenForReset stopped = seen(EMPTY, stoppedAt, 60L);
+
+        ResetPlan plan = StoredReset.afterStop(filedWhileRunning(target), stopped);
+
+        List<ResetProblem> problems = ResetDecision.since(plan, stopped);
+        assertThat(problems.isEmpty()).isEqualTo(!outcome.startsWith("from"));
+        assertThat(plan.describe() + problems).contains(outcome);
+    }
+
+    @Test
+    void aTicketOfARunningGroupNeedsItsStopAndNoOtherProblem() {
+        var running = new SeenForReset.Standing(GroupType.CLASSIC, GroupPhase.STABLE, 1);
+
+        assertThat(ResetDecision.since(filedWhileRunning(20), seen(running, 40L, 60L)))
+                .extracting(ResetProblem::kind)
+                .containsExactly(ResetProblem.Kind.GROUP_NOT_EMPTY);
+        assertThat(filedWhileRunning(20).toJson()).contains("\"awaitsStop\": true");
+        assertThatThrownBy(() -> filedWhileRunning(500)).hasMessageContaining("had problems");
+    }
+
+    private static ResetPlan filedWhileRunning(long target) {
+        var running = new SeenForReset.Standing(GroupType.CLASSIC, GroupPhase.STABLE, 1);
+        ResetRequest request = ResetRequest.builder("billing", new ResetTarget.Offset(target))
+                .build()
+                .withOrigin(Optional.of(new PlanOrigin("cluster", Map.of())));
+        return StoredJson.restore(
+                ResetDecision.of(request, seen(running, 40L, 60L), Instant.EPOCH)
+                        .toJson(),
+                StoredReset.KIND,
+                StoredReset::read);
     }
 
     @Test

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.access.AccessChanges;
 import io.quorate.access.AccessStep;
 import io.quorate.architecture.Golden;
+import io.quorate.architecture.JsonEdits;
 import io.quorate.group.OffsetChange;
 import io.quorate.group.ResetPlan;
 import io.quorate.group.ResetRequest;
@@ -119,6 +120,16 @@ class PlanTest {
                     .isInstanceOf(IllegalArgumentException.class)
                     .hasMessageStartingWith("Could not read the stored plan");
         }
+    }
+
+    @Test
+    void aTicketMayBeReformattedAndHaveAByteOrderMarkButNotBeEdited() {
+        assertThat(JsonEdits.unnoticed(growing(6).toJson(), growing(6)::requireSameAs))
+                .containsOnly("steps", "leftOut", "checksums");
+        assertThatThrownBy(() -> growing(6).requireSameAs(growing(6).toJson().replace("checksums", "gone")))
+                .hasMessageContaining("checksums: removed");
+        assertThatThrownBy(() -> growing(6).requireSameAs(growing(6).toJson().repeat(2)))
+                .hasMessageContaining("after the end");
     }
 
     @Test

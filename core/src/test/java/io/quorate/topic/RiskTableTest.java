@@ -2,6 +2,7 @@
 package io.quorate.topic;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.cluster.Clusters;
 import io.quorate.cluster.ConfigValue;
@@ -121,6 +122,44 @@ class RiskTableTest {
         assertThat(changes.leftOut()).isEmpty();
         assertThat(changes.steps()).hasSameSizeAs(report.violations());
         assertThat(report.plan(Mode.RECONCILE, needless).fingerprint()).isEqualTo(changes.fingerprint());
+    }
+
+    @ParameterizedTest
+    @MethodSource("rows")
+    void consentMayFollowTheTicket(Row row) {
+        allowed(row.change()).requireSameAs(ticket(row.change()));
+    }
+
+    @Test
+    void consentCoversNoOtherChangeAndNoNewRisk() {
+        assertThatThrownBy(() -> allowed("> partitions=9").requireSameAs(ticket("> partitions=4")))
+                .hasMessageContaining("approved 2 -> 4, now 2 -> 9");
+        assertThatThrownBy(
+                        () -> allowed("cleanup.policy=compact > partitions=4").requireSameAs(ticket("> partitions=4")))
+                .hasMessageContaining("risk DATA_LOSS of partitions");
+        assertThatThrownBy(() -> allowed("> retention.ms=60000")
+                        .requireSameAs(ticket("cleanup.policy=compact > retention.ms=60000")))
+                .hasMessageContaining("risk DATA_LOSS of retention.ms");
+
+        allowed("cleanup.policy=compact > retention.ms=60000").requireSameAs(ticket("> retention.ms=60000"));
+        String both = "> partitions=4 retention.ms=60000";
+        report(both)
+                .plan(Mode.RECONCILE, Set.of(new TopicConsent(NAME, Risk.ORDERING)))
+                .requireSameAs(ticket(both));
+    }
+
+    private static String ticket(String change) {
+        return report(change).plan(Mode.REASSIGN, Set.of()).toJson();
+    }
+
+    private static TopicChanges allowed(String change) {
+        return report(change)
+                .plan(
+                        Mode.REASSIGN,
+                        Stream.of(Risk.values())
+                                .filter(Risk::canBeConsentedTo)
+                                .map(risk -> new TopicConsent(NAME, risk))
+                                .collect(Collectors.toSet()));
     }
 
     private static TopicReport report(String change) {

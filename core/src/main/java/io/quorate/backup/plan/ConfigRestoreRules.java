@@ -28,6 +28,7 @@ final class ConfigRestoreRules {
     private final RestoreOptions options;
     private final Map<RestoreItem.OfConfigs, Map<String, String>> writes = new HashMap<>();
     private final Map<RestoreItem, List<ConfigRisk>> refused = new HashMap<>();
+    private final Map<RestoreItem, List<Risk>> judged = new HashMap<>();
     private final Map<RestoreItem, List<String>> warnings = new HashMap<>();
 
     ConfigRestoreRules(ClusterBackup backup, RestoreTarget target, RestoreOptions options) {
@@ -53,6 +54,8 @@ final class ConfigRestoreRules {
             writes.forEach((of, values) -> values.keySet()
                     .removeIf(key -> refused.containsKey(item(of.scope(), of.name(), Optional.of(key)))));
         } while (refused.size() > known);
+        judged.keySet().removeAll(refused.keySet());
+        judged.forEach(steps::accept);
         all(steps);
     }
 
@@ -78,6 +81,7 @@ final class ConfigRestoreRules {
                     : risks.stream().map(ConfigRisk::risk).findFirst().orElse(Risk.AVAILABILITY);
             risks.add(new ConfigRisk(risk, "it would be lowered"));
         }
+        judged.put(item, risks.stream().map(ConfigRisk::risk).toList());
         Set<Risk> accepted = options.acceptedRisks(item);
         if (risks.stream().anyMatch(risk -> !accepted.contains(risk.risk()))
                 && (!target.isEmpty() || mayLockOut(key, value))) {

@@ -176,6 +176,7 @@ final class OffsetRules {
                 steps.same(commit.item());
             }
         } else if (isActive(there)) {
+            steps.afterStop().add(commit);
             steps.refuse(
                     commit.item(),
                     "the group is " + there.orElseThrow().phase()

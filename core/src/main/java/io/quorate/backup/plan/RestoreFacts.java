@@ -3,6 +3,7 @@ package io.quorate.backup.plan;
 
 import io.quorate.backup.ConfigScope;
 import io.quorate.cluster.ClusterState;
+import io.quorate.internal.Approval;
 import io.quorate.internal.PlanFacts;
 import io.quorate.internal.PlannedSteps;
 import java.util.HashMap;
@@ -10,6 +11,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.function.Function;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 
 /**
@@ -25,11 +28,12 @@ record RestoreFacts(Map<String, Uuid> topicIds, List<String> warnings) {
         return new RestoreFacts(ids, warnings);
     }
 
-    static SortedMap<String, String> of(RestorePlan plan) {
+    static SortedMap<String, String> of(RestorePlan plan, List<RestoreStep.CommitOffsets> afterStop) {
         RestoreFacts basis =
                 PlannedSteps.basis(plan.steps(), RestoreFacts.class).orElse(new RestoreFacts(Map.of(), List.of()));
         PlanFacts facts = new PlanFacts("restore", plan.targetId());
         plan.writes().forEach(step -> basis.add(step, facts));
+        afterStop.forEach(group -> basis.commits(group, any -> Approval.ANY, facts));
         return facts.toMap();
     }
 
@@ -64,14 +68,16 @@ record RestoreFacts(Map<String, Uuid> topicIds, List<String> warnings) {
         } else if (step instanceof RestoreStep.CreateAcl create) {
             facts.acl(create.acl(), "create");
         } else if (step instanceof RestoreStep.CommitOffsets group) {
-            group.commits().forEach((partition, commit) -> {
-                topic(partition.topic(), facts);
-                facts.change(
-                        "offset of group " + group.group() + " in " + partition,
-                        group.before().get(partition),
-                        commit.offset());
-            });
+            commits(group, partition -> Optional.ofNullable(group.before().get(partition)), facts);
         }
+    }
+
+    private void commits(RestoreStep.CommitOffsets group, Function<TopicPartition, Object> from, PlanFacts facts) {
+        group.commits().forEach((partition, commit) -> {
+            topic(partition.topic(), facts);
+            facts.change(
+                    "offset of group " + group.group() + " in " + partition, from.apply(partition), commit.offset());
+        });
     }
 
     private void topic(String name, PlanFacts facts) {

@@ -22,8 +22,10 @@ public final class RestoreOptions {
     private final Set<Risk> minIsrRisks;
     private final Map<String, Set<Risk>> consents;
     private final Set<String> skipped;
+    private final boolean acceptsAll;
 
     private RestoreOptions(Builder builder) {
+        this.acceptsAll = builder.acceptsAll;
         this.sections = Collections.unmodifiableSet(builder.sections);
         this.offsets = builder.offsets;
         this.placement = builder.placement;
@@ -78,13 +80,20 @@ public final class RestoreOptions {
      * @return the risks from {@link Builder#consent}, {@link Builder#addPartitions} and {@link Builder#minIsrRisks}
      */
     public Set<Risk> acceptedRisks(RestoreItem item) {
-        Set<Risk> accepted = new HashSet<>(consents.getOrDefault(item.subject(), Set.of()));
+        Set<Risk> accepted =
+                new HashSet<>(acceptsAll ? EnumSet.allOf(Risk.class) : consents.getOrDefault(item.subject(), Set.of()));
         if (item instanceof RestoreItem.OfConfigs config && config.key().equals(Optional.of(ElrImpact.CONFIG))) {
             accepted.addAll(minIsrRisks);
         } else if (item instanceof RestoreItem.OfTopic && addsPartitions) {
             accepted.add(Risk.ORDERING);
         }
         return Set.copyOf(accepted);
+    }
+
+    RestoreOptions withEveryConsent() {
+        Builder all = builder().sections(sections).offsets(offsets).placement(placement);
+        all.acceptsAll = true;
+        return all.build();
     }
 
     boolean skips(RestoreItem item) {
@@ -97,6 +106,7 @@ public final class RestoreOptions {
         private OffsetRestore offsets = OffsetRestore.EXACT;
         private Placement placement = Placement.BROKERS_CHOOSE;
         private boolean addsPartitions;
+        private boolean acceptsAll;
         private Set<Risk> minIsrRisks = Set.of();
         private final Map<String, Set<Risk>> consents = new HashMap<>();
         private final Set<String> skipped = new HashSet<>();

@@ -7,9 +7,9 @@ import io.quorate.internal.JsonObject;
 import io.quorate.internal.JsonParts;
 import io.quorate.internal.PlanFacts;
 import io.quorate.internal.PlannedSteps;
-import io.quorate.internal.json.JsonWriter;
 import io.quorate.result.Finding;
 import io.quorate.result.Plan;
+import io.quorate.result.PlanChangedException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -141,15 +141,16 @@ public record RestorePlan(
      */
     @Override
     public String toJson() {
-        return JsonWriter.lines(PlanFacts.json(isExecutable(), facts())
-                .put("targetId", targetId)
-                .put("steps", JsonParts.each(steps, step -> JsonObject.of(
-                                "section", step.section().name())
-                        .put("subject", step.subject())
-                        .put("outcome", step.outcome().name())
-                        .put("detail", step.detail())))
-                .put("kept", kept)
-                .put("warnings", Optional.of(warnings()).filter(all -> !all.isEmpty())));
+        return PlannedSteps.approval(steps)
+                .write(PlanFacts.json(isExecutable(), facts())
+                        .put("targetId", targetId)
+                        .put("steps", JsonParts.each(steps, step -> JsonObject.of(
+                                        "section", step.section().name())
+                                .put("subject", step.subject())
+                                .put("outcome", step.outcome().name())
+                                .put("detail", step.detail())))
+                        .put("kept", kept)
+                        .put("warnings", Optional.of(warnings()).filter(all -> !all.isEmpty())));
     }
 
     @Override
@@ -172,7 +173,12 @@ public record RestorePlan(
     }
 
     @Override
+    public void requireSameAs(String approvedJson) {
+        PlanChangedException.throwIfAny(PlannedSteps.approval(steps).differences(facts(), approvedJson));
+    }
+
+    @Override
     public SortedMap<String, String> facts() {
-        return RestoreFacts.of(this);
+        return RestoreFacts.of(this, List.of());
     }
 }

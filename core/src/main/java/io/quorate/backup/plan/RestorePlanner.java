@@ -2,6 +2,7 @@
 package io.quorate.backup.plan;
 
 import io.quorate.backup.ClusterBackup;
+import io.quorate.internal.Approval;
 import io.quorate.internal.PlannedSteps;
 import java.util.List;
 
@@ -32,6 +33,19 @@ public final class RestorePlanner {
      */
     public static RestorePlan plan(ClusterBackup backup, RestoreTarget target, RestoreOptions options) {
         Steps steps = new Steps(options);
+        RestorePlan plan = plan(backup, target, options, steps);
+        List<RestoreStep> decided = PlannedSteps.withApproval(plan.steps(), () -> {
+            RestoreOptions all = options.withEveryConsent();
+            Steps allowed = new Steps(all);
+            return new Approval()
+                    .terms(steps.terms())
+                    .onceAllowed(
+                            RestoreFacts.of(plan(backup, target, all, allowed), allowed.afterStop()), allowed.terms());
+        });
+        return new RestorePlan(backup, plan.targetId(), options, decided, plan.kept());
+    }
+
+    private static RestorePlan plan(ClusterBackup backup, RestoreTarget target, RestoreOptions options, Steps steps) {
         for (RestoreSection section : RestoreSection.values()) {
             if (options.sections().contains(section)) {
                 part(section, backup, target, options).decide(steps);

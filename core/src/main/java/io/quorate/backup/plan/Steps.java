@@ -17,6 +17,8 @@ final class Steps {
     private final List<RestoreStep> steps = new ArrayList<>();
     private final List<String> kept = new ArrayList<>();
     private final List<String> warnings = new ArrayList<>();
+    private final List<String> terms = new ArrayList<>();
+    private final List<RestoreStep.CommitOffsets> afterStop = new ArrayList<>();
     private final RestoreOptions options;
 
     Steps(RestoreOptions options) {
@@ -119,5 +121,18 @@ final class Steps {
 
     List<String> warnings() {
         return List.copyOf(warnings);
+    }
+
+    void accept(RestoreItem item, List<Risk> risks) {
+        risks.forEach(risk -> terms.add("risk " + risk.name() + " for " + item.subject()));
+    }
+
+    List<String> terms() {
+        return terms;
+    }
+
+    /** The commits that are refused only because their groups have members. */
+    List<RestoreStep.CommitOffsets> afterStop() {
+        return afterStop;
     }
 }

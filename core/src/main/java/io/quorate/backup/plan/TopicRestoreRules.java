@@ -131,6 +131,7 @@ final class TopicRestoreRules {
                     Steps.consent(item, risks) + "; for a topic of Kafka Streams, reset the"
                             + " application instead, which recreates it");
         } else if (wanted > now && accepted) {
+            steps.accept(item, risks);
             ReplicaLists.growthObjection(there, target.state().reassignments())
                     .ifPresentOrElse(
                             reason -> steps.refuse(item, reason, "then plan again"),

@@ -70,7 +70,8 @@ public final class TransactionChanges {
      * @return what would happen, and everything that stands against it
      */
     public TransactionPlan plan(List<OpenTransaction> chosen) {
-        return withOrigin(TransactionPlan.of(chosen));
+        TransactionPlan plan = TransactionPlan.of(chosen);
+        return chosen.isEmpty() ? plan : plan.orDespiteUnknown(planDespiteUnknown(chosen));
     }
 
     /**
@@ -86,9 +87,7 @@ public final class TransactionChanges {
 
     /** The ids are only for the fingerprint: {@link #apply} finds each transaction again, so an outage need not refuse the plan. */
     private TransactionPlan withOrigin(TransactionPlan plan) {
-        if (!plan.isExecutable()) {
-            return plan;
-        }
+
         Observed<PlanOrigin> origin =
                 PlanOrigin.read(calls, plan.ends().stream().map(OpenTransaction::partition));
         return new TransactionPlan(PlannedSteps.withBasis(plan.ends(), origin.orElse(PlanOrigin.UNKNOWN)), List.of());

@@ -1,14 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.group.transaction;
 
+import io.quorate.internal.Approval;
 import io.quorate.internal.JsonObject;
 import io.quorate.internal.JsonParts;
 import io.quorate.internal.PlanFacts;
 import io.quorate.internal.PlannedSteps;
 import io.quorate.internal.admin.PlanOrigin;
-import io.quorate.internal.json.JsonWriter;
 import io.quorate.result.Finding;
 import io.quorate.result.Plan;
+import io.quorate.result.PlanChangedException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -51,6 +52,14 @@ public record TransactionPlan(List<OpenTransaction> ends, List<String> problems)
             problems.add("no transaction was selected");
         }
         return new TransactionPlan(ends, problems);
+    }
+
+    /** Gives this plan the origin of the one that ends all chosen transactions, which its ticket then covers too. */
+    TransactionPlan orDespiteUnknown(TransactionPlan all) {
+        List<OpenTransaction> own = PlannedSteps.withBasis(
+                ends, PlannedSteps.basis(all.ends, PlanOrigin.class).orElse(PlanOrigin.UNKNOWN));
+        return new TransactionPlan(
+                PlannedSteps.withApproval(own, () -> new Approval().onceAllowed(all.facts(), List.of())), problems);
     }
 
     static JsonObject json(OpenTransaction open) {
@@ -98,10 +107,11 @@ public record TransactionPlan(List<OpenTransaction> ends, List<String> problems)
      */
     @Override
     public String toJson() {
-        return JsonWriter.lines(PlanFacts.json(isExecutable(), facts())
-                .put("ends", JsonParts.each(ends, TransactionPlan::json))
-                .put("problems", problems)
-                .put("text", describe()));
+        return approval()
+                .write(PlanFacts.json(isExecutable(), facts())
+                        .put("ends", JsonParts.each(ends, TransactionPlan::json))
+                        .put("problems", problems)
+                        .put("text", describe()));
     }
 
     @Override
@@ -112,6 +122,15 @@ public record TransactionPlan(List<OpenTransaction> ends, List<String> problems)
     @Override
     public List<Finding> findings() {
         return Finding.of(problems, List.of());
+    }
+
+    @Override
+    public void requireSameAs(String approvedJson) {
+        PlanChangedException.throwIfAny(approval().differences(facts(), approvedJson));
+    }
+
+    private Approval approval() {
+        return PlannedSteps.approval(ends);
     }
 
     @Override

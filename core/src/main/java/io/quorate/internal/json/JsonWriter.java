@@ -128,7 +128,7 @@ public final class JsonWriter {
         } else if (value instanceof Boolean truth) {
             json.writeBoolean(truth);
         } else {
-            json.writeString(value.toString());
+            json.writeString(String.valueOf(value));
         }
     }
 

@@ -3,6 +3,7 @@ package io.quorate.topic.apply;
 
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
+import io.quorate.internal.Approval;
 import io.quorate.internal.JsonObject;
 import io.quorate.internal.JsonParts;
 import io.quorate.internal.JsonTree;
@@ -13,6 +14,7 @@ import io.quorate.internal.json.JsonWriter;
 import io.quorate.internal.text.Text;
 import io.quorate.result.Finding;
 import io.quorate.result.Plan;
+import io.quorate.result.PlanChangedException;
 import io.quorate.topic.Risk;
 import io.quorate.topic.TopicConsent;
 import java.util.ArrayList;
@@ -22,6 +24,7 @@ import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 
@@ -177,7 +180,7 @@ public final class RecordDeletionPlan implements Plan {
      */
     @Override
     public String toJson() {
-        return JsonWriter.lines(json(this).put("movesGroups", movesGroups));
+        return approval().write(json(this).put("movesGroups", movesGroups));
     }
 
     @Override
@@ -191,6 +194,24 @@ public final class RecordDeletionPlan implements Plan {
         groups.orElse(List.of()).forEach(group -> warnings.add(loss(group)));
         groups.gaps().forEach(gap -> warnings.add("more groups may be affected; could not read " + gap.describe()));
         return Finding.of(problems, warnings);
+    }
+
+    @Override
+    public void requireSameAs(String approvedJson) {
+        PlanChangedException.throwIfAny(approval().differences(facts(), approvedJson));
+    }
+
+    private Approval approval() {
+        return approval(List.of());
+    }
+
+    Approval approval(List<String> readers) {
+        return new Approval()
+                .terms(Stream.concat(
+                                readers.stream(),
+                                groups.orElse(List.of()).stream().map(AffectedGroup::groupId))
+                        .map(group -> "risk to group " + group)
+                        .toList());
     }
 
     @Override

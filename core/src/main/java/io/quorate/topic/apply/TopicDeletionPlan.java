@@ -2,13 +2,14 @@
 package io.quorate.topic.apply;
 
 import io.quorate.cluster.Observed;
+import io.quorate.internal.Approval;
 import io.quorate.internal.JsonTree;
 import io.quorate.internal.PlanFacts;
 import io.quorate.internal.StoredJson;
-import io.quorate.internal.json.JsonWriter;
 import io.quorate.internal.text.Text;
 import io.quorate.result.Finding;
 import io.quorate.result.Plan;
+import io.quorate.result.PlanChangedException;
 import io.quorate.topic.Risk;
 import io.quorate.topic.TopicConsent;
 import io.quorate.topic.apply.RecordDeletionPlan.AffectedGroup;
@@ -137,12 +138,13 @@ public final class TopicDeletionPlan implements Plan {
     /** {@return the JSON of a {@link RecordDeletionPlan} without {@code movesGroups}, and with {@code topic}, {@code activeGroups}, {@code lastWrite} and any {@code streamsWarnings}} */
     @Override
     public String toJson() {
-        return JsonWriter.lines(records.json(this)
-                .put("idle", idle)
-                .put("topic", topic)
-                .put("activeGroups", activeGroups)
-                .put("streamsWarnings", Optional.of(streamsWarnings).filter(all -> !all.isEmpty()))
-                .put("lastWrite", lastWrite.map(Instant::toString)));
+        return approval()
+                .write(records.json(this)
+                        .put("idle", idle)
+                        .put("topic", topic)
+                        .put("activeGroups", activeGroups)
+                        .put("streamsWarnings", Optional.of(streamsWarnings).filter(all -> !all.isEmpty()))
+                        .put("lastWrite", lastWrite.map(Instant::toString)));
     }
 
     @Override
@@ -158,6 +160,15 @@ public final class TopicDeletionPlan implements Plan {
                 .toList();
         return Stream.concat(records.findings().stream(), Finding.of(List.of(), readers).stream())
                 .toList();
+    }
+
+    @Override
+    public void requireSameAs(String approvedJson) {
+        PlanChangedException.throwIfAny(approval().differences(facts(), approvedJson));
+    }
+
+    private Approval approval() {
+        return records.approval(activeGroups).toleratingFewer("active groups", activeGroups);
     }
 
     @Override

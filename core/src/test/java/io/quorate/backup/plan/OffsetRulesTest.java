@@ -2,6 +2,7 @@
 package io.quorate.backup.plan;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.backup.ClusterBackup;
 import io.quorate.backup.plan.RestoreStep.Outcome;
@@ -207,6 +208,20 @@ class OffsetRulesTest {
         assertThat(plan.outdatedBy(plan(RestoreOptions.defaults()))).isEmpty();
         target.standing(GroupPhase.EMPTY, 5);
         assertThat(plan.outdatedBy(plan(RestoreOptions.defaults()))).hasSize(1);
+    }
+
+    @Test
+    void aTicketThatWasFiledWhileTheGroupRanHoldsAfterItsStop() {
+        source.billed(6);
+        target.topics.putAll(source.topics);
+        target.standing(GroupPhase.STABLE, 4);
+        String ticket = plan(RestoreOptions.defaults()).toJson();
+        target.standing(GroupPhase.EMPTY, 5);
+
+        plan(RestoreOptions.defaults()).requireSameAs(ticket);
+        source.standing(GroupPhase.EMPTY, 7);
+        assertThatThrownBy(() -> plan(RestoreOptions.defaults()).requireSameAs(ticket))
+                .hasMessageContaining("approved any -> 6, now 5 -> 7");
     }
 
     @Test

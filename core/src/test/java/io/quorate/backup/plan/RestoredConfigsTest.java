@@ -2,6 +2,7 @@
 package io.quorate.backup.plan;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.backup.ConfigScope;
 import io.quorate.backup.plan.SimulatedCluster.SimulatedTopic;
@@ -86,6 +87,22 @@ class RestoredConfigsTest {
                 .build();
 
         assertThat(target.plan(source.backup(), options).writes()).hasSize(writes);
+    }
+
+    @Test
+    void consentMayFollowTheTicketButCoversNoNewRisk() {
+        set(source, ConfigScope.TOPIC, "orders", Map.of("retention.ms", "1000"));
+        set(target, ConfigScope.TOPIC, "orders", Map.of("cleanup.policy", "compact"));
+        String harmless = plan().toJson();
+        set(target, ConfigScope.TOPIC, "orders", Map.of("cleanup.policy", "delete"));
+        RestorePlan allowed = target.plan(
+                source.backup(),
+                RestoreOptions.builder()
+                        .consent("configs of topic orders retention.ms", Risk.DATA_LOSS)
+                        .build());
+
+        allowed.requireSameAs(plan().toJson());
+        assertThatThrownBy(() -> allowed.requireSameAs(harmless)).hasMessageContaining("risk DATA_LOSS");
     }
 
     @Test

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.core.StreamWriteFeature;
+import io.quorate.internal.Approval;
 import io.quorate.internal.JsonTree;
 import io.quorate.internal.json.JsonWriter;
 import io.quorate.upgrade.plan.UpgradePlan;
@@ -21,6 +22,7 @@ import java.util.Map;
  * Writes plans as JSON and reads them again: UTF-8, and the same bytes for the same plan. Streams are not closed.
  *
  * <p>The JSON holds everything except the secrets of a config change, which {@link #read(InputStream, Map)} takes from the caller.
+ * Checksums refuse a plan that was edited; it may be reformatted.
  * A run checks the preconditions of a saved plan again before it stops the first node.
  */
 public final class UpgradePlanJson {
@@ -48,7 +50,7 @@ public final class UpgradePlanJson {
     public static void write(UpgradePlan plan, OutputStream out) throws IOException {
         try (JsonGenerator json = JSON.createGenerator(out)) {
             json.useDefaultPrettyPrinter();
-            JsonWriter.write(json, PlanWriter.plan(plan));
+            JsonWriter.write(json, Approval.withChecksums(PlanWriter.plan(plan)));
         }
     }
 
@@ -93,7 +95,12 @@ public final class UpgradePlanJson {
                 throw new IllegalArgumentException("unsupported format " + format + ", expected " + FORMAT + " to "
                         + SCOPED + ". Read it with the release that wrote it, or plan again");
             }
-            return PlanReader.plan(document, secrets);
+            UpgradePlan plan = PlanReader.plan(document, secrets);
+            List<String> edits = Approval.edits(JsonWriter.line(document.translated(Map.class)));
+            if (!edits.isEmpty()) {
+                throw new IllegalArgumentException(String.join("; ", edits) + ". Change the request, and plan again");
+            }
+            return plan;
         } catch (JsonProcessingException e) {
             throw new UpgradePlanJsonException("invalid JSON: " + e.getOriginalMessage(), e);
         } catch (IllegalArgumentException e) {

@@ -6,6 +6,7 @@ import io.quorate.internal.PlanFacts;
 import io.quorate.internal.json.JsonWriter;
 import io.quorate.result.Finding;
 import io.quorate.result.Plan;
+import io.quorate.result.PlanChangedException;
 import io.quorate.upgrade.internal.secret.Secrets;
 import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.plan.internal.Changes;
@@ -227,11 +228,12 @@ public final class UpgradePlan implements Plan {
      */
     @Override
     public String toJson() {
-        return JsonWriter.lines(PlanFacts.json(isExecutable(), facts())
-                .put("clusterId", clusterId())
-                .put("nodes", new TreeSet<>(nodeIds()))
-                .put("preflight", JsonWriter.embedded(preflight().toJson()))
-                .put("text", describe()));
+        return RollTerms.approval(this)
+                .write(PlanFacts.json(isExecutable(), facts())
+                        .put("clusterId", clusterId())
+                        .put("nodes", new TreeSet<>(nodeIds()))
+                        .put("preflight", JsonWriter.embedded(preflight().toJson()))
+                        .put("text", describe()));
     }
 
     @Override
@@ -249,7 +251,8 @@ public final class UpgradePlan implements Plan {
 
     @Override
     public void requireSameAs(String approvedJson) {
-        Plan.super.requireSameAs(PlanFacts.hiding(approvedJson, facts(), facts(settings -> settings)));
+        PlanChangedException.throwIfAny(
+                RollTerms.approval(this).differences(facts(), facts(settings -> settings), approvedJson));
     }
 
     private SortedMap<String, String> facts(UnaryOperator<Map<String, String>> hide) {
@@ -283,6 +286,7 @@ public final class UpgradePlan implements Plan {
                         found.check() == PreflightCheck.DATA_LOSS || found.check() == PreflightCheck.CLIENT_BREAK)
                 .forEach(found -> facts.put("topics at risk of " + found.check().name(), SettingRisks.topics(found)));
         finalization.forEach(step -> facts.change("feature " + step.feature(), step.fromLevel(), step.toLevel()));
+        RollTerms.addDeviations(this, facts);
         return facts.toMap();
     }
 

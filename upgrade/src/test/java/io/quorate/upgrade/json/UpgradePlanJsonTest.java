@@ -4,6 +4,7 @@ package io.quorate.upgrade.json;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.architecture.JsonEdits;
 import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.plan.Parallelism;
 import io.quorate.upgrade.plan.PlanSamples;
@@ -75,6 +76,27 @@ class UpgradePlanJsonTest {
                 .isInstanceOf(UpgradePlanJsonException.class)
                 .hasMessageStartingWith("Could not read the upgrade plan: ")
                 .hasMessageContaining(said);
+    }
+
+    @Test
+    void anEditOfAnyFieldIsRefused() throws IOException {
+        UpgradePlan plan = PlanSamples.blocked();
+
+        assertThat(JsonEdits.unnoticed(write(plan), json -> read(json).requireSameAs(plan.toJson())))
+                .containsOnly("checksums");
+        assertThat(JsonEdits.unnoticed(plan.toJson(), plan::requireSameAs)).containsOnly("text", "checksums");
+    }
+
+    @Test
+    void anotherReleaseInAPlanWithoutChecksumsChangesItsFingerprint() throws IOException {
+        UpgradePlan plan = PlanSamples.racked();
+        String earlier = write(plan).replace("checksums", "ignored");
+
+        UpgradePlan edited = read(earlier.replaceAll("(\"version\" : )\"[\\d.]+\"", "$1\"9.9.0\""));
+
+        assertThat(read(earlier).fingerprint()).isEqualTo(plan.fingerprint());
+        assertThat(edited.fingerprint()).isNotEqualTo(plan.fingerprint());
+        assertThatThrownBy(() -> edited.requireSameAs(plan.toJson())).hasMessageContaining("release of roll BINARIES");
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.quorate.upgrade.plan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.ConfigValue;
@@ -319,6 +320,19 @@ class SettingRisksTest {
             assertThat(blocking(plan)).isEmpty();
             assertThat(plan.describe()).contains("availability WARNING: sick-0");
         }
+    }
+
+    @Test
+    void theOverrideOfAFailedCheckMayFollowTheTicketAndItsVictimsMayGo() {
+        UpgradeRequest.Builder request = setting("log.retention.hours", "1");
+        oldest = Map.of("orders", Instant.EPOCH, "empty", Instant.EPOCH);
+        String ticket = plan(request).toJson();
+        oldest = Map.of("orders", Instant.EPOCH);
+
+        plan(request.override(PreflightCheck.DATA_LOSS, "agreed")).requireSameAs(ticket);
+        assertThatThrownBy(() -> plan(request.override(PreflightCheck.REPLICATION, "unseen"))
+                        .requireSameAs(ticket))
+                .hasMessageContaining("check REPLICATION");
     }
 
     @Test

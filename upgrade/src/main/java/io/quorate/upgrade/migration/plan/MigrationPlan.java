@@ -5,6 +5,7 @@ import io.quorate.internal.PlanFacts;
 import io.quorate.internal.json.JsonWriter;
 import io.quorate.result.Finding;
 import io.quorate.result.Plan;
+import io.quorate.result.PlanChangedException;
 import io.quorate.upgrade.internal.secret.Secrets;
 import io.quorate.upgrade.migration.state.MigrationPhase;
 import io.quorate.upgrade.plan.PreflightReport;
@@ -110,11 +111,12 @@ public record MigrationPlan(MigrationSurvey survey, MigrationRequest request, Pr
      */
     @Override
     public String toJson() {
-        return JsonWriter.lines(PlanFacts.json(isExecutable(), facts())
-                .put("clusterId", clusterId())
-                .put("nodes", new TreeSet<>(brokerIds()))
-                .put("preflight", JsonWriter.embedded(preflight().toJson()))
-                .put("text", describe()));
+        return SafetyFacts.approval(preflight)
+                .write(PlanFacts.json(isExecutable(), facts())
+                        .put("clusterId", clusterId())
+                        .put("nodes", new TreeSet<>(brokerIds()))
+                        .put("preflight", JsonWriter.embedded(preflight().toJson()))
+                        .put("text", describe()));
     }
 
     @Override
@@ -132,7 +134,8 @@ public record MigrationPlan(MigrationSurvey survey, MigrationRequest request, Pr
 
     @Override
     public void requireSameAs(String approvedJson) {
-        Plan.super.requireSameAs(PlanFacts.hiding(approvedJson, facts(), facts(settings -> settings)));
+        PlanChangedException.throwIfAny(
+                SafetyFacts.approval(preflight).differences(facts(), facts(settings -> settings), approvedJson));
     }
 
     private SortedMap<String, String> facts(UnaryOperator<Map<String, String>> hide) {
