@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.plan;
 
+import io.quorate.internal.Approval;
 import io.quorate.internal.PlanFacts;
 import io.quorate.reassignment.plan.internal.placement.BrokerRoles;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -11,12 +13,14 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 
 /**
  * What the fingerprint of a reassignment covers. That includes each partition for which the goal does not hold afterwards, so that a
- * stored plan is refused if the cluster has gained one.
+ * stored plan is refused if the cluster has gained one that the run would not move.
  */
 final class MoveFacts {
     static final String KIND = "reassignment";
@@ -39,6 +43,56 @@ final class MoveFacts {
             all.addUnmet();
         }
         return all.facts.toMap();
+    }
+
+    static Approval approval(ReassignmentPlan plan) {
+        ReassignmentRequest request = plan.request();
+        Set<String> needed = new HashSet<>(namedTopics(request.goal()));
+        plan.before().topics().forEach(topic -> needed.add(topic.name()));
+        Set<String> swept = sweptTopics(plan);
+        return new Approval()
+                .terms(List.of(
+                        "racks " + request.racks().name(), "excluded brokers " + new TreeSet<>(request.excluded())))
+                .terms(plan.warnings().stream()
+                        .filter(warning -> warning.kind() == PlanWarning.Kind.MIN_ISR)
+                        .map(warning -> "risk MIN_ISR")
+                        .toList())
+                .tolerating((subject, approved) -> PlanFacts.topicOf(subject)
+                        .filter(topic ->
+                                !needed.contains(topic) || (subject.startsWith("goal for ") && swept.contains(topic)))
+                        .isPresent())
+                .tolerating((subject, approved) -> subject.startsWith("broker ")
+                        && plan.moves().stream()
+                                .flatMap(move -> Stream.concat(move.adding().stream(), move.removing().stream()))
+                                .noneMatch(node -> subject.equals("broker " + node)));
+    }
+
+    private static Collection<String> namedTopics(ReassignmentGoal goal) {
+        if (goal instanceof ReassignmentGoal.ExplicitTarget target) {
+            return target.placements().stream().map(TargetReplicas::topic).toList();
+        } else if (goal instanceof ReassignmentGoal.ChangeReplicationFactor change) {
+            return change.byTopic().keySet();
+        }
+        return goal instanceof ReassignmentGoal.MoveTopics move ? move.topics() : Set.of();
+    }
+
+    /** The topics whose misplaced replicas the run finds and moves by itself. A stored filter matches no later topic. */
+    private static Set<String> sweptTopics(ReassignmentPlan plan) {
+        ReassignmentRequest request = plan.request();
+        ReplicaMap cluster = plan.before();
+        Set<Integer> leaving = BrokerRoles.leaving(cluster, request.goal());
+        boolean withinBroker = request.goal() instanceof ReassignmentGoal.EmptyLogDir;
+        if (request.hasTopicFilter() || (leaving.isEmpty() && !withinBroker)) {
+            return Set.of();
+        }
+        long staying = cluster.brokers().stream()
+                .filter(broker -> broker.status() != PlacementBroker.Status.OFFLINE && !leaving.contains(broker.id()))
+                .count();
+        return cluster.topics().stream()
+                .filter(topic -> withinBroker
+                        || (topic.partitionCount() > 0 && cluster.replicationFactor(topic.firstPartition()) <= staying))
+                .map(ReplicaMap.Topic::name)
+                .collect(Collectors.toSet());
     }
 
     private void addMoves() {

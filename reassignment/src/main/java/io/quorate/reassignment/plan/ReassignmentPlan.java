@@ -1,14 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.plan;
 
+import io.quorate.internal.Approval;
 import io.quorate.internal.JsonObject;
 import io.quorate.internal.JsonParts;
 import io.quorate.internal.PlanFacts;
-import io.quorate.internal.json.JsonWriter;
 import io.quorate.internal.text.Text;
 import io.quorate.reassignment.plan.internal.verify.PlanVerifier;
 import io.quorate.result.Finding;
 import io.quorate.result.Plan;
+import io.quorate.result.PlanChangedException;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -18,6 +19,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The moves that reach a goal, with their reasons and a lower bound; or the problems that prevent a valid plan.
@@ -32,6 +34,9 @@ public final class ReassignmentPlan implements Plan {
     private final List<PartitionMove> moves;
     private final Explanation explanation;
     private final int[] elections;
+
+    /** The facts of its ticket, so that it keeps the approved fingerprint while other topics come and go. */
+    private final @Nullable SortedMap<String, String> approved;
 
     /**
      * What a planner says about its plan.
@@ -64,9 +69,15 @@ public final class ReassignmentPlan implements Plan {
         this.moves = before.movesTo(after, before.changed(after));
         this.explanation = explanation;
         this.elections = new int[0];
+        this.approved = null;
     }
 
-    private ReassignmentPlan(ReassignmentPlan plan, Explanation explanation, int[] elections) {
+    private ReassignmentPlan(
+            ReassignmentPlan plan,
+            Explanation explanation,
+            int[] elections,
+            @Nullable SortedMap<String, String> approved) {
+        this.approved = approved;
         this.clusterId = plan.clusterId;
         this.request = plan.request;
         this.before = plan.before;
@@ -213,15 +224,16 @@ public final class ReassignmentPlan implements Plan {
      */
     @Override
     public String toJson() {
-        return JsonWriter.lines(StoredPlan.header(this, PlanFacts.json(isExecutable(), facts()))
-                .put("moves", JsonParts.each(moves(), move -> JsonParts.partition(move.partition())
-                        .put("from", move.from())
-                        .put("to", move.to())))
-                .put("warnings", JsonParts.each(warnings(), warning -> JsonObject.of(
-                                "kind", warning.kind().name())
-                        .put("text", warning.text())))
-                .put("problems", JsonParts.each(problems(), PlanProblem::describe))
-                .put("text", describe()));
+        return approval()
+                .write(StoredPlan.header(this, PlanFacts.json(isExecutable(), facts()))
+                        .put("moves", JsonParts.each(moves(), move -> JsonParts.partition(move.partition())
+                                .put("from", move.from())
+                                .put("to", move.to())))
+                        .put("warnings", JsonParts.each(warnings(), warning -> JsonObject.of(
+                                        "kind", warning.kind().name())
+                                .put("text", warning.text())))
+                        .put("problems", JsonParts.each(problems(), PlanProblem::describe))
+                        .put("text", describe()));
     }
 
     @Override
@@ -235,8 +247,17 @@ public final class ReassignmentPlan implements Plan {
     }
 
     @Override
+    public void requireSameAs(String approvedJson) {
+        PlanChangedException.throwIfAny(approval().differences(MoveFacts.of(this), approvedJson));
+    }
+
+    private Approval approval() {
+        return MoveFacts.approval(this);
+    }
+
+    @Override
     public SortedMap<String, String> facts() {
-        return MoveFacts.of(this);
+        return approved == null ? MoveFacts.of(this) : approved;
     }
 
     /**
@@ -260,10 +281,17 @@ public final class ReassignmentPlan implements Plan {
         }
         var all = Stream.concat(first.stream(), warnings().stream()).toList();
         return new ReassignmentPlan(
-                this, new Explanation(bound(), reasons(), logDirMoves(), all, problems(), whyEmpty()), elections);
+                this,
+                new Explanation(bound(), reasons(), logDirMoves(), all, problems(), whyEmpty()),
+                elections,
+                approved);
     }
 
     ReassignmentPlan withElections(int[] partitions) {
-        return new ReassignmentPlan(this, explanation, partitions);
+        return new ReassignmentPlan(this, explanation, partitions, approved);
+    }
+
+    ReassignmentPlan approvedAs(SortedMap<String, String> facts) {
+        return new ReassignmentPlan(this, explanation, elections, Collections.unmodifiableSortedMap(facts));
     }
 }

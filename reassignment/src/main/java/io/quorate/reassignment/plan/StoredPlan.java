@@ -89,7 +89,7 @@ public final class StoredPlan {
             boolean mayMissTopics = request.hasTopicFilter() && request.goal().requiresAllTopicsVisible();
             (mayMissTopics ? plan(stored, StoredRequest.widest(stored), state.clusterId(), cluster, moves) : plan)
                     .requireSameAs(json);
-            return ClusterReading.withGaps(plan, state);
+            return ClusterReading.withGaps(plan.approvedAs(stored.facts()), state);
         });
     }
 

@@ -82,7 +82,9 @@ class RequiredMovesTest {
                         .racks(RackRule.STRICT)
                         .build());
 
-        ReassignmentPlan restored = StoredPlan.restore(repairing.toJson().replace("STRICT", "BEST_EFFORT"), state);
+        // An earlier release made this plan for BEST_EFFORT, and wrote no terms or checksums.
+        String earlier = repairing.toJson().replaceAll("(?s),\\s*\"pending\".*", "}");
+        ReassignmentPlan restored = StoredPlan.restore(earlier.replace("STRICT", "BEST_EFFORT"), state);
 
         assertThat(restored.request().racks()).isEqualTo(RackRule.BEST_EFFORT);
         assertThat(restored.moves()).hasSize(2);

@@ -6,6 +6,7 @@ import static io.quorate.reassignment.plan.States.withTopic;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.architecture.JsonEdits;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.Topic;
@@ -20,6 +21,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
@@ -116,8 +118,8 @@ class StoredPlanTest {
     void isRefusedWithWhatHasChanged() {
         String drain = plan(ReassignmentGoal.replaceBroker(3, 4)).toJson();
         Map<String, ClusterState> changes = Map.of(
-                "goal for late-0: not in the approved plan, now not met with replicas [3]",
-                withTopic(CLUSTER, "late", List.of(3)),
+                "goal for late-0: not in the approved plan, now not met with replicas [1, 2, 3, 4]",
+                withTopic(CLUSTER, "late", List.of(1, 2, 3, 4)),
                 "replicas of audit-0: approved [3] -> [4], now [1, 2, 3] -> [4]",
                 withTopic(CLUSTER, "audit", List.of(1, 2, 3), List.of(3)),
                 "broker 4: approved AVAILABLE in rack none, now OFFLINE",
@@ -177,6 +179,80 @@ class StoredPlanTest {
         assertThatThrownBy(() ->
                         StoredPlan.restore(plan(ReassignmentGoal.addBrokers(9)).toJson(), CLUSTER))
                 .hasMessageContaining("had problems");
+    }
+
+    @Test
+    void aDrainKeepsItsFingerprintWhileTopicsComeAndGo() {
+        ClusterState busier = withTopic(CLUSTER, "scratch-1", List.of(3), List.of(3), List.of(3));
+        for (ReassignmentGoal goal : List.of(ReassignmentGoal.decommission(3), ReassignmentGoal.replaceBroker(3, 4))) {
+            ReassignmentPlan plan = ReassignmentPlanner.plan(busier, ReassignmentRequest.of(goal));
+            ClusterState later = withTopic(CLUSTER, "late", List.of(3));
+
+            ReassignmentPlan restored = StoredPlan.restore(plan.toJson(), later);
+
+            restored.requireSameAs(plan.toJson());
+            assertThat(restored.moves()).hasSize(4).isSubsetOf(plan.moves());
+            assertThat(StoredPlan.restore(restored.toJson(), later).fingerprint())
+                    .isEqualTo(plan.fingerprint());
+            assertThat(StoredPlan.restore(plan.toJson(), cluster(1, 2, 3, 4)).moves())
+                    .isEmpty();
+        }
+    }
+
+    @Test
+    void aTopicThatTheGoalNamesMustStayAndOneThatTheRunWouldMissMustNotCome() {
+        for (ReassignmentGoal goal : List.of(
+                ReassignmentGoal.moveTopics(Set.of("audit"), 1),
+                ReassignmentGoal.explicitTarget(TargetReplicas.of("audit", 0, List.of(4))),
+                new ReassignmentGoal.ChangeReplicationFactor(0, Map.of("audit", 2)))) {
+            assertThatThrownBy(() -> StoredPlan.restore(plan(goal).toJson(), cluster(1, 2, 3, 4)))
+                    .hasMessageContaining("replicas of audit-0");
+        }
+        assertThatThrownBy(() -> StoredPlan.restore(
+                        plan(ReassignmentGoal.evacuateLeadership(1)).toJson(),
+                        withTopic(CLUSTER, "late", List.of(1, 2))))
+                .hasMessageContaining("goal for late-0");
+    }
+
+    @Test
+    void aLogDirIsEmptiedWhileTopicsComeAndGo() {
+        ClusterState disks = States.withLogDirs(cluster(1), 1, States.dir("/a", 1L << 40), States.dir("/b", 1L << 40));
+        Function<String, ClusterState> holding =
+                topic -> States.withSize(withTopic(disks, topic, List.of(1)), new TopicPartition(topic, 0), 1, 10);
+        ReassignmentPlan plan = ReassignmentPlanner.plan(
+                holding.apply("scratch"), ReassignmentRequest.of(ReassignmentGoal.emptyLogDir(1, "/a")));
+
+        assertThat(plan.logDirMoves()).hasSize(1);
+        assertThat(StoredPlan.restore(plan.toJson(), holding.apply("late")).describe())
+                .isNotBlank();
+    }
+
+    @Test
+    void aFactorThatNowEqualsMinIsrIsANewRisk() {
+        String raise = plan(new ReassignmentGoal.ChangeReplicationFactor(0, Map.of("audit", 2)))
+                .toJson();
+
+        assertThatThrownBy(() -> StoredPlan.restore(
+                        raise, States.withMinIsr(CLUSTER, "audit", 2, ConfigValue.Source.DYNAMIC_TOPIC)))
+                .hasMessageContaining("risk MIN_ISR");
+    }
+
+    @Test
+    void anEditOfAnyFieldThatARunReadsIsRefused() {
+        ReassignmentRequest request = ReassignmentRequest.builder(ReassignmentGoal.decommission(3))
+                .topics("orders"::equals)
+                .pin((topic, partition) -> partition == 0)
+                .exclude(Set.of(1))
+                .maxReplicasPerBroker(50)
+                .maxReplicasPerTopicAndBroker(9)
+                .byteTolerance(0.2)
+                .capacities(Map.of(1, 1.0, 2, 1.0, 3, 1.0, 4, 2.0))
+                .build();
+
+        assertThat(JsonEdits.unnoticed(
+                        ReassignmentPlanner.plan(CLUSTER, request).toJson(),
+                        json -> assertThat(StoredPlan.restore(json, CLUSTER)).isNotNull()))
+                .containsOnly("text", "warnings", "checksums");
     }
 
     @Test
