@@ -29,6 +29,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
+import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
@@ -136,10 +137,32 @@ class FirstSamplesIT {
     }
 
     @Test
-    void aTicketIsApplied() throws Exception {
-        run("services");
+    void aTicketIsAppliedOnceTheApproverConsents() throws Exception {
+        cluster.admin()
+                .createTopics(List.of(new NewTopic("refunds", 6, (short) 3)))
+                .all()
+                .get();
+        inUse.assertWorking();
+
+        assertThat(run("services")).contains("consent to ORDERING");
 
         Await.until(() -> assertThat(topic("refunds").partitions()).hasSize(12));
+    }
+
+    @Test
+    void aRewindIsFiledWhileItsGroupReadsOnAndAppliedAfterItsStop() throws Exception {
+        Executable stop = inUse.startReader("invoicing")::close;
+        Await.until(() -> assertThat(inUse.committed("invoicing")).isPositive());
+
+        String shown = run("services", 1, () -> {
+            long filedAt = inUse.committed("invoicing");
+            Await.until(() -> assertThat(inUse.committed("invoicing")).isGreaterThan(filedAt));
+            stop.execute();
+        });
+
+        assertThat(shown).contains("stop its consumers first", "rereads");
+        assertThat(inUse.committed("invoicing")).isZero();
+        cluster.admin().deleteConsumerGroups(List.of("invoicing")).all().get();
     }
 
     @Test
@@ -290,9 +313,13 @@ class FirstSamplesIT {
 
     /** {@code meanwhile} happens where the sample says "Later". */
     private String run(String page, Executable meanwhile) throws Exception {
+        return run(page, 0, meanwhile);
+    }
+
+    private String run(String page, int block, Executable meanwhile) throws Exception {
         Guide guide = Guide.of(page);
         String sample = guide.blocks("java")
-                .get(0)
+                .get(block)
                 .replace("// Later", "org.junit.jupiter.api.Assertions.assertDoesNotThrow(meanwhile); // Later")
                 .replaceAll(ADDRESSES, '"' + cluster.bootstrapServers() + '"')
                 .replaceAll("HealthMonitor monitor = .*;", "$0 testCluster.closeFirst(monitor);")

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.Quorate;
 import io.quorate.architecture.Await;
 import io.quorate.architecture.Child;
+import io.quorate.architecture.JsonEdits;
 import io.quorate.config.Configs;
 import io.quorate.error.KafkaOperationException;
 import io.quorate.result.PlanChangedException;
@@ -147,6 +148,21 @@ class StoredPlansIT {
         }
     }
 
+    /** The two plans that observe the cluster for each reading have this test in their own module. */
+    @Order(0)
+    @ParameterizedTest
+    @EnumSource(
+            names = {"ELECTION", "REASSIGNMENT", "DURABILITY"},
+            mode = EnumSource.Mode.EXCLUDE)
+    void isRefusedAfterAnEditOfAnyFieldThatIsNotOnlyShown(Ticket ticket) throws Exception {
+        String topic = ticket.topic("valid");
+        var reader = ticket.reader(quorate, topic, directory);
+
+        assertThat(JsonEdits.unnoticed(Files.readString(directory.resolve(topic + ".json")), json -> reader.apply(json)
+                        .requireSameAs(json)))
+                .isSubsetOf("text", "steps", "leftOut", "kept", "topics", "access", "checksums");
+    }
+
     @Order(1)
     @ParameterizedTest
     @EnumSource(names = "ELECTION", mode = EnumSource.Mode.EXCLUDE)
@@ -255,6 +271,7 @@ class StoredPlansIT {
         cluster.start(2);
         everywhere(() -> assertThat(quorate.elections().planUnclean().choices()).hasSize(2));
         plan(List.of(Ticket.ELECTION));
+        isRefusedAfterAnEditOfAnyFieldThatIsNotOnlyShown(Ticket.ELECTION);
         send(Ticket.TOPICS.topic("valid"), 5);
 
         Ticket.ELECTION.apply(quorate, valid, directory);

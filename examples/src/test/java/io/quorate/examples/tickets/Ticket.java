@@ -47,6 +47,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import org.apache.kafka.common.TopicPartition;
 
 /** A plan of each type that needs no lifecycle. {@link #main} makes them in one JVM, and the test applies them in another. */
@@ -142,20 +143,27 @@ enum Ticket {
         };
     }
 
+    /** Makes the plan that a ticket is compared with. */
+    Function<String, Plan> reader(Quorate quorate, String topic, Path directory) throws IOException {
+        return switch (this) {
+            case RESET -> quorate.groupChanges()::restorePlan;
+            case RECORDS -> quorate.recordDeletion()::restorePlan;
+            case TOPIC_DELETION -> quorate.topicDeletion()::restorePlan;
+            case REASSIGNMENT -> Reassignments.of(quorate)::restorePlan;
+            case DURABILITY -> Reassignments.of(quorate)::restoreDurabilityPlan;
+            default -> {
+                Plan again = plan(quorate, topic, directory);
+                yield json -> again;
+            }
+        };
+    }
+
     /** Throws unless the approved plan was applied. */
     void apply(Quorate quorate, String topic, Path directory) throws IOException {
         String json = Files.readString(directory.resolve(topic + ".json"));
         Reassignments moves = Reassignments.of(quorate);
         TopicConsent loss = new TopicConsent(topic, Risk.DATA_LOSS);
-        Plan again =
-                switch (this) {
-                    case RESET -> quorate.groupChanges().restorePlan(json);
-                    case RECORDS -> quorate.recordDeletion().restorePlan(json);
-                    case TOPIC_DELETION -> quorate.topicDeletion().restorePlan(json);
-                    case REASSIGNMENT -> moves.restorePlan(json);
-                    case DURABILITY -> moves.restoreDurabilityPlan(json);
-                    default -> plan(quorate, topic, directory);
-                };
+        Plan again = reader(quorate, topic, directory).apply(json);
         again.requireSameAs(json);
         OperationResult result =
                 switch (this) {
