@@ -172,9 +172,10 @@ public final class Reassignments {
     }
 
     /**
-     * Reads back a plan that another process made, and checks it against the cluster. Changes nothing. It has the same moves and goal. A topic
+     * Reads back a plan that another process made, and checks it against the cluster. Changes nothing. It has the same goal, and the same moves
+     * but for those of topics that were deleted. A run that empties a broker or a log dir also moves what was created there since. A topic
      * filter is stored as the topics that it matched, so a later topic is out of scope. If the goal is about whole brokers, such as a
-     * decommission, a later topic on them refuses the plan, because the filter might match it.
+     * decommission, a later topic on them refuses a plan with a filter, because the filter might match it.
      *
      * @param json the result of {@link ReassignmentPlan#toJson()}
      * @return the plan, with the same fingerprint; with problems if the cluster could not be read completely
@@ -189,7 +190,7 @@ public final class Reassignments {
      * Reads back a durability plan that another process made, and checks it against the cluster. Changes nothing.
      *
      * @param json the result of {@link DurabilityPlan#toJson()}
-     * @return the plan, with the same fingerprint; or one with problems
+     * @return the plan, with the same fingerprint unless one of its topics was deleted; or one with problems
      * @throws io.quorate.result.PlanChangedException if the policy now needs other steps
      * @throws IllegalArgumentException if it is not the JSON of an executable durability plan
      */

@@ -1,18 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.durability;
 
+import io.quorate.internal.Approval;
 import io.quorate.internal.JsonObject;
 import io.quorate.internal.JsonParts;
 import io.quorate.internal.PlanFacts;
-import io.quorate.internal.json.JsonWriter;
 import io.quorate.internal.text.Text;
 import io.quorate.result.Finding;
 import io.quorate.result.Plan;
+import io.quorate.result.PlanChangedException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -27,6 +29,7 @@ public final class DurabilityPlan implements Plan {
     private final List<DurabilityProblem> problems;
     private final List<DurabilityAdvice> advice;
     private final Optional<List<String>> scope;
+    private final Predicate<String> isGone;
 
     DurabilityPlan(
             String clusterId,
@@ -34,7 +37,9 @@ public final class DurabilityPlan implements Plan {
             List<DurabilityStep> steps,
             List<DurabilityProblem> problems,
             List<DurabilityAdvice> advice,
-            Optional<List<String>> scope) {
+            Optional<List<String>> scope,
+            Predicate<String> isGone) {
+        this.isGone = isGone;
         this.clusterId = Objects.requireNonNull(clusterId, "clusterId");
         this.policy = policy;
         this.steps = List.copyOf(steps);
@@ -128,13 +133,14 @@ public final class DurabilityPlan implements Plan {
      */
     @Override
     public String toJson() {
-        return JsonWriter.lines(StoredDurability.write(this, scope, PlanFacts.json(isExecutable(), facts()))
-                .put("clusterId", clusterId())
-                .put("steps", JsonParts.each(steps(), DurabilityStep::describe))
-                .put("bytes", bytesToCopy())
-                .put("problems", JsonParts.each(problems(), problem -> JsonObject.of("text", problem.describe())
-                        .put("remedy", problem.remedy())))
-                .put("advice", JsonParts.each(advice(), DurabilityAdvice::describe)));
+        return approval()
+                .write(StoredDurability.write(this, scope, PlanFacts.json(isExecutable(), facts()))
+                        .put("clusterId", clusterId())
+                        .put("steps", JsonParts.each(steps(), DurabilityStep::describe))
+                        .put("bytes", bytesToCopy())
+                        .put("problems", JsonParts.each(problems(), problem -> JsonObject.of("text", problem.describe())
+                                .put("remedy", problem.remedy())))
+                        .put("advice", JsonParts.each(advice(), DurabilityAdvice::describe)));
     }
 
     @Override
@@ -145,6 +151,18 @@ public final class DurabilityPlan implements Plan {
     @Override
     public List<Finding> findings() {
         return Stream.<Finding>concat(problems.stream(), advice.stream()).toList();
+    }
+
+    @Override
+    public void requireSameAs(String approvedJson) {
+        PlanChangedException.throwIfAny(approval().differences(facts(), approvedJson));
+    }
+
+    private Approval approval() {
+        // The steps of a topic that was deleted since are no longer needed.
+        return new Approval()
+                .tolerating((subject, approved) -> isExecutable()
+                        && PlanFacts.topicOf(subject).filter(isGone).isPresent());
     }
 
     @Override

@@ -86,7 +86,13 @@ public final class DurabilityPlanner {
         Optional<DurabilityProblem> noReplicas = state.replicaGap().map(DurabilityProblem.NotObserved::new);
         if (noReplicas.isPresent()) {
             return new DurabilityPlan(
-                    state.clusterId(), policy, List.of(), List.of(noReplicas.get()), List.of(), Optional.empty());
+                    state.clusterId(),
+                    policy,
+                    List.of(),
+                    List.of(noReplicas.get()),
+                    List.of(),
+                    Optional.empty(),
+                    topic -> false);
         }
         ReplicaGrowth growth = ReplicaGrowth.plan(
                 policy, state, stored.map(StoredDurability::targets).orElse(Map.of()));
@@ -139,7 +145,9 @@ public final class DurabilityPlanner {
                 hopeless || (noSizes && !problems.isEmpty()) ? List.of() : steps,
                 problems,
                 advice,
-                policy.scope(state));
+                policy.scope(state),
+                topic -> state.topicVisibility().gap().isEmpty()
+                        && state.topic(topic).isEmpty());
     }
 
     /** Topics whose ISR is not full yet; all of them when something that needs full ISRs follows. */

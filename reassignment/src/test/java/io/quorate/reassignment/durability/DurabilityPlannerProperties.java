@@ -39,7 +39,9 @@ class DurabilityPlannerProperties {
         List<DurabilityStep> steps = plan(state).steps();
         List<DurabilityStep> done = steps.subList(0, random.nextInt(steps.size() + 1));
         ClusterState half = AppliedPlan.to(
-                state, new DurabilityPlan(state.clusterId(), POLICY, done, List.of(), List.of(), Optional.empty()));
+                state,
+                new DurabilityPlan(
+                        state.clusterId(), POLICY, done, List.of(), List.of(), Optional.empty(), topic -> false));
 
         assertThat(plan(half).problems()).isEmpty();
         assertThat(plan(AppliedPlan.to(half, plan(half))).isEmpty()).isTrue();
