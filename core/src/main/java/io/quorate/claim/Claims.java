@@ -99,7 +99,7 @@ public final class Claims implements AutoCloseable {
     }
 
     /**
-     * {@return a copy that does not see this claim, and whose own claims are lost with it}
+     * {@return a copy that does not see this claim or those that it was taken under, and whose own claims are lost with it}
      * @param claim a claim of yours
      */
     public Claims under(HeldClaim claim) {
@@ -121,11 +121,18 @@ public final class Claims implements AutoCloseable {
      * Opts the cluster in by creating the topic, with up to three replicas. Does nothing the second time. Runs that have already begun do
      * not notice. To opt out, stop all holders and delete the topic. Needs {@code CREATE} and {@code DESCRIBE_CONFIGS} on it.
      *
+     * <p>A topic of an earlier release gets the settings that it lacks, such as {@code unclean.leader.election.enable=false}. Without {@code
+     * ALTER_CONFIGS}, a warning is logged instead.
+     *
      * @throws ClaimException if the topic could not be created, or exists and is not compacted
      */
     public void enable() {
         String policy = guarded("enable claims", () -> {
-            String found = new CompactedTopic(calls, Claim.TOPIC, Time.system()).ensure();
+            CompactedTopic compacted = new CompactedTopic(calls, Claim.TOPIC, Time.system());
+            String found = compacted.ensure();
+            if (found.equals(CompactedTopic.COMPACT)) {
+                compacted.pin();
+            }
             Poller.every(Duration.ofMillis(100), Time.system())
                     .timeout(calls.callTimeout())
                     .inARow(3)
@@ -354,12 +361,12 @@ public final class Claims implements AutoCloseable {
         if (leader == null || leader.isEmpty()) {
             throw new LeaderNotAvailableException("topic " + Claim.TOPIC + " is offline"); // instead of a timeout
         }
-        log.follow(topic.topicId());
+        log.follow(topic);
         return log;
     }
 
     private boolean isForeign(Claim claim) {
-        return parents.stream().noneMatch(parent -> parent.id().equals(claim.id()));
+        return parents.stream().noneMatch(parent -> parent.includes(claim.id()));
     }
 
     private Claim claim(Set<Integer> nodeIds, String purpose) {

@@ -50,12 +50,17 @@ public final class HeldClaim implements AutoCloseable {
     /**
      * Throws unless it {@linkplain #isHeld() is held}. Call it before each write of your own.
      *
-     * @throws ClaimException if it has expired, or was broken or closed
+     * @throws ClaimException if it has expired, was broken or closed, an earlier rival is live, or the topic has lost its record
      */
     public void requireHeld() {
         loss().ifPresent(loss -> {
             throw new ClaimException(loss, List.of(), Optional.empty());
         });
+    }
+
+    /** Whether this claim has the id, or one that it was taken under. */
+    boolean includes(String claimId) {
+        return id().equals(claimId) || parents.stream().anyMatch(parent -> parent.includes(claimId));
     }
 
     private Optional<String> loss() {

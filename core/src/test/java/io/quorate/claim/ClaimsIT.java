@@ -35,14 +35,21 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.types.Password;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -225,7 +232,7 @@ class ClaimsIT {
     @Test
     void aPrincipalWithoutAclsIsRefusedAndToldWhichItNeeds() throws Exception {
         Map<String, Object> settings = cluster.principal("healer");
-        grant(ResourceType.CLUSTER, "kafka-cluster", AclOperation.DESCRIBE);
+        grant("healer", ResourceType.CLUSTER, "kafka-cluster", AclOperation.DESCRIBE);
         try (Quorate healer = Quorate.connect(settings)) {
             Await.until(() -> assertThat(healer.claims().observe().gaps())
                     .extracting(Gap::kind)
@@ -240,19 +247,129 @@ class ClaimsIT {
                     .takeForRun(Claims.Work.CHANGE, Set.of(1), "repairing")
                     .close();
 
-            grant(ResourceType.TOPIC, Claim.TOPIC, AclOperation.READ);
-            grant(ResourceType.TOPIC, Claim.TOPIC, AclOperation.WRITE);
+            grant("healer", ResourceType.TOPIC, Claim.TOPIC, AclOperation.READ);
+            grant("healer", ResourceType.TOPIC, Claim.TOPIC, AclOperation.WRITE);
             Await.until(() -> assertThatCode(
                             () -> healer.claims().takeRole("acls", "leading").close())
                     .doesNotThrowAnyException());
         }
     }
 
-    private void grant(ResourceType type, String name, AclOperation operation) throws Exception {
+    @Test
+    void aClaimIsLostToAnEarlierRivalThatComesBack() throws Exception {
+        HeldClaim earlier = one.claims().takeRole("late", "first");
+        earlier.close();
+        try (HeldClaim later = two.claims().expiringAfter(Duration.ofSeconds(9)).takeRole("late", "second")) {
+            write(earlier.id(), role("late", earlier.token()));
+            awaitLoss(later, "an earlier claim is live");
+        } finally {
+            write(earlier.id(), null);
+        }
+    }
+
+    @Test
+    void aLateDuplicateKeepsItsPlaceInTheOrder() throws Exception {
+        try {
+            for (String id : List.of("first", "second", "first")) {
+                write(id, role("duplicate", -1));
+            }
+            assertThat(two.claims().observe().orElse(List.of()))
+                    .extracting(Claim::id)
+                    .containsExactly("first", "second");
+        } finally {
+            write("first", null);
+            write("second", null);
+        }
+    }
+
+    @Test
+    void aClaimThatAnotherToolRemovedAsExpiredIsLost() throws Exception {
+        try (HeldClaim held = one.claims().expiringAfter(Duration.ofSeconds(9)).takeRole("removed", "leading")) {
+            write(held.id(), null);
+            awaitLoss(held, "its record is gone");
+        }
+    }
+
+    @Test
+    void aClaimIsLostWithItsTopic() throws Exception {
+        try (HeldClaim held = one.claims().expiringAfter(Duration.ofHours(1)).takeRole("recreated", "leading")) {
+            cluster.admin().deleteTopics(List.of(Claim.TOPIC)).all().get();
+            Await.until(
+                    () -> assertThat(cluster.admin().listTopics().names().get()).isEmpty());
+            two.claims().enable();
+            // The new log is the longer one, so offsets alone do not tell.
+            for (long offset = -1; offset <= held.token(); ) {
+                offset = write("filler", null);
+            }
+            awaitLoss(held, "its record is gone");
+        }
+    }
+
+    @Test
+    void claimsUnderEachOtherAreNoRivalsWhenTheyAreRenewed() throws Exception {
+        Claims claims = one.claims().expiringAfter(Duration.ofSeconds(9));
+        try (HeldClaim top = claims.takeCluster("top");
+                HeldClaim middle = claims.under(top).takeNodes(Set.of(1), "middle");
+                HeldClaim bottom = claims.under(middle).takeNodes(Set.of(1), "bottom")) {
+            Instant renewedTwice = Instant.now().plusSeconds(12);
+            Await.until(() -> assertThat(two.claims().observe().orElse(List.of()))
+                    .hasSize(3)
+                    .allMatch(claim -> claim.expires().isAfter(renewedTwice)));
+            bottom.requireHeld();
+        }
+    }
+
+    @Test
+    void theTopicOfAnEarlierReleaseIsPinnedByWhoeverMay() throws Exception {
+        ConfigResource topic = new ConfigResource(ConfigResource.Type.TOPIC, Claim.TOPIC);
+        Callable<ConfigEntry> unclean = () -> cluster.admin()
+                .describeConfigs(List.of(topic))
+                .all()
+                .get()
+                .get(topic)
+                .get("unclean.leader.election.enable");
+        ConfigEntry pinned = unclean.call();
+        assertThat(pinned.value()).isEqualTo("false");
+        cluster.admin()
+                .incrementalAlterConfigs(Map.of(topic, List.of(new AlterConfigOp(pinned, AlterConfigOp.OpType.DELETE))))
+                .all()
+                .get();
+        Await.until(() -> assertThat(unclean.call()).isNotEqualTo(pinned));
+
+        try (Quorate limited = Quorate.connect(cluster.principal("limited"))) {
+            grant("limited", ResourceType.TOPIC, Claim.TOPIC, AclOperation.READ);
+            grant("limited", ResourceType.TOPIC, Claim.TOPIC, AclOperation.DESCRIBE_CONFIGS);
+            Await.until(() -> assertThatCode(limited.claims()::enable).doesNotThrowAnyException());
+        }
+        assertThat(unclean.call()).isNotEqualTo(pinned);
+        one.claims().enable();
+        Await.until(() -> assertThat(unclean.call()).isEqualTo(pinned));
+    }
+
+    private static void awaitLoss(HeldClaim claim, String reason) throws Exception {
+        Await.until(() -> assertThat(claim.isHeld()).isFalse());
+        assertThatThrownBy(claim::requireHeld).hasMessageContaining(reason);
+    }
+
+    private static String role(String name, long token) {
+        return """
+                {"nodes":[],"role":"%s","holder":"test","purpose":"test","expiryMs":60000,"token":%s}""".formatted(name, token);
+    }
+
+    private long write(String id, @Nullable String value) throws Exception {
+        try (var producer =
+                new KafkaProducer<>(cluster.clientConfig(), new StringSerializer(), new StringSerializer())) {
+            return producer.send(new ProducerRecord<>(Claim.TOPIC, "claim:/" + id + "/0", value))
+                    .get()
+                    .offset();
+        }
+    }
+
+    private void grant(String user, ResourceType type, String name, AclOperation operation) throws Exception {
         cluster.admin()
                 .createAcls(List.of(new AclBinding(
                         new ResourcePattern(type, name, PatternType.LITERAL),
-                        new AccessControlEntry("User:healer", "*", operation, AclPermissionType.ALLOW))))
+                        new AccessControlEntry("User:" + user, "*", operation, AclPermissionType.ALLOW))))
                 .all()
                 .get();
     }

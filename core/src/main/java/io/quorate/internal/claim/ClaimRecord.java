@@ -35,7 +35,8 @@ public record ClaimRecord(Claim claim, Duration expiry, long token) {
                 .put("token", token));
     }
 
-    static ClaimRecord read(String id, ConsumerRecord<String, String> record) {
+    /** A first record gets {@code firstToken}. */
+    static ClaimRecord read(String id, ConsumerRecord<String, String> record, long firstToken) {
         try (JsonParser parser = JSON.createParser(record.value())) {
             JsonTree json = JsonTree.parse(parser);
             Duration expiry = Duration.ofMillis(json.get("expiryMs").number());
@@ -49,7 +50,7 @@ public record ClaimRecord(Claim claim, Duration expiry, long token) {
             return new ClaimRecord(
                     json.optional("role", role -> claim.forRole(role.text())).orElse(claim),
                     expiry,
-                    token == FIRST ? record.offset() : token);
+                    token == FIRST ? firstToken : token);
         } catch (IOException | IllegalArgumentException e) {
             // It may be a claim in a form that only a later release knows, so it counts until it is broken or a day
             // old.

@@ -18,6 +18,7 @@ import java.util.function.Predicate;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.errors.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,9 +26,8 @@ import org.slf4j.LoggerFactory;
 /**
  * A claim that this process holds, and renews on a thread of its own. It uses the system's clock, because brokers do. Thread-safe.
  *
- * <p>The order of the log decides. A taker appends its claim and then reads to the end; it wins if no rival with a lower token was live at
- * the timestamp of its own record. A holder counts its expiry from before each write, and a renewal only if it was acknowledged in time.
- * So the holder considers a claim lost before any taker considers it expired.
+ * <p>The order of the log decides. A grant or a renewal counts only when its record has been read back in time, from a log that still has the
+ * previous one, and no rival with a lower token was live at its timestamp. ADR 18 has the safety argument.
  */
 public final class Lease implements AutoCloseable {
     public static final Duration DEFAULT_EXPIRY = Duration.ofSeconds(30);
@@ -40,10 +40,13 @@ public final class Lease implements AutoCloseable {
     private final ClaimLog log;
     private final Claim claim;
     private final Duration expiry;
-    private final Producer<String, String> producer;
+    private final Duration term;
+    private final Predicate<Claim> isRival;
     private final CountDownLatch closing = new CountDownLatch(1);
     private final AtomicLong lapses = new AtomicLong();
     private final Thread keeper = new Thread(this::keep, "quorate-claim");
+    private volatile Producer<String, String> producer;
+    private volatile ClaimLog.@Nullable Position confirmed;
     private volatile long token = ClaimRecord.FIRST;
     private volatile Moment renewed = Moment.now();
     private volatile boolean persistent;
@@ -65,10 +68,13 @@ public final class Lease implements AutoCloseable {
     /** The lease, or else the claims that are in its way. */
     public record Attempt(Optional<Lease> lease, List<Claim> rivals) {}
 
-    private Lease(ClaimLog log, Claim claim, Duration expiry) {
+    private Lease(ClaimLog log, Claim claim, Duration expiry, Predicate<Claim> isRival) {
         this.log = log;
         this.claim = claim.withId(Long.toUnsignedString(UUID.randomUUID().getLeastSignificantBits(), 36));
         this.expiry = expiry;
+        // The holder gives up a little early, because the clock of the next leader may be ahead.
+        this.term = expiry.minus(expiry.dividedBy(30));
+        this.isRival = isRival;
         this.producer = log.producer(expiry);
         keeper.setDaemon(true);
     }
@@ -80,16 +86,16 @@ public final class Lease implements AutoCloseable {
         if (!rivals.isEmpty()) {
             return new Attempt(Optional.empty(), rivals);
         }
-        Lease lease = new Lease(log, claim, expiry);
+        Lease lease = new Lease(log, claim, expiry, isRival);
         try {
-            Instant at = Instant.ofEpochMilli(lease.write().timestamp());
-            rivals = log.live(at).stream()
-                    .filter(other ->
-                            other.token() < lease.token && !other.claim().id().equals(lease.id()))
-                    .map(ClaimRecord::claim)
-                    .filter(isRival)
-                    .toList();
-            log.expired(at).forEach(lease::remove);
+            var unused = log.leaderKnownTo(lease.producer); // connecting does not count against the expiry
+            lease.renewed = Moment.now();
+            ClaimLog.Position written = lease.write();
+            rivals = lease.confirm(written, lease.renewed);
+            log.expired(Instant.ofEpochMilli(written.timestamp())).forEach(lease::remove);
+            if (rivals.isEmpty() && lease.loss().isPresent()) {
+                throw new TimeoutException("the claim ended before it could be granted");
+            }
         } catch (RuntimeException e) {
             // The record may have been written, so the keeper removes it.
             lease.closing.countDown();
@@ -106,7 +112,7 @@ public final class Lease implements AutoCloseable {
 
     /** Writes a claim in the background, as soon as that is possible and whoever else has one. */
     public static Lease announce(ClaimLog log, Claim claim, Duration expiry) {
-        Lease lease = new Lease(log, claim, expiry);
+        Lease lease = new Lease(log, claim, expiry, other -> false);
         lease.persist();
         lease.keeper.start();
         return lease;
@@ -137,33 +143,60 @@ public final class Lease implements AutoCloseable {
     }
 
     /** Changes whenever somebody else may have taken the claim, but not during an outage of the log, in which nobody can. */
-    public long lapses() {
-        return lapses.get() + (failure == null && (broken || renewed.isOlderThan(expiry)) ? 1 : 0);
+    public synchronized long lapses() {
+        return lapses.get() + (failure == null && (broken || renewed.isOlderThan(term)) ? 1 : 0);
     }
 
     /** Why the claim is not held any more. A claim that was lost once stays lost. */
-    public Optional<String> loss() {
+    public synchronized Optional<String> loss() {
         if (broken) {
             return Optional.of("an operator has broken it");
         }
-        if (lapse == null && renewed.isOlderThan(expiry)) {
+        if (lapse == null && renewed.isOlderThan(term)) {
             KafkaException cause = failure;
-            lapse = "it was not renewed for " + Text.duration(expiry)
+            lapse = "it was not renewed for " + Text.duration(term)
                     + (cause == null ? "; this process may have been paused" : ": " + AdminErrors.reason(cause));
         }
         return closing.getCount() == 0 || log.isClosed() ? Optional.of("it was closed") : Optional.ofNullable(lapse);
     }
 
-    private RecordMetadata write() {
-        Moment before = Moment.now();
+    /** Appends a record without meaning, and returns its offset. Whoever reads past it has seen all that was written before this call. */
+    public long barrier() {
+        return log.send(producer, log.key("barrier"), null).offset();
+    }
+
+    private ClaimLog.Position write() {
         RecordMetadata written = log.send(producer, log.key(id()), new ClaimRecord(claim, expiry, token).write());
         token = token == ClaimRecord.FIRST ? written.offset() : token;
-        var unused = loss(); // notes a lapse before the renewal hides it
-        if (renewed.isOlderThan(expiry)) {
-            lapses.incrementAndGet();
+        return new ClaimLog.Position(written.offset(), written.timestamp());
+    }
+
+    /** Extends the claim from a moment before the write, or notes its loss. Returns the earlier rivals. */
+    private List<Claim> confirm(ClaimLog.Position written, Moment before) {
+        ClaimLog.View view = log.readBack(producer, id(), written);
+        List<Claim> rivals = view.live().stream()
+                .filter(other -> other.token() < token && !other.claim().id().equals(id()))
+                .map(ClaimRecord::claim)
+                .filter(isRival)
+                .toList();
+        ClaimLog.Position previous = confirmed;
+        boolean intact =
+                view.own().contains(written) && (previous == null || view.own().contains(previous));
+        synchronized (this) {
+            broken = view.broken();
+            // Asking notes a lapse before the renewal hides it.
+            if (loss().isEmpty() && !(intact && rivals.isEmpty())) {
+                lapse = intact
+                        ? "an earlier claim is live: " + rivals.get(0).describe()
+                        : "its record is gone; the topic was recreated or truncated, or another tool found it expired";
+            }
+            if (!intact || renewed.isOlderThan(term)) {
+                lapses.incrementAndGet();
+            }
+            confirmed = written;
+            renewed = before;
         }
-        renewed = before;
-        return written;
+        return rivals;
     }
 
     private void keep() {
@@ -188,8 +221,15 @@ public final class Lease implements AutoCloseable {
 
     private boolean renew() {
         try {
-            var unused = write();
-            broken = log.isBroken(id());
+            if (failure != null) {
+                // The producer may know only brokers that are gone or cut off.
+                log.findBrokers();
+                Producer<String, String> failed = producer;
+                producer = log.producer(expiry);
+                failed.close(Duration.ZERO);
+            }
+            Moment before = Moment.now();
+            var unused = confirm(write(), before);
             failure = null;
         } catch (KafkaException e) {
             if (failure == null) {
