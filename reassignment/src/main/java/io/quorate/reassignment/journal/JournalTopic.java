@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.journal;
 
+import io.quorate.internal.Consumers;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.ClientSettings;
@@ -16,7 +17,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.BiConsumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.Admin;
@@ -25,7 +26,9 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
@@ -43,6 +46,9 @@ final class JournalTopic {
     private final Duration callTimeout;
     private final Time time;
 
+    /** As the latest Admin saw them. A new client starts from these, because a stated bootstrap server may be frozen. */
+    private volatile List<Node> online = List.of();
+
     JournalTopic(Map<String, Object> clientConfig, String topic, Duration callTimeout, Time time) {
         this.clientConfig = clientConfig;
         this.topic = topic;
@@ -59,87 +65,94 @@ final class JournalTopic {
     }
 
     ClaimLog owners(String clusterId) {
-        return new ClaimLog(clientConfig, topic, clusterId, callTimeout);
-    }
-
-    boolean exists() {
-        try (Admin admin = admin()) {
-            return new CompactedTopic(calls(admin), topic, time).cleanupPolicy().isPresent();
-        } catch (KafkaException e) {
-            throw unreachable(e);
-        }
+        ClaimLog log = new ClaimLog(clientConfig, topic, clusterId, callTimeout);
+        log.prefer(online);
+        return log;
     }
 
     /** Creates the topic if it is not there, and refuses one that would forget. */
     void ensure() {
-        try (Admin admin = admin()) {
-            String policy = new CompactedTopic(calls(admin), topic, time).ensure();
-            if (!policy.equals(CompactedTopic.COMPACT)) {
-                throw new JournalException(
-                        "Cannot use topic " + topic + " as a journal: its cleanup.policy is " + policy
-                                + ", so its records"
-                                + " would eventually be deleted. Set cleanup.policy=compact, or choose another topic.",
-                        null);
-            }
-        } catch (KafkaException e) {
-            throw unreachable(e);
+        String policy = withAdmin(calls -> new CompactedTopic(calls, topic, time).ensure());
+        if (!policy.equals(CompactedTopic.COMPACT)) {
+            throw new JournalException(
+                    "Cannot use topic " + topic + " as a journal: its cleanup.policy is " + policy
+                            + ", so its records"
+                            + " would eventually be deleted. Set cleanup.policy=compact, or choose another topic.",
+                    null);
         }
     }
 
     /**
-     * Reads what is committed about a cluster, in order, up to what is there now. A commit is answered before it can be read:
+     * Reads what is committed about a cluster, in order, up to an offset. A commit is answered before it can be read:
      * its marker comes a moment later, and nothing can be read beyond a transaction that is open, be it of another cluster. So
-     * this reads to the end of the log, not to what readers of committed records take for the end.
+     * the offset is the end of the log, not what readers of committed records take for the end.
      */
-    void read(String clusterId, BiConsumer<JournalKey, JournalRecord> reader) {
-        try (Consumer<String, String> consumer = consumer()) {
+    Map<JournalKey, JournalRecord> read(String clusterId, long end) {
+        Duration limit = callTimeout.plus(OPEN_TRANSACTION);
+        try {
+            return end == 0
+                    ? Map.of()
+                    : CompactedTopic.withGrowingPatience(limit, patience -> read(clusterId, end, patience));
+        } catch (KafkaException e) {
+            throw !AdminErrors.isTransient(e)
+                    ? unreachable(e)
+                    : new JournalException(
+                            "Could not read the journal in topic " + topic + ": end offset " + end
+                                    + " was not reached within "
+                                    + Text.duration(limit)
+                                    + ". Check that the partition has a leader and no open transaction (Quorate.transactions()).",
+                            e);
+        }
+    }
+
+    private Map<JournalKey, JournalRecord> read(String clusterId, long end, Duration patience) {
+        Consumer<String, String> consumer = consumer();
+        try {
             consumer.assign(List.of(partition()));
             consumer.seekToBeginning(List.of(partition()));
-            long end = end();
-            Duration patience = callTimeout.plus(OPEN_TRANSACTION);
-            long deadline = time.nanos() + patience.toNanos();
             Map<JournalKey, JournalRecord> live = new LinkedHashMap<>();
-            while (consumer.position(partition(), callTimeout) < end) {
-                boolean any = false;
-                for (ConsumerRecord<String, String> found : consumer.poll(PAUSE).records(partition())) {
-                    any = true;
+            long reached = -1;
+            long deadline = 0;
+            while (reached < end) {
+                for (ConsumerRecord<String, String> found : consumer.poll(PAUSE)) {
                     if (found.offset() < end) {
                         take(clusterId, found, live);
                     }
                 }
-                if (any) {
+                long position = consumer.position(partition(), patience);
+                if (position > reached) {
+                    reached = position;
                     deadline = time.nanos() + patience.toNanos();
-                } else if (time.nanos() > deadline) {
-                    throw new JournalException(
-                            "Could not read the journal in topic " + topic + ": no records arrived for "
-                                    + Text.duration(patience) + " before end offset " + end
-                                    + " was reached. Check that the partition has a leader and no open transaction (Quorate.transactions()).",
-                            null);
+                } else if (time.nanos() - deadline > 0) {
+                    throw new TimeoutException("no records arrived after offset " + reached);
                 }
             }
-            live.forEach(reader);
-        } catch (KafkaException e) {
-            throw unreachable(e);
+            return live;
+        } finally {
+            Consumers.close(consumer, Duration.ZERO);
         }
     }
 
-    private long end() {
-        try (Admin admin = admin()) {
-            // A broker may not know the new topic or its new leader yet.
-            Supplier<Reply<Long>> read = () -> calls(admin)
-                    .leaders(List.of())
-                    .offsets(OffsetQuery.END, List.of(partition()))
-                    .only();
-            Predicate<KafkaException> mayPass = error ->
-                    AdminErrors.isTransient(error) || AdminErrors.classify(error) == AdminErrors.Kind.NOT_FOUND;
-            return Poller.every(PAUSE, time)
-                    .timeout(callTimeout)
-                    .until("the end of topic " + topic, read, reply -> reply.error()
-                            .filter(mayPass)
-                            .isEmpty())
-                    .last()
-                    .get();
-        }
+    /** The end of the log, or 0 without a topic. A former leader that is cut off from the cluster may tell an outdated one. */
+    long end() {
+        return withAdmin(
+                calls -> new CompactedTopic(calls, topic, time).cleanupPolicy().isPresent() ? end(calls) : 0);
+    }
+
+    private long end(AdminCalls calls) {
+        // A broker may not know the new topic or its new leader yet.
+        Supplier<Reply<Long>> read = () -> calls.leaders(List.of())
+                .offsets(OffsetQuery.END, List.of(partition()))
+                .only();
+        Predicate<KafkaException> mayPass =
+                error -> AdminErrors.isTransient(error) || AdminErrors.classify(error) == AdminErrors.Kind.NOT_FOUND;
+        return Poller.every(PAUSE, time)
+                .timeout(callTimeout)
+                .until("the end of topic " + topic, read, reply -> reply.error()
+                        .filter(mayPass)
+                        .isEmpty())
+                .last()
+                .get();
     }
 
     /** What is forgotten is so at once, not only when the topic has been compacted. */
@@ -155,24 +168,48 @@ final class JournalTopic {
         }
     }
 
+    private <T> T withAdmin(Function<AdminCalls, T> work) {
+        try {
+            return CompactedTopic.withGrowingPatience(callTimeout, patience -> {
+                Admin admin = admin();
+                try {
+                    online = List.copyOf(new AdminCalls(admin, patience)
+                            .withoutRetries()
+                            .cluster()
+                            .describe()
+                            .get()
+                            .nodes());
+                    return work.apply(new AdminCalls(admin, callTimeout));
+                } finally {
+                    admin.close(Duration.ZERO);
+                }
+            });
+        } catch (KafkaException e) {
+            throw unreachable(e);
+        }
+    }
+
+    /** Always from the stated servers: what was online at the last call may be gone. */
     private Admin admin() {
         return ClientSettings.of(clientConfig).admin("journal", callTimeout);
     }
 
-    private AdminCalls calls(Admin admin) {
-        return new AdminCalls(admin, callTimeout);
-    }
-
     private Consumer<String, String> consumer() {
-        Map<String, Object> config =
-                ClientSettings.of(clientConfig).forConsumer(callTimeout, IsolationLevel.READ_COMMITTED, FETCH_WAIT);
+        Map<String, Object> config = ClientSettings.of(CompactedTopic.via(online, clientConfig))
+                .forConsumer(callTimeout, IsolationLevel.READ_COMMITTED, FETCH_WAIT);
+        config.remove("client.rack"); // a follower may lag, or be cut off
         config.put("auto.offset.reset", "earliest");
         config.putIfAbsent("default.api.timeout.ms", String.valueOf(callTimeout.toMillis()));
         return KafkaClients.consumer("journal", config, new StringDeserializer());
     }
 
     Producer<String, String> producer(String transactionalId) {
-        Map<String, Object> config = ClientSettings.of(clientConfig).forProducerWithin(callTimeout, callTimeout);
+        // It lives as long as the run, and a single address is often a load balancer, which outlives those of the
+        // brokers.
+        boolean several =
+                String.valueOf(clientConfig.get(ClientSettings.BOOTSTRAP)).contains(",");
+        Map<String, Object> config = ClientSettings.of(CompactedTopic.via(several ? online : List.of(), clientConfig))
+                .forProducerWithin(callTimeout, callTimeout.dividedBy(4));
         config.put("compression.type", "gzip");
         return KafkaClients.transactionalProducer("journal", config, new StringSerializer(), transactionalId);
     }

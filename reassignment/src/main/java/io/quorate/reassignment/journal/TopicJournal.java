@@ -20,7 +20,7 @@ import java.util.Objects;
  * its next write. Runs of releases up to c83581d have no lease, and are fenced at once. Readers see committed records only.
  *
  * <p>If the topic does not exist it is created, with a partition, three replicas or as many as there are brokers, and a
- * {@code min.insync.replicas} of one less, at least 1. Thread-safe.
+ * {@code min.insync.replicas} of one less, at least 1, and without unclean leader election. Thread-safe.
  */
 public final class TopicJournal implements ReassignmentJournal {
     private static final String TOPIC = "__quorate_reassignment";
@@ -54,13 +54,10 @@ public final class TopicJournal implements ReassignmentJournal {
 
     @Override
     public List<String> unfinished(String clusterId) {
-
-        if (!topic.exists()) {
-            return List.of();
-        }
         Map<String, JournalState> plans = new LinkedHashMap<>();
-        topic.read(clusterId, (key, record) -> plans.computeIfAbsent(key.planId(), id -> new JournalState())
-                .accept(record));
+        topic.read(clusterId, topic.end())
+                .forEach((key, record) -> plans.computeIfAbsent(key.planId(), id -> new JournalState())
+                        .accept(record));
         plans.values().removeIf(JournalState::isSettled);
         return List.copyOf(plans.keySet());
     }

@@ -26,6 +26,10 @@ final class TopicSession implements JournalSession {
     private final Producer<String, String> producer;
     private final String clusterId;
     private final String planId;
+
+    /** Nobody else can write while this session can, so the topic is read only once. */
+    private final List<JournalRecord> written = new ArrayList<>();
+
     private long next;
     private long checkedLapses;
     private boolean fenced;
@@ -56,9 +60,12 @@ final class TopicSession implements JournalSession {
             // Ends what the earlier owner has begun, and fences it.
             producer.initTransactions();
             TopicSession session = new TopicSession(topic, owner, producer, clusterId, planId);
-            // Above all that is there: compaction has taken some away, and what is written must be nobody's end.
-            topic.read(clusterId, (key, record) -> {
+            // Only a write finds the true end: a former leader that is cut off still answers reads.
+            topic.read(clusterId, owner.lease().barrier() + 1).forEach((key, record) -> {
                 if (key.planId().equals(planId)) {
+                    session.written.add(record);
+                    // Above all that is there: compaction has taken some away, and what is written must be nobody's
+                    // end.
                     session.next = Math.max(session.next, key.number() + 1);
                 }
             });
@@ -84,7 +91,11 @@ final class TopicSession implements JournalSession {
 
     @Override
     public void replay(Consumer<JournalRecord> reader) {
-        topic.read(clusterId, (key, record) -> {
+        if (!broken) {
+            List.copyOf(written).forEach(reader);
+            return;
+        }
+        topic.read(clusterId, topic.end()).forEach((key, record) -> {
             if (key.planId().equals(planId)) {
                 reader.accept(record);
             }
@@ -112,6 +123,7 @@ final class TopicSession implements JournalSession {
         }
         send(all);
         next += all.size();
+        written.addAll(records);
     }
 
     /** After a lapse of the lease, only a transaction can show that nobody has taken over. */
