@@ -87,7 +87,9 @@ public final class RestartSafety {
             quorum(state, nodes, meant, policy.quorumRule(), reasons);
         }
         new PartitionLosses(state, nodes, alreadyDown, down, policy).addTo(reasons);
-        unseen(state.claims(), Gap.Kind.NOT_ASKED, reasons);
+        if (state.topics().value().isPresent()) { // otherwise, that is a reason already
+            unseen(state.claims(), Gap.Kind.NOT_ASKED, reasons);
+        }
         state.claims().orElse(List.of()).stream()
                 .filter(claim -> claim.role().isEmpty())
                 .forEach(claim -> reasons.add(new UnsafeReason.Claimed(claim)));

@@ -6,6 +6,7 @@ import io.quorate.cluster.Claim;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
+import io.quorate.cluster.TopicVisibility;
 import io.quorate.internal.FileLease;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.AdminErrors;
@@ -151,10 +152,14 @@ public final class Claims implements AutoCloseable {
         }
     }
 
-    /** {@return the live claims, oldest first, without those of {@link #under}; none if the cluster has not opted in} */
+    /** {@return the live claims, oldest first, without those of {@link #under}; none if the cluster has not opted in, and a gap if that is not known} */
     public Observed<List<Claim>> observe() {
         try {
-            return Observed.present(topic().map(topic -> log(topic).claims()).orElse(List.of()).stream()
+            // Runs proceed for a principal that cannot tell, so that they need no ACL. A reader must not take that for
+            // "none".
+            var found = topic(
+                    state -> state.usesClaims() || state.topicVisibility().status() == TopicVisibility.Status.UNKNOWN);
+            return Observed.present(found.map(topic -> log(topic).claims()).orElse(List.of()).stream()
                     .filter(this::isForeign)
                     .toList());
         } catch (KafkaException e) {
@@ -221,6 +226,15 @@ public final class Claims implements AutoCloseable {
         return guarded(
                 "break claim " + id,
                 () -> topic().map(topic -> log(topic).breakClaim(id)).orElse(false));
+    }
+
+    /**
+     * Internal, public only for Quorate's runs: checks the claims of {@link #under} while a run holds none of its own.
+     *
+     * @throws ClaimException if one is lost
+     */
+    public void requireParentsHeld() {
+        parents.forEach(HeldClaim::requireHeld);
     }
 
     /** Internal, public only for Quorate's runs: what a run is about to do with its nodes. */
@@ -328,25 +342,28 @@ public final class Claims implements AutoCloseable {
 
     /** Empty if the cluster has not opted in. */
     private Optional<TopicDescription> topic() {
+        return topic(ClusterState::usesClaims);
+    }
+
+    private Optional<TopicDescription> topic(Predicate<ClusterState> isHidden) {
         Reply<TopicDescription> topic =
                 calls.topics().describe(List.of(Claim.TOPIC), found -> found).only();
         AdminErrors.Kind error = topic.error().map(AdminErrors::classify).orElse(null);
-        if (error == AdminErrors.Kind.NOT_FOUND || (error == AdminErrors.Kind.DENIED && !isHidden())) {
+        if (error == AdminErrors.Kind.NOT_FOUND || (error == AdminErrors.Kind.DENIED && !isHidden.test(visibility()))) {
             return Optional.empty();
         }
         return Optional.of(topic.get());
     }
 
     /** Kafka denies a topic whether or not it exists. Without the opt-in, no ACL may be needed, so only the log dirs can tell. */
-    private boolean isHidden() {
+    private ClusterState visibility() {
         try {
             return ClusterObserver.builder(calls.admin())
                     .callTimeout(calls.callTimeout())
                     .sections(Set.of(Section.TOPICS, Section.LOG_DIRS))
                     .topics(name -> false)
                     .build()
-                    .observe()
-                    .usesClaims();
+                    .observe();
         } catch (ClusterObservationException e) {
             throw new KafkaException(e.gap().describe(), e);
         }

@@ -149,7 +149,8 @@ public final class ClusterState {
     /**
      * Returns the live claims of tools, without those that the observer works under. There are none unless the cluster has opted in.
      *
-     * @return the section; unavailable if the cluster has opted in, and was observed with only an {@code Admin}
+     * @return the section; unavailable if the cluster has opted in, and was observed with only an {@code Admin}, or if the
+     *     topics could not be read, so that the opt-in is unknown
      */
     public Observed<List<Claim>> claims() {
         if (claims != null) {
@@ -163,12 +164,24 @@ public final class ClusterState {
                         "claims",
                         Gap.Kind.UNSUPPORTED,
                         "the cluster uses claims, which an Admin cannot read; use Quorate.connect"))
-                : Observed.present(List.of());
+                : unknownOptIn()
+                        .<Observed<List<Claim>>>map(Observed::unavailable)
+                        .orElse(Observed.present(List.of()));
     }
 
-    /** {@return whether the topic of claims was seen, or is known to be hidden} */
+    private Optional<Gap> unknownOptIn() {
+        return topics.gaps().stream()
+                .filter(gap -> topics.value().isEmpty())
+                .findFirst()
+                .map(gap -> new Gap(
+                        "claims", gap.kind(), "it is not known whether the cluster uses them: " + gap.describe()));
+    }
+
+    /** {@return whether the topic of claims was listed, or is known to be hidden} */
     public boolean usesClaims() {
-        return topic(Claim.TOPIC).isPresent() || topicVisibility.hiddenTopics().contains(Claim.TOPIC);
+        return topic(Claim.TOPIC).isPresent()
+                || topicVisibility.hiddenTopics().contains(Claim.TOPIC)
+                || topics.gaps().stream().anyMatch(gap -> gap.subject().equals(Gap.topicSubject(Claim.TOPIC)));
     }
 
     /**

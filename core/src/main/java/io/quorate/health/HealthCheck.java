@@ -79,7 +79,8 @@ public final class HealthCheck {
         findings.addAll(partitions.findings(policy.leaderImbalance(), new BehindTally.Since(memory, now.observedAt())));
         findings.addAll(logDirs.findings());
         throttles.leftBehind().ifPresent(findings::add);
-        if (!now.claims().equals(Observed.present(List.of()))) {
+        // Unreadable topics have a finding of their own.
+        if (now.topics().value().isPresent() && !now.claims().equals(Observed.present(List.of()))) {
             findings.add(new SettingFinding.Claimed(now.claims()));
         }
         findings.addAll(SightRules.check(now, partitions.unread(), policy));

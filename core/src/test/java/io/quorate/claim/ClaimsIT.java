@@ -256,6 +256,15 @@ class ClaimsIT {
     }
 
     @Test
+    void aPrincipalThatCannotTellGetsAGap() throws Exception {
+        try (Quorate stranger = Quorate.connect(cluster.principal("stranger"))) {
+            Await.until(() -> assertThat(stranger.claims().observe().gaps())
+                    .extracting(Gap::kind)
+                    .containsExactly(Gap.Kind.DENIED));
+        }
+    }
+
+    @Test
     void aClaimIsLostToAnEarlierRivalThatComesBack() throws Exception {
         HeldClaim earlier = one.claims().takeRole("late", "first");
         earlier.close();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -77,6 +78,26 @@ class ClaimTest {
         assertThat(optedIn().claims().gaps()).extracting(Gap::kind).containsExactly(Gap.Kind.UNSUPPORTED);
         assertThat(hidden.usesClaims()).isTrue();
         assertThat(hidden.claims().gaps()).extracting(Gap::kind).containsExactly(Gap.Kind.DENIED);
+    }
+
+    @Test
+    void claimsAreUnknownIfTheirTopicCouldNotBeRead() {
+        ClusterState.Builder state = Clusters.healthy(3, 2).toBuilder();
+        Gap own = new Gap(Gap.topicSubject(Claim.TOPIC), Gap.Kind.UNREACHABLE, "timed out");
+        Gap other = new Gap(Gap.topicSubject("orders"), Gap.Kind.UNREACHABLE, "timed out");
+
+        assertThat(state.topics(Observed.unavailable(other)).build().claims().value())
+                .isEmpty();
+        assertThat(state.topics(Observed.of(Map.of(), List.of(own)))
+                        .build()
+                        .claims()
+                        .value())
+                .isEmpty();
+        assertThat(state.topics(Observed.of(Map.of(), List.of(other)))
+                        .build()
+                        .claims()
+                        .value())
+                .contains(List.of());
     }
 
     @Test

@@ -15,6 +15,7 @@ import io.quorate.cluster.Claim;
 import io.quorate.observe.ClusterConditions;
 import io.quorate.reassignment.durability.DurabilityPlan;
 import io.quorate.reassignment.durability.DurabilityPolicy;
+import io.quorate.reassignment.execute.AdmissionLimits;
 import io.quorate.reassignment.execute.DurabilityExecution;
 import io.quorate.reassignment.execute.DurabilityResult;
 import io.quorate.reassignment.execute.ReassignmentExecution;
@@ -23,9 +24,10 @@ import io.quorate.reassignment.journal.TopicJournal;
 import io.quorate.reassignment.plan.ReassignmentGoal;
 import io.quorate.reassignment.plan.ReassignmentPlan;
 import io.quorate.reassignment.plan.ReassignmentRequest;
+import io.quorate.reassignment.plan.TargetReplicas;
 import io.quorate.reassignment.throttle.DataRate;
 import io.quorate.reassignment.throttle.ThrottleJanitor;
-import io.quorate.result.PlanChangedException;
+import io.quorate.reassignment.throttle.TimeWindow;
 import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.testkit.distribution.KafkaDistribution;
 import io.quorate.testkit.junit.TestClusterExtension;
@@ -34,11 +36,15 @@ import io.quorate.topic.TopicPolicies;
 import io.quorate.topic.TopicPolicy;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.LocalTime;
+import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -108,18 +114,21 @@ class TwoInstancesIT {
 
     @Test
     @Order(1)
-    void aStoredDecommissionIsRefusedOnceTheBrokerHasAnotherPartition() throws Exception {
+    void aStoredDecommissionAlsoMovesALaterTopic() throws Exception {
         create("early", 0, 4);
         String stored =
                 Reassignments.of(one).plan(ReassignmentGoal.decommission(4)).toJson();
         create("late", 0, 4);
         Reassignments moves = Reassignments.of(two);
 
-        assertThatThrownBy(() -> moves.restorePlan(stored))
-                .isInstanceOf(PlanChangedException.class)
-                .hasMessageContaining("late-0");
+        moves.start(moves.restorePlan(stored)).await(LONG).requireSuccess();
 
-        assertThat(replicas("early")).containsExactly(4);
+        Await.until(
+                () -> assertThat(List.of(replicas("early"), replicas("late"))).doesNotContain(List.of(4)));
+        var uncordon = new AlterConfigOp(new ConfigEntry("cordoned.log.dirs", ""), AlterConfigOp.OpType.DELETE);
+        admin.incrementalAlterConfigs(Map.of(new ConfigResource(ConfigResource.Type.BROKER, "4"), List.of(uncordon)))
+                .all()
+                .get();
         admin.deleteTopics(List.of("early", "late")).all().get();
     }
 
@@ -206,6 +215,15 @@ class TwoInstancesIT {
                 .build();
         try (HeldClaim held = one.claims().takeNodes(Set.of(2), "a new disk")) {
             Reassignments other = Reassignments.of(two);
+            assertThat(other.plan(plan.request()).describe()).contains("The run is refused while one holds node 2");
+            assertThat(other.plan(DurabilityPolicy.builder().controllers(1).build())
+                            .describe())
+                    .contains("The run is refused while one holds node 2");
+            assertThat(other.plan(ReassignmentGoal.moveTopics(Set.of("claimed"), 3))
+                            .describe())
+                    .doesNotContain("refused");
+            assertThat(Reassignments.of(one.under(held)).plan(plan.request()).describe())
+                    .doesNotContain("refused");
             assertThatThrownBy(() -> other.start(plan)).hasMessageContaining("one holds node 2 for \"a new disk\"");
             assertThatThrownBy(() -> other.start(
                             other.plan(DurabilityPolicy.builder().controllers(1).build())))
@@ -254,6 +272,60 @@ class TwoInstancesIT {
 
     @Test
     @Order(7)
+    void runsThatWaitForTheirWindowHoldNothingButStopWithTheirParent() throws Exception {
+        one.claims().enable();
+        create("nightly", 0, 1, 2);
+        LocalTime now = LocalTime.now(ZoneOffset.UTC);
+        HeldClaim lead = one.claims().takeRole("mover", "nightly moves");
+        Reassignments nightly = Reassignments.of(one.under(lead))
+                .window(TimeWindow.daily(now.plusHours(10), now.plusHours(14), ZoneOffset.UTC));
+
+        ReassignmentExecution move =
+                nightly.start(nightly.plan(ReassignmentGoal.changeReplicationFactor("nightly", 3)));
+        awaitClaimed();
+        DurabilityExecution growth = nightly.start(nightly.plan(DurabilityPolicy.builder()
+                .controllers(1)
+                .topics("nightly"::equals)
+                .build()));
+        Await.until(() -> assertThat(growth.moving()).isPresent());
+        two.claims().takeCluster("a repair").close();
+        lead.close();
+
+        assertThat(move.await(LONG).failure()).containsInstanceOf(ClaimException.class);
+        assertThat(growth.await(LONG).isSuccess()).isFalse();
+        assertThat(replicas("nightly")).containsExactly(1, 2);
+    }
+
+    @Test
+    @Order(8)
+    void aRunHoldsTheBrokersOfItsCopiesAndWaitsForThoseOfOthers() throws Exception {
+        one.claims().enable();
+        create("first", 30, 1);
+        create("second", 2, 3);
+        List<String> events = new CopyOnWriteArrayList<>();
+        Reassignments moves = slow(one)
+                .listener(event -> events.add(event.describe()))
+                .limits(AdmissionLimits.builder()
+                        .oneTopicAtATime()
+                        .order(AdmissionLimits.Order.LARGE_FIRST)
+                        .build());
+        ReassignmentExecution run = moves.start(moves.plan(ReassignmentGoal.explicitTarget(
+                TargetReplicas.of("first", 0, List.of(1, 2)), TargetReplicas.of("second", 0, List.of(3, 4)))));
+        awaitClaimed(1, 2);
+
+        try (HeldClaim disk = two.claims().takeNodes(Set.of(4), "a new disk")) {
+            run.throttle(DataRate.ofMegabytesPerSecond(100));
+            awaitClaimed(4);
+            assertThat(isThrottled()).isFalse();
+            assertThat(replicas("second")).containsExactly(3);
+            assertThat(events).anyMatch(event -> event.contains("two holds node 4") && event.contains(disk.id()));
+        }
+        run.await(LONG).requireSuccess();
+        awaitClaimed();
+    }
+
+    @Test
+    @Order(9)
     void anOutageThatTakesTheClaimsOfflineCanBeRepaired() throws Exception {
         one.claims().enable();
         create("repaired", 0, 1, 4);
@@ -269,6 +341,7 @@ class TwoInstancesIT {
                         .topics("repaired"::equals)
                         .build());
 
+        assertThat(plan.describe()).contains("claims are unreadable");
         assertThatThrownBy(() -> Reassignments.of(two).start(plan)).hasMessageContaining("Claims::ignoringUnreadable");
         Reassignments.of(two.withClaims(Claims::ignoringUnreadable))
                 .start(plan)
@@ -290,6 +363,12 @@ class TwoInstancesIT {
                 var unused = producer.send(new ProducerRecord<>(topic, 0, null, new byte[100_000]));
             }
         }
+    }
+
+    private void awaitClaimed(Integer... nodes) throws Exception {
+        Await.until(() -> assertThat(two.claims().observe().value().orElseThrow())
+                .flatMap(Claim::nodes)
+                .containsExactlyInAnyOrder(nodes));
     }
 
     private void awaitCopy() throws Exception {

@@ -9,7 +9,7 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Something that keeps a cluster from being as durable as you want, and that only a change of its nodes can fix.
+ * Something that keeps a cluster from being as durable as you want, and that the plan cannot fix.
  * Advice does not stop a plan.
  */
 public sealed interface DurabilityAdvice extends Finding {
@@ -167,6 +167,18 @@ public sealed interface DurabilityAdvice extends Finding {
                     + " is kept, because topics that the plan does not change inherit it and have at most "
                     + Text.count(wanted, "replica") + ": " + topics + ". Set min.insync.replicas"
                     + " on them, or include them in the policy, and plan again.";
+        }
+    }
+
+    /**
+     * The run would be refused now, because another tool has claimed a node, or claims are unreadable.
+     *
+     * @param reason the claims or the error, and what to do
+     */
+    record Claimed(String reason) implements DurabilityAdvice {
+        @Override
+        public String describe() {
+            return reason;
         }
     }
 

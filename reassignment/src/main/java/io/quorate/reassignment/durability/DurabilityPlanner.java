@@ -4,6 +4,7 @@ package io.quorate.reassignment.durability;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Topic;
+import io.quorate.internal.ClaimWarning;
 import io.quorate.internal.StoredJson;
 import io.quorate.reassignment.plan.PartitionMove;
 import io.quorate.reassignment.plan.ReassignmentGoal;
@@ -123,6 +124,8 @@ public final class DurabilityPlanner {
         List<DurabilityAdvice> advice = new ArrayList<>(quorum.advice());
         advice.addAll(minIsr.advice());
         advice.addAll(ConfigAdvice.of(policy, state));
+        ClaimWarning.of(state, claim -> true, "The run is refused")
+                .ifPresent(text -> advice.add(new DurabilityAdvice.Claimed(text)));
         if (DurabilityPlan.needAllTopics(steps)) {
             state.topicVisibility().gap().ifPresent(gap -> problems.add(new DurabilityProblem.NotObserved(gap)));
         } else {

@@ -3,12 +3,12 @@ package io.quorate.reassignment.execute;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.quorate.Quorate;
-import io.quorate.claim.HeldClaim;
 import io.quorate.cluster.ClusterState;
 import io.quorate.internal.StoredJson;
 import io.quorate.reassignment.durability.DurabilityPlan;
 import io.quorate.reassignment.durability.DurabilityPlanner;
 import io.quorate.reassignment.internal.run.ClusterGateway;
+import io.quorate.reassignment.internal.run.RunClaims;
 import io.quorate.reassignment.progress.DurabilityListener;
 import io.quorate.reassignment.throttle.DataRate;
 import io.quorate.reassignment.throttle.ThrottleGateway;
@@ -153,14 +153,15 @@ public final class DurabilityExecutor {
                         throw new PlanRejectedException(List.of(gap.cause()));
                     });
         }
-        HeldClaim claim = executor.leftovers()
-                .gateway()
-                .claim(Set.of(), "durability run: " + plan.policy().describe());
+        RunClaims claims = new RunClaims(
+                executor.leftovers().gateway(),
+                "durability run: " + plan.policy().describe());
+        claims.take(Set.of());
         var own = new ReassignmentExecutor(
-                executor, claim, Map.of(UnfinishedRun.DURABILITY, approved, UnfinishedRun.DURABILITY_RUN, runId));
+                executor, claims, Map.of(UnfinishedRun.DURABILITY, approved, UnfinishedRun.DURABILITY_RUN, runId));
         DurabilityRun run = new DurabilityRun(plan, own, executor.control(), listener);
         return new DurabilityExecution(
-                runId, run, RunThread.start("quorate-durability-" + plan.clusterId(), claim, run::run));
+                runId, run, RunThread.start("quorate-durability-" + plan.clusterId(), claims, run::run));
     }
 
     /** Builds a {@link DurabilityExecutor}. Not thread-safe. */

@@ -174,6 +174,7 @@ final class DurabilityRun {
         if (!(step instanceof ReplicaChange || step instanceof DurabilityStep.AwaitBrokers)) {
             awaitWindow(together.get(0));
         }
+        claimFor(together.get(0));
         if (control.requested() != null) {
             return false;
         }
@@ -198,9 +199,21 @@ final class DurabilityRun {
         return done;
     }
 
+    /** Moves claim their own brokers, and a step that only waits needs no claim. */
+    private void claimFor(Position position) {
+        DurabilityStep step = position.step();
+        if (step instanceof DurabilityStep.AwaitBrokers || step instanceof DurabilityStep.AwaitFullIsr) {
+            executor.claims().release();
+        } else if (!(step instanceof ReplicaChange || step instanceof DurabilityStep.SpreadLeaders)) {
+            executor.claims()
+                    .awaitCluster(control, reasons -> tell(new DurabilityEvent.StepWaiting(position, reasons)));
+        }
+    }
+
     private void awaitWindow(Position position) {
         RunReporter reporter = new RunReporter(executor.listener());
         control.awaitWindow(reasons -> {
+            executor.claims().release();
             reporter.holding(reasons);
             if (!reasons.isEmpty()) {
                 tell(new DurabilityEvent.StepWaiting(position, reasons));

@@ -7,7 +7,6 @@ import io.quorate.claim.HeldClaim;
 import io.quorate.cluster.ClusterState;
 import io.quorate.internal.Durations;
 import io.quorate.observe.Section;
-import io.quorate.reassignment.internal.admission.ReplacementBrokers;
 import io.quorate.reassignment.internal.ending.Leftovers;
 import io.quorate.reassignment.internal.ending.Unregistration;
 import io.quorate.reassignment.internal.moves.MoveTable;
@@ -15,6 +14,7 @@ import io.quorate.reassignment.internal.moves.Route.Pace;
 import io.quorate.reassignment.internal.run.AdminGateway;
 import io.quorate.reassignment.internal.run.ClusterGateway;
 import io.quorate.reassignment.internal.run.HaltException;
+import io.quorate.reassignment.internal.run.RunClaims;
 import io.quorate.reassignment.internal.run.RunContext;
 import io.quorate.reassignment.internal.run.RunControl;
 import io.quorate.reassignment.internal.run.RunRates;
@@ -25,7 +25,6 @@ import io.quorate.reassignment.journal.JournalState;
 import io.quorate.reassignment.journal.MemoryJournal;
 import io.quorate.reassignment.journal.PlanId;
 import io.quorate.reassignment.journal.ReassignmentJournal;
-import io.quorate.reassignment.plan.ReassignmentGoal;
 import io.quorate.reassignment.plan.ReassignmentPlan;
 import io.quorate.reassignment.plan.StoredPlan;
 import io.quorate.reassignment.progress.ReassignmentListener;
@@ -91,6 +90,9 @@ public final class ReassignmentExecutor {
     private final StartCheck startCheck;
     private final Map<String, String> parent;
 
+    /** Only the executor of one run takes any. */
+    private final RunClaims claims;
+
     private ReassignmentExecutor(Builder builder) {
         this.gateway = builder.gateway;
         this.listener = builder.listener;
@@ -101,15 +103,21 @@ public final class ReassignmentExecutor {
         this.stallTimeout = builder.stallTimeout;
         this.startCheck = new StartCheck(leftovers, builder.foreign, builder.throttle.isPresent());
         this.parent = Map.of();
+        this.claims = new RunClaims(gateway, "reassignment");
     }
 
     /** The executor of one run, which stops as soon as its claim is lost. */
-    ReassignmentExecutor(ReassignmentExecutor shared, HeldClaim claim, Map<String, String> parent) {
-        this(shared, shared.leftovers.guarded(claim::requireHeld, claim::requireHeld), shared.rates, parent);
+    ReassignmentExecutor(ReassignmentExecutor shared, RunClaims claims, Map<String, String> parent) {
+        this(shared, shared.leftovers.guarded(claims::requireHeld, claims::requireHeld), shared.rates, parent, claims);
     }
 
     private ReassignmentExecutor(
-            ReassignmentExecutor shared, Leftovers leftovers, RunRates rates, Map<String, String> parent) {
+            ReassignmentExecutor shared,
+            Leftovers leftovers,
+            RunRates rates,
+            Map<String, String> parent,
+            RunClaims claims) {
+        this.claims = claims;
         this.leftovers = leftovers;
         this.gateway = leftovers.gateway();
         this.listener = shared.listener;
@@ -177,19 +185,22 @@ public final class ReassignmentExecutor {
 
     private ReassignmentExecution start(ReassignmentPlan plan, String planId, List<String> unlessResumed) {
         ClusterState state = check(plan);
-        HeldClaim claim = gateway.claim(
-                brokers(plan),
-                "reassignment: " + plan.request().goal().getClass().getSimpleName());
+        RunClaims own = new RunClaims(
+                gateway, "reassignment: " + plan.request().goal().getClass().getSimpleName());
         try {
+            Set<Integer> brokers = StoredPlan.brokers(plan);
+            if (!brokers.isEmpty()) {
+                own.take(brokers);
+            }
             // What was read before the claim may be of another tool's run.
-            ReassignmentRun run = new ReassignmentExecutor(this, claim, Map.of())
-                    .prepare(plan, planId, claim.equals(HeldClaim.none()) ? state : check(plan), unlessResumed);
+            ReassignmentRun run = new ReassignmentExecutor(this, own, Map.of())
+                    .prepare(plan, planId, own.isEnabled() && !brokers.isEmpty() ? check(plan) : state, unlessResumed);
             return new ReassignmentExecution(
                     run.id(),
                     run.context(),
-                    RunThread.start("quorate-reassignment-" + plan.clusterId(), claim, run::run));
+                    RunThread.start("quorate-reassignment-" + plan.clusterId(), own, run::run));
         } catch (Throwable e) {
-            claim.close();
+            own.close();
             throw e;
         }
     }
@@ -237,7 +248,8 @@ public final class ReassignmentExecutor {
                 this,
                 leftovers,
                 RunRates.of(run.history().state()).map(rates::orElse).orElse(rates),
-                parent);
+                parent,
+                claims);
     }
 
     Optional<UnfinishedRun> unfinished() {
@@ -267,15 +279,6 @@ public final class ReassignmentExecutor {
         } catch (HaltException | KafkaException e) {
             throw OperationHaltedException.translate("unregistering broker " + broker, e);
         }
-    }
-
-    /** Those that the plan names, and those that may replace a receiver that dies. */
-    private static Set<Integer> brokers(ReassignmentPlan plan) {
-        Set<Integer> brokers = StoredPlan.brokers(plan);
-        if (plan.bound().moves() > 0 && !(plan.request().goal() instanceof ReassignmentGoal.ExplicitTarget)) {
-            brokers.addAll(ReplacementBrokers.allowedBy(plan));
-        }
-        return brokers;
     }
 
     /** A cluster that does not answer is reported as such, not as one whose claims are unreadable. */
@@ -337,7 +340,7 @@ public final class ReassignmentExecutor {
             Map<String, String> fields = new TreeMap<>(parent);
             fields.put(RunRates.FIELD, rates.toJson());
             return new ReassignmentRun(
-                    new RunContext(plan, owned.gateway(), session, control, limits, keeper, reporter),
+                    new RunContext(plan, owned.gateway(), session, control, limits, keeper, reporter, claims),
                     found.table(),
                     takeover,
                     before,
@@ -361,6 +364,10 @@ public final class ReassignmentExecutor {
 
     ReassignmentListener listener() {
         return listener;
+    }
+
+    RunClaims claims() {
+        return claims;
     }
 
     Leftovers leftovers() {

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.execute;
 
-import io.quorate.claim.HeldClaim;
 import io.quorate.error.OperationInterruptedException;
+import io.quorate.reassignment.internal.run.RunClaims;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -20,15 +20,15 @@ final class RunThread {
 
     private RunThread() {}
 
-    /** Returns the result to come. The claim is released before that completes. */
-    static <R> CompletableFuture<R> start(String name, HeldClaim claim, Supplier<R> run) {
+    /** Returns the result to come. The claims are released before that completes. */
+    static <R> CompletableFuture<R> start(String name, RunClaims claims, Supplier<R> run) {
         CompletableFuture<R> completion = new CompletableFuture<>();
         Thread thread = new Thread(
                 () -> {
                     OWN.set(completion);
                     try {
                         R result;
-                        try (claim) {
+                        try (claims) {
                             result = run.get();
                         }
                         completion.complete(result);

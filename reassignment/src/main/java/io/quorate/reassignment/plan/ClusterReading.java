@@ -8,6 +8,7 @@ import io.quorate.cluster.LogDir;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.OngoingReassignment;
 import io.quorate.cluster.Topic;
+import io.quorate.internal.ClaimWarning;
 import io.quorate.internal.text.Text;
 import io.quorate.reassignment.plan.internal.placement.Placement;
 import java.util.ArrayList;
@@ -121,6 +122,12 @@ final class ClusterReading {
             warnings.add(new PlanWarning(
                     PlanWarning.Kind.IN_FLIGHT,
                     "Reassignments in flight: " + moving + ". The plan assumes that they complete."));
+        }
+        if (!state.claims().equals(Observed.present(List.of()))) {
+            Set<Integer> brokers = StoredPlan.brokers(plan);
+            ClaimWarning.of(state, claim -> brokers.stream().anyMatch(claim::covers), "The run is refused")
+                    .filter(any -> !brokers.isEmpty())
+                    .ifPresent(text -> warnings.add(new PlanWarning(PlanWarning.Kind.CLAIMED, text)));
         }
         if (problems.isEmpty()) {
             return Elections.addTo(plan, state).withWarnings(warnings);

@@ -35,7 +35,9 @@ public record PlanWarning(Kind kind, String text) implements Finding {
         /** The traffic rates are incomplete, or were not used. */
         TRAFFIC,
         /** Reassignments were in flight, and the plan counts them as finished. */
-        IN_FLIGHT
+        IN_FLIGHT,
+        /** The run would be refused now, because another tool has claimed one of its brokers, or claims are unreadable. */
+        CLAIMED
     }
 
     /** {@return {@code WARNING}: it does not block the plan} */

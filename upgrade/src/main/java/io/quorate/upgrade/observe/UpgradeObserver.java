@@ -47,6 +47,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.UnaryOperator;
 import javax.net.SocketFactory;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.TopicPartition;
@@ -67,6 +68,7 @@ public final class UpgradeObserver {
     private final Map<Integer, Endpoint> controllers;
     private final SocketFactory sockets;
     private final boolean assumeVisible;
+    private final UnaryOperator<ClusterState> withClaims;
 
     private UpgradeObserver(Builder builder) {
         this.admin = builder.admin;
@@ -77,6 +79,7 @@ public final class UpgradeObserver {
         this.controllers = new TreeMap<>(builder.controllers);
         this.sockets = builder.sockets;
         this.assumeVisible = builder.assumeVisible;
+        this.withClaims = builder.withClaims;
     }
 
     /**
@@ -97,6 +100,7 @@ public final class UpgradeObserver {
      */
     public static Builder builder(Quorate quorate) {
         Builder builder = new Builder(quorate.admin()).callTimeout(quorate.callTimeout());
+        builder.withClaims = quorate.claims()::addTo;
         return quorate.assumesAllTopicsVisible() ? builder.assumeAllTopicsVisible() : builder;
     }
 
@@ -122,7 +126,7 @@ public final class UpgradeObserver {
         software.forEach((node, seen) -> seen.protocol().value().ifPresent(found -> protocols.put(node, found)));
         TrafficReader traffic =
                 new TrafficReader(calls.leaders(state.topics().orElse(Map.of()).values()));
-        UpgradeSurvey.Builder survey = UpgradeSurvey.builder(state, era)
+        UpgradeSurvey.Builder survey = UpgradeSurvey.builder(withClaims.apply(state), era)
                 .versions(versions)
                 .protocols(protocols)
                 .migratingControllers(
@@ -345,6 +349,7 @@ public final class UpgradeObserver {
         private Duration callTimeout = Duration.ofSeconds(10);
         private SocketFactory sockets = SocketFactory.getDefault();
         private boolean assumeVisible;
+        private UnaryOperator<ClusterState> withClaims = UnaryOperator.identity();
 
         private Builder(Admin admin) {
             this.admin = Objects.requireNonNull(admin, "admin");

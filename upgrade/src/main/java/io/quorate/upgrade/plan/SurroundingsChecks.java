@@ -3,6 +3,7 @@ package io.quorate.upgrade.plan;
 
 import io.quorate.cluster.LogDir;
 import io.quorate.cluster.Observed;
+import io.quorate.internal.ClaimWarning;
 import io.quorate.internal.text.Text;
 import io.quorate.upgrade.version.DetectedVersion;
 import io.quorate.upgrade.version.Era;
@@ -40,6 +41,8 @@ final class SurroundingsChecks {
         }
         traffic(findings);
         assumptions(findings);
+        ClaimWarning.of(survey.state(), claim -> true, "The run stops no node")
+                .ifPresent(text -> findings.warning(PreflightCheck.NODES, List.of(text), ""));
     }
 
     private void java(Findings findings, ReleaseLine to, int needed) {

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Chooses which moves start now. Pure: the same candidates and traffic give the same choice.
@@ -50,7 +51,12 @@ public final class Admission {
             int leader,
             List<Integer> adding,
             long bytes,
-            Urgency urgency) {}
+            Urgency urgency) {
+        /** Returns the brokers that have or get a replica. */
+        public List<Integer> brokers() {
+            return Stream.concat(before.stream(), adding.stream()).toList();
+        }
+    }
 
     private record Pair(int leader, List<Integer> adding) {}
 

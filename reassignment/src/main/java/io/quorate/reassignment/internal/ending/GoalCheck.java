@@ -140,7 +140,10 @@ public record GoalCheck(RunContext context, List<String> facts) {
     /** A leader change interrupts clients, so it waits for the time window, too. Returns false if the run was aborted. */
     private boolean awaitWindow(Set<TopicPartition> elections) {
         if (!elections.isEmpty()) {
-            context.control().awaitWindow(context.reporter()::holding);
+            context.control().awaitWindow(reasons -> {
+                context.claims().release();
+                context.reporter().holding(reasons);
+            });
         }
         return !context.control().isAborted();
     }

@@ -56,6 +56,9 @@ final class OtherReassignments {
                         .sum();
             }
         }
+        if (!missing.isEmpty()) {
+            context.claims().hold(List.of(), state.onlineBrokers(), context);
+        }
         return new RunControl.Look(missing, List.of(missing, bytes), Optional.empty());
     }
 }

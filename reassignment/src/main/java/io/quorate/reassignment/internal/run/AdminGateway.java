@@ -76,6 +76,11 @@ public final class AdminGateway implements ClusterGateway {
     }
 
     @Override
+    public void requireParentClaims() {
+        quorate.claims().requireParentsHeld();
+    }
+
+    @Override
     public ClusterGateway guarded(Runnable poll, Runnable write) {
         return new AdminGateway(quorate, both(beforePoll, poll), both(beforeWrite, write));
     }

@@ -40,6 +40,9 @@ public interface ClusterGateway {
         return HeldClaim.none();
     }
 
+    /** Throws if a claim that the caller works under is lost. */
+    default void requireParentClaims() {}
+
     /** Returns a gateway that first runs a check, which may throw: one for each poll, and one for each change. */
     default ClusterGateway guarded(Runnable beforePoll, Runnable beforeWrite) {
         return this;

@@ -135,11 +135,14 @@ public final class LogDirPlacement {
         if (!closed.isEmpty()) {
             context.reporter().holding(ask.isEmpty() ? List.of() : closed);
             slowDown(brokers, online);
+            claim(inFlight, online);
             meter.excuse(pending);
             brokers.retainAll(online);
             measure(state, pending, brokers);
             return new Look(missing, RunControl.WAITING, Optional.empty());
         }
+        claim(ask, online);
+        brokers.removeIf(id -> online.contains(id) && !context.claims().covers(Set.of(id)));
         var unthrottled = context.throttle()
                 .renew(lease -> lease.renewLogDirs(brokers, online), online)
                 .missing();
@@ -160,12 +163,28 @@ public final class LogDirPlacement {
                 pending.stream().filter(move -> !online.contains(move.broker())).toList();
         meter.excuse(offline);
         Map<LogDirMove, Long> futures = measure(state, pending, brokers);
-        List<String> holding = new ArrayList<>();
+        List<String> holding = new ArrayList<>(context.claims().reasons());
         offline.stream().limit(3).forEach(move -> holding.add(move + " waits for its broker, which is offline"));
         advice.describe(context, meter.behindFor(context.limits().stalledAfter(), context.nanos()))
                 .ifPresent(text -> holding.add("the log dir copy of " + text));
         context.reporter().holding(holding);
-        return new Look(missing, List.of(missing, futures), Optional.empty());
+        return new Look(
+                missing,
+                context.claims().waitsForRival() ? RunControl.WAITING : List.of(missing, futures),
+                Optional.empty());
+    }
+
+    private void claim(Collection<LogDirMove> copies, Set<Integer> online) {
+        context.claims()
+                .hold(
+                        copies.stream()
+                                .map(LogDirMove::broker)
+                                .distinct()
+                                .filter(online::contains)
+                                .map(Set::of)
+                                .toList(),
+                        online,
+                        context);
     }
 
     /** Selects the moves whose topic was deleted, or whose replica another client has moved to another broker. */

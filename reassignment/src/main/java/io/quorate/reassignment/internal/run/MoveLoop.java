@@ -39,6 +39,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 
@@ -159,7 +160,8 @@ public final class MoveLoop {
         stalls.fallingBehind(brokers.online()).ifPresent(holding::add);
         StallWatch.offlineReplicas(inFlight, brokers.online()).ifPresent(holding::add);
         uncancelled.stream().limit(3).forEach(holding::add);
-        List<Candidate> chosen = admit(seen.standing(), cluster, holding);
+        List<Candidate> chosen = claimed(admit(seen.standing(), cluster, holding), inFlight);
+        holding.addAll(context.claims().reasons());
         Optional<String> conflict = inFlight.isEmpty() ? throttleConflict(chosen, cluster) : Optional.empty();
         conflict.ifPresent(holding::add);
         Started started = requests.start(conflict.isPresent() ? List.of() : chosen, inFlight, brokers.online());
@@ -187,8 +189,22 @@ public final class MoveLoop {
         List<String> missing = table.isSettled() ? List.of() : missing(inFlight, holding);
         return new Look(
                 missing,
-                conflict.isPresent() ? RunControl.WAITING : mark(),
+                conflict.isPresent() || (flying == 0 && context.claims().waitsForRival()) ? RunControl.WAITING : mark(),
                 flying > 0 ? Optional.of(news) : Optional.empty());
+    }
+
+    /** Returns the steps whose brokers the run holds. */
+    private List<Candidate> claimed(List<Candidate> steps, List<ObservedMove> inFlight) {
+        if (!context.claims().isEnabled()) {
+            return steps;
+        }
+        var work = Stream.concat(
+                steps.stream().map(Candidate::brokers),
+                inFlight.stream().map(move -> move.reassignment().replicas()));
+        context.claims().hold(work.toList(), brokers.online(), context);
+        return steps.stream()
+                .filter(step -> context.claims().covers(step.brokers()))
+                .toList();
     }
 
     private void updateCordons(View cluster) {

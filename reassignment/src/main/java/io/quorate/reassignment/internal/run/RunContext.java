@@ -19,6 +19,7 @@ import java.time.Instant;
  * @param limits how much at a time, and for how long
  * @param throttle how fast
  * @param reporter who hears of it
+ * @param claims which brokers it may work on
  */
 public record RunContext(
         ReassignmentPlan plan,
@@ -28,7 +29,8 @@ public record RunContext(
         Limits limits,
         ThrottleKeeper throttle,
 
-        RunReporter reporter) {
+        RunReporter reporter,
+        RunClaims claims) {
     /** The settings of {@code AdmissionLimits} and of the executor that a run goes by. */
     public record Limits(
             Slots slots,

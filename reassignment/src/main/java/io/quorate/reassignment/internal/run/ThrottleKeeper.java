@@ -124,10 +124,14 @@ public final class ThrottleKeeper {
     /** Describes another throttled reassignment that must end before this run sets its first rate. */
     Optional<String> conflict(
             RateClaims.Claim claim, List<PartitionMove> steps, List<OngoingReassignment> others, Set<Integer> online) {
-        if (steps.isEmpty() || claim.brokers().isEmpty() || (lease != null && lease.holdsRates()) || rate().isEmpty()) {
+        if (steps.isEmpty() || claim.brokers().isEmpty() || holdsRates() || rate().isEmpty()) {
             return Optional.empty();
         }
         return RateClaims.take(this, claim).or(() -> ThrottleConflict.find(gateway, steps, others, online));
+    }
+
+    boolean holdsRates() {
+        return lease != null && lease.holdsRates();
     }
 
     /** Lets other runs of this process set rates. Call it however the run ends. */

@@ -1,0 +1,173 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.reassignment.internal.run;
+
+import io.quorate.claim.ClaimException;
+import io.quorate.claim.HeldClaim;
+import io.quorate.cluster.Claim;
+import io.quorate.internal.text.Text;
+import io.quorate.reassignment.internal.moves.Route;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+
+/**
+ * The claims of a run: on the brokers that it copies between or has throttled, and on none while it only waits, so that another tool can repair
+ * what it is waiting for. Nothing starts on a broker that the run does not hold. Use it from one thread at a time.
+ */
+public final class RunClaims implements AutoCloseable {
+    /** A broker is kept this long after its last use, which bridges the pause between two steps. */
+    private static final Duration LINGER = Duration.ofSeconds(5);
+
+    private final ClusterGateway gateway;
+    private final String purpose;
+    private final List<HeldClaim> claims = new ArrayList<>();
+    private final Set<Integer> held = new TreeSet<>();
+    private final Map<Integer, Long> lastUsed = new HashMap<>();
+
+    /** False once a claim has shown that the cluster has not opted in. */
+    private boolean enabled = true;
+
+    private boolean holdsCluster;
+    private Optional<ClaimException> refusal = Optional.empty();
+
+    public RunClaims(ClusterGateway gateway, String purpose) {
+        this.gateway = gateway;
+        this.purpose = purpose;
+    }
+
+    /** Claims brokers, or the cluster if none is named. Throws a {@link ClaimException} if that is refused. */
+    public void take(Set<Integer> brokers) {
+        HeldClaim claim = gateway.claim(brokers, purpose);
+        enabled = !claim.id().isEmpty();
+        claims.add(claim);
+        held.addAll(brokers);
+        holdsCluster = brokers.isEmpty();
+    }
+
+    public boolean isEnabled() {
+        return enabled;
+    }
+
+    /** Throws if a claim of the run is lost, or one that it works under. */
+    public void requireHeld() {
+        gateway.requireParentClaims();
+        claims.forEach(HeldClaim::requireHeld);
+    }
+
+    /**
+     * Claims the brokers of each piece of work that no other tool is in the way of, and releases those that the run has finished with.
+     *
+     * @param work the brokers of each copy that is in flight, or could start
+     */
+    public void hold(List<? extends Collection<Integer>> work, Set<Integer> online, RunContext run) {
+        if (!enabled) {
+            return;
+        }
+        if (holdsCluster) {
+            release();
+        }
+        refusal = extendTo(brokers(work, List.of()));
+        if (waitsForRival()) {
+            var unused = extendTo(brokers(work, refusal.orElseThrow().rivals()));
+        }
+
+        long now = run.nanos();
+        Set<Integer> used = brokers(work.stream().filter(this::covers).toList(), List.of());
+        if (!used.isEmpty() && run.throttle().holdsRates()) {
+            // Another run would take the rate of a released broker for the operator's, and restore it at its end.
+            lastUsed.keySet().stream().filter(online::contains).forEach(used::add);
+        }
+        used.forEach(broker -> lastUsed.put(broker, now));
+        lastUsed.values().removeIf(time -> now - time >= LINGER.toNanos());
+        if (!lastUsed.keySet().containsAll(held)) {
+            if (lastUsed.isEmpty()) {
+                run.throttle().suspend(online);
+            }
+            release();
+            var unused = extendTo(lastUsed.keySet());
+        }
+    }
+
+    private static Set<Integer> brokers(List<? extends Collection<Integer>> work, List<Claim> avoided) {
+        return work.stream()
+                .filter(piece ->
+                        avoided.stream().noneMatch(rival -> piece.stream().anyMatch(rival::covers)))
+                .flatMap(Collection::stream)
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    private Optional<ClaimException> extendTo(Set<Integer> brokers) {
+        return covers(brokers) ? Optional.empty() : tryToTake(Set.copyOf(Route.without(brokers, held)));
+    }
+
+    /** Returns whether the run may start work on these brokers. */
+    boolean covers(Collection<Integer> brokers) {
+        return !enabled || held.containsAll(brokers);
+    }
+
+    /** Waits until the run holds the whole cluster, or is told to stop. */
+    public void awaitCluster(RunControl control, Consumer<List<String>> waiting) {
+        if (enabled && !holdsCluster) {
+            release();
+            control.until("claiming the cluster", missing -> {}, () -> {
+                List<String> before = reasons();
+                refusal = tryToTake(Set.of());
+                if (refusal.isPresent() && !reasons().equals(before)) {
+                    waiting.accept(reasons());
+                }
+                return new RunControl.Look(
+                        reasons(), waitsForRival() ? RunControl.WAITING : "unreadable", Optional.empty());
+            });
+        }
+    }
+
+    private Optional<ClaimException> tryToTake(Set<Integer> brokers) {
+        try {
+            take(brokers);
+            return Optional.empty();
+        } catch (ClaimException e) {
+            if (e.rivals().isEmpty() && e.gap().map(CallErrors::isFatal).orElse(true)) {
+                throw e;
+            }
+            return Optional.of(e);
+        }
+    }
+
+    /** Another tool's claim is waited for without a limit. Unreadable claims count towards the stall timeout. */
+    boolean waitsForRival() {
+        return refusal.filter(e -> !e.rivals().isEmpty()).isPresent();
+    }
+
+    /** Says why the last claim was refused, without the expiry, which changes with every renewal. */
+    List<String> reasons() {
+        return refusal.map(e -> e.rivals().isEmpty()
+                        ? List.of(String.valueOf(e.getMessage()))
+                        : e.rivals().stream()
+                                .map(rival -> Text.printable(rival.holder() + " holds " + rival.subject() + " for \""
+                                        + rival.purpose() + "\" (claim " + rival.id() + ")"))
+                                .toList())
+                .orElse(List.of());
+    }
+
+    /** Releases all claims, unless one is lost: that must still stop the run. */
+    public void release() {
+        requireHeld();
+        close();
+    }
+
+    @Override
+    public void close() {
+        claims.forEach(HeldClaim::close);
+        claims.clear();
+        held.clear();
+        holdsCluster = false;
+    }
+}
