@@ -3,44 +3,37 @@ package io.quorate.examples.healer;
 
 import io.quorate.Quorate;
 import io.quorate.claim.HeldClaim;
-import io.quorate.cluster.Broker;
 import io.quorate.cluster.ClusterState;
 import io.quorate.error.KafkaOperationException;
 import io.quorate.reassignment.Reassignments;
 import io.quorate.reassignment.execute.ReassignmentExecution;
+import io.quorate.reassignment.execute.ReassignmentResult;
 import io.quorate.reassignment.journal.TopicJournal;
 import io.quorate.reassignment.plan.ReassignmentGoal;
+import io.quorate.reassignment.plan.ReassignmentPlan;
+import io.quorate.reassignment.plan.ReassignmentPlanner;
+import io.quorate.reassignment.plan.ReassignmentRequest;
 import io.quorate.reassignment.throttle.DataRate;
 import io.quorate.time.Time;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
+import java.util.Optional;
+import java.util.Set;
 
-/** Replaces brokers that stay down. Arguments: bootstrap servers, seconds of grace, throttle in MB/s. */
+/** Moves the replicas off brokers that stay down. Arguments: bootstrap servers, seconds of grace, throttle in MB/s. */
 public final class Healer {
-    private final Map<Integer, Instant> downSince = new TreeMap<>();
-    private final Duration grace;
-    private boolean resumes = true;
+    private static final Duration PAUSE = Duration.ofSeconds(2);
 
-    Healer(Duration grace) {
-        this.grace = grace;
-    }
+    private final Quorate quorate;
+    private final Reassignments moves;
+    private final HealingRules rules;
+    private Set<Integer> onlineAtLastResume = Set.of();
 
-    /** A claimed broker is down on purpose, and any broker may be if claims are unreadable. */
-    List<Integer> dead(ClusterState now) {
-        List<Integer> down = now.brokers().orElse(List.of()).stream()
-                .filter(broker -> broker.fenced() && now.claims().isComplete())
-                .map(Broker::nodeId)
-                .filter(id -> now.claims().orElse(List.of()).stream().noneMatch(claim -> claim.covers(id)))
-                .toList();
-        resumes = downSince.keySet().retainAll(down); // a broker that is back may still be throttled
-        Instant limit = now.observedAt().minus(grace);
-        return down.stream()
-                .filter(id ->
-                        downSince.computeIfAbsent(id, any -> now.observedAt()).isBefore(limit))
-                .toList();
+    private Healer(Quorate quorate, Reassignments moves, Duration grace) {
+        this.quorate = quorate;
+        this.moves = moves;
+        this.rules = new HealingRules(grace);
     }
 
     public static void main(String[] args) throws InterruptedException {
@@ -48,33 +41,60 @@ public final class Healer {
         Duration grace = Duration.ofSeconds(Long.parseLong(args[1]));
         DataRate throttle = DataRate.ofMegabytesPerSecond(Integer.parseInt(args[2]));
         try (Quorate quorate = Quorate.connect(settings)) {
-            for (; ; Time.system().sleep(Duration.ofSeconds(2))) {
+            for (; ; Time.system().sleep(PAUSE)) {
                 try (HeldClaim lead = quorate.claims().takeRole("healer", "replacing dead brokers")) {
                     System.out.println("Leading");
                     Reassignments moves = Reassignments.of(quorate.under(lead))
                             .journal(TopicJournal.builder(settings).build())
                             .throttle(throttle);
-                    Healer healer = new Healer(grace);
-                    for (; lead.isHeld(); Time.system().sleep(Duration.ofSeconds(2))) {
-                        if (healer.resumes) {
-                            moves.resume().ifPresent(Healer::finish); // what an earlier run left
-                        }
-                        for (int broker : healer.dead(quorate.observe())) {
-                            finish(moves.start(moves.plan(ReassignmentGoal.decommission(broker))));
-                            moves.unregister(broker);
-                            System.out.println("Replaced broker " + broker);
-                        }
+                    Healer healer = new Healer(quorate, moves, grace);
+                    for (; lead.isHeld(); Time.system().sleep(PAUSE)) {
+                        healer.step();
                     }
-                } catch (KafkaOperationException e) { // another instance leads, or it cannot be done now
+                } catch (KafkaOperationException e) { // another instance leads, or the cluster does not answer
                     System.out.println(e.getMessage());
                 }
             }
         }
     }
 
+    /** Does at most one thing, because the cluster may have changed when that ends. */
+    private void step() {
+        ClusterState now = quorate.observe();
+        List<Integer> dead = rules.dead(now);
+        Optional<String> reasonToWait = HealingRules.reasonToWait(now);
+        try {
+            if (reasonToWait.isPresent()) {
+                System.out.println("Doing nothing, because " + reasonToWait.get());
+            } else if (!dead.isEmpty()) {
+                empty(dead.get(0), now);
+            } else if (!now.onlineBrokers().equals(onlineAtLastResume)) {
+                // An earlier leader may have left a run, and a broker that is back may still be throttled.
+                moves.resume().ifPresent(Healer::finish);
+                onlineAtLastResume = now.onlineBrokers();
+            }
+        } catch (KafkaOperationException e) {
+            System.out.println(e.getMessage());
+        }
+    }
+
+    private void empty(int broker, ClusterState now) {
+        rules.postpone(broker);
+        ReassignmentPlan plan =
+                ReassignmentPlanner.plan(now, ReassignmentRequest.of(ReassignmentGoal.decommission(broker)));
+        if (HealingRules.keepsRacks(plan, now)) {
+            finish(moves.start(plan));
+        } else {
+            System.out.println("Not emptying broker " + broker + ", because a partition would lose a rack");
+        }
+    }
+
     private static void finish(ReassignmentExecution run) {
         System.out.println("Running " + run.runId());
-        // Not requireSuccess(): a throttle left on the dead broker must not prevent unregistering it.
-        run.completion().toCompletableFuture().join().throwIfFailed();
+        // Not requireSuccess(): a throttle that is left on the dead broker is no failure.
+        ReassignmentResult result =
+                run.completion().toCompletableFuture().join().throwIfFailed();
+        System.out.println(result.describe());
+        System.out.println("If the broker will not return, unregister it. Otherwise, start it and plan AddBrokers.");
     }
 }

@@ -37,6 +37,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -87,6 +88,10 @@ class HealerIT {
             assertThatThrownBy(() -> ReassignmentExecutor.using(cluster.admin()).unregister(2))
                     .hasMessageContaining("Quorate.connect");
             assertThat(other.health().describe()).contains("the restarter holds node 2");
+            assertThat(restarts(other, cluster)
+                            .plan(UpgradeRequest.restart().build())
+                            .describe())
+                    .contains("The run stops no node while the restarter holds node 2");
 
             hostIsBack.complete(null);
             restart.await(LONG).requireSuccess();
@@ -142,18 +147,23 @@ class HealerIT {
                     frozen.thaw();
                     Await.until(() ->
                             assertThat(frozen.output()).containsAnyOf("is lost", "another process has taken it over"));
-                    restarted.awaitOutput("Replaced broker 4");
+                    restarted.awaitOutput("broker 4 hosts 0 replicas");
 
                     assertThat(restart.await(LONG).isSuccess())
                             .as("the restart waited for broker 4")
                             .isFalse();
+                    assertThat(quorate.observe().broker(4))
+                            .as("unregistering is left to a person")
+                            .isPresent();
+                    Reassignments.of(quorate).unregister(4);
+                    Await.until(() -> assertThat(quorate.observe().broker(4)).isEmpty());
                     UpgradeResult rest = restarts.resume().orElseThrow().await(LONG);
                     rest.requireSuccess();
                     assertThat(rest.runId()).isEqualTo(restart.runId());
                     assertThat((killed.output() + frozen.output() + restarted.output())
                                     .lines()
-                                    .filter(line -> line.startsWith("Replaced")))
-                            .containsExactly("Replaced broker 4");
+                                    .filter(line -> line.startsWith("broker 4 hosts")))
+                            .containsExactly("broker 4 hosts 0 replicas");
                 }
             }
             assertThat(admin.describeCluster(new DescribeClusterOptions().includeFencedBrokers(true))
@@ -170,17 +180,41 @@ class HealerIT {
         }
     }
 
+    @Test
+    @Tag("full")
+    void aRackOutageIsLeftAlone() throws Exception {
+        try (TestCluster cluster = cluster(id -> id == 4 ? "b" : "a");
+                Child healer = healer(cluster)) {
+            Map<Integer, List<Integer>> before = replicas(cluster.admin());
+            healer.awaitOutput("Leading");
+
+            cluster.stop(4);
+
+            // Five rounds outlast the grace period.
+            Await.until(() -> assertThat(healer.output().lines())
+                    .filteredOn(line -> line.endsWith("rack b is down"))
+                    .hasSizeGreaterThan(4));
+            assertThat(replicas(cluster.admin())).isEqualTo(before);
+            assertThat(healer.output()).doesNotContain("Running");
+        }
+    }
+
     private Child healer(TestCluster cluster) throws IOException {
         return Child.start(directory, Healer.class, cluster.bootstrapServers(), "3", "1");
     }
 
     private static TestCluster cluster() throws Exception {
+        return cluster(id -> "a");
+    }
+
+    private static TestCluster cluster(IntFunction<String> racks) throws Exception {
         TestClusterBuilder builder = TestCluster.builder()
                 .node(NodeSpec.controller(9))
                 .property("broker.session.timeout.ms", "9000")
                 .property("offsets.topic.num.partitions", "1")
                 .property("transaction.state.log.num.partitions", "1");
-        IntStream.rangeClosed(1, 4).forEach(id -> builder.node(NodeSpec.broker(id)));
+        IntStream.rangeClosed(1, 4)
+                .forEach(id -> builder.node(NodeSpec.broker(id).withRack(racks.apply(id))));
         TestCluster cluster = builder.start();
         try (Quorate quorate = Quorate.connect(cluster.clientConfig())) {
             Map<String, String> minIsr = Map.of("min.insync.replicas", "2");

@@ -9,67 +9,120 @@ import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Endpoint;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
+import io.quorate.cluster.Partition;
+import io.quorate.cluster.Topic;
+import io.quorate.reassignment.plan.ReassignmentGoal;
+import io.quorate.reassignment.plan.ReassignmentPlan;
+import io.quorate.reassignment.plan.ReassignmentPlanner;
+import io.quorate.reassignment.plan.ReassignmentRequest;
+import io.quorate.reassignment.plan.ReplicaMap;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class HealerTest {
     private static final Instant START = Instant.EPOCH;
 
-    // docs begin
+    private final HealingRules rules = new HealingRules(Duration.ofSeconds(60));
+
+    @ParameterizedTest
+    @CsvSource({"Aabbcc, [1]", "AaBbcc, '[1, 3]'", "Aaaa, [1]", "AAbbcc, []", "Abc, []", "AAaaa, []", "AaaBbbCcc, []"})
+    void actsOnlyIfFewBrokersAndNoRackAreDown(String brokers, String dead) {
+        assertThat(rules.dead(cluster(brokers, 0))).isEmpty();
+        assertThat(rules.dead(cluster(brokers, 61))).hasToString(dead);
+    }
+
     @Test
     void aBrokerThatIsRestartingIsNotDead() {
-        Claim restart = Claim.on(Set.of(2), "upgrader", "rolling restart", START.plusSeconds(600));
-        Healer healer = new Healer(Duration.ofSeconds(60));
+        Claim restart = Claim.on(Set.of(1), "upgrader", "rolling restart", START.plusSeconds(600));
 
-        assertThat(healer.dead(twoAndThreeDown(START, restart))).isEmpty();
-        assertThat(healer.dead(twoAndThreeDown(START.plusSeconds(61), restart))).containsExactly(3);
+        assertThat(rules.dead(cluster("AaBbcc", 0, restart))).isEmpty();
+        assertThat(rules.dead(cluster("AaBbcc", 61, restart))).containsExactly(3);
     }
 
-    private static ClusterState twoAndThreeDown(Instant at, Claim... claims) {
-        List<Broker> brokers = Stream.of(1, 2, 3)
-                .map(id -> new Broker(id, new Endpoint("kafka-" + id, 9092), null, id > 1))
-                .toList();
-        return ClusterState.builder("cluster", at)
+    @Test
+    void theGraceBeginsAgainAfterUnreadableClaimsAndAfterARackOutage() {
+        Observed<List<Claim>> unreadable = Observed.unavailable(new Gap("claims", Gap.Kind.UNREACHABLE, "no leader"));
+
+        assertThat(rules.dead(cluster("Aabb", 0))).isEmpty();
+        assertThat(rules.dead(cluster("Aabb", 61).toBuilder().claims(unreadable).build()))
+                .isEmpty();
+        assertThat(rules.dead(cluster("Aabb", 62))).isEmpty();
+        assertThat(rules.dead(cluster("AAbb", 200))).isEmpty();
+        assertThat(rules.dead(cluster("Aabb", 201))).isEmpty();
+    }
+
+    @Test
+    void aBrokerThatCannotBeEmptiedGivesWayToTheNext() {
+        assertThat(rules.dead(cluster("AaBbcc", 0))).isEmpty();
+        rules.postpone(1);
+
+        assertThat(rules.dead(cluster("AaBbcc", 61))).containsExactly(3);
+        assertThat(rules.dead(cluster("AaBbcc", 122))).containsExactly(1, 3);
+    }
+
+    @Test
+    void emptiedBrokersDoNotCountAsDown() {
+        ClusterState now = cluster("AaaaAAA", 0).toBuilder()
+                .topics(cluster("Aaaa", 0).topics())
+                .build();
+
+        assertThat(HealingRules.reasonToWait(now)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2, false", "3, true"})
+    void noPartitionLosesARack(int unavailable, boolean keeps) {
+        ClusterState now = cluster("Aabb", 0);
+        var request =
+                ReassignmentRequest.builder(ReassignmentGoal.decommission(1)).exclude(Set.of(unavailable));
+        ReassignmentPlan plan = ReassignmentPlanner.plan("cluster", ReplicaMap.of(now), request.build());
+
+        assertThat(plan.moves()).hasSize(1);
+        assertThat(HealingRules.keepsRacks(plan, now)).isEqualTo(keeps);
+    }
+
+    @Test
+    void theGuideShowsTheHealer() throws IOException {
+        String healer = Files.readString(Path.of("src/main/java/io/quorate/examples/healer/Healer.java"));
+
+        assertThat(healer).doesNotContain("org.apache.kafka");
+        assertThat(Files.readString(Path.of("../docs/services.md"))).contains(healer.substring(healer.indexOf("/**")));
+    }
+
+    /** A letter is the rack of a broker, in upper case if that is down. Each broker shares a partition with the last one. */
+    private static ClusterState cluster(String racks, int seconds, Claim... claims) {
+        List<Broker> brokers = new ArrayList<>();
+        Topic.Builder topic = Topic.builder("orders");
+        int last = racks.length();
+        for (int id = 1; id <= last; id++) {
+            char rack = racks.charAt(id - 1);
+            brokers.add(new Broker(
+                    id,
+                    new Endpoint("kafka-" + id, 9092),
+                    "" + Character.toLowerCase(rack),
+                    Character.isUpperCase(rack)));
+            if (id < last) {
+                topic.partition(Partition.builder(id - 1)
+                        .replicas(List.of(id, last))
+                        .isr(List.of(last))
+                        .leader(last)
+                        .build());
+            }
+        }
+        return ClusterState.builder("cluster", START.plusSeconds(seconds))
                 .brokers(Observed.present(brokers))
+                .topics(Observed.present(Map.of("orders", topic.build())))
                 .claims(Observed.present(List.of(claims)))
                 .build();
-    }
-    // docs end
-
-    @Test
-    void noBrokerIsDeadWhileClaimsAreUnreadable() {
-        Observed<List<Claim>> unreadable = Observed.unavailable(new Gap("claims", Gap.Kind.UNREACHABLE, "no leader"));
-        Healer healer = new Healer(Duration.ofSeconds(60));
-
-        assertThat(healer.dead(twoAndThreeDown(START))).isEmpty();
-        assertThat(healer.dead(twoAndThreeDown(START.plusSeconds(61)).toBuilder()
-                        .claims(unreadable)
-                        .build()))
-                .isEmpty();
-        assertThat(healer.dead(twoAndThreeDown(START.plusSeconds(62))))
-                .as("the grace begins again")
-                .isEmpty();
-    }
-
-    @Test
-    void theGuideShowsThisTestAndTheLoopOfAHealerOfAtMostEightyLines() throws IOException {
-        String guide = Files.readString(Path.of("../docs/services.md")).replaceAll("\\s", "");
-        String healer = Files.readString(Path.of("src/main/java/io/quorate/examples/healer/Healer.java"));
-        String test = Files.readString(Path.of("src/test/java/io/quorate/examples/healer/HealerTest.java"));
-
-        assertThat(healer.lines().count()).isLessThanOrEqualTo(80);
-        assertThat(healer).doesNotContain("org.apache.kafka");
-        assertThat(guide).contains(between(healer, "try (HeldClaim", "} catch"), between(test, "@Test", "// docs end"));
-    }
-
-    private static String between(String text, String first, String end) {
-        return text.substring(text.indexOf(first), text.indexOf(end)).replaceAll("\\s", "");
     }
 }

@@ -1,0 +1,87 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.examples.healer;
+
+import io.quorate.cluster.Broker;
+import io.quorate.cluster.ClusterState;
+import io.quorate.reassignment.plan.ReassignmentPlan;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/** Decides which brokers are dead, and when to leave the cluster to a person. It sends no request. */
+final class HealingRules {
+    private final Map<Integer, Instant> downSince = new TreeMap<>();
+    private final Duration grace;
+
+    HealingRules(Duration grace) {
+        this.grace = grace;
+    }
+
+    /** Brokers that fail together usually return together, and copying their data would overload the rest. */
+    static Optional<String> reasonToWait(ClusterState now) {
+        if (!now.brokers().isComplete()
+                || !now.topics().isComplete()
+                || !now.claims().isComplete()) {
+            return Optional.of("the brokers, topics or claims cannot be read completely");
+        }
+        List<Broker> down = down(now);
+        for (Broker broker : down) {
+            if (now.brokers().orElse(List.of()).stream()
+                    .filter(other -> Objects.equals(other.rack(), broker.rack()))
+                    .allMatch(Broker::fenced)) {
+                return Optional.of("rack " + broker.rack() + " is down");
+            }
+        }
+        boolean tooMany =
+                down.size() > 2 || 2 * down.size() > now.onlineBrokers().size();
+        return tooMany ? Optional.of(down.size() + " brokers are down") : Optional.empty();
+    }
+
+    /** Returns the brokers that were down for the whole grace period. A claimed broker is down on purpose. */
+    List<Integer> dead(ClusterState now) {
+        List<Broker> down = reasonToWait(now).isPresent() ? List.of() : down(now);
+        List<Integer> unclaimed = down.stream()
+                .map(Broker::nodeId)
+                .filter(id -> now.claims().orElse(List.of()).stream().noneMatch(claim -> claim.covers(id)))
+                .toList();
+        downSince.keySet().retainAll(unclaimed);
+        Instant limit = now.observedAt().minus(grace);
+        return unclaimed.stream()
+                .filter(id ->
+                        downSince.computeIfAbsent(id, any -> now.observedAt()).isBefore(limit))
+                .toList();
+    }
+
+    /** Starts the broker's grace period again, so that one which cannot be emptied does not hold up the others. */
+    void postpone(int broker) {
+        downSince.remove(broker);
+    }
+
+    static boolean keepsRacks(ReassignmentPlan plan, ClusterState now) {
+        return plan.moves().stream().allMatch(move -> racks(move.to(), now) >= racks(move.from(), now));
+    }
+
+    private static long racks(List<Integer> brokers, ClusterState now) {
+        return brokers.stream()
+                .map(id -> now.broker(id).map(Broker::rack))
+                .distinct()
+                .count();
+    }
+
+    /** A broker without replicas only waits to be unregistered. */
+    private static List<Broker> down(ClusterState now) {
+        Set<Integer> inUse = now.topics().orElse(Map.of()).values().stream()
+                .flatMap(topic -> topic.partitions().stream())
+                .flatMap(partition -> partition.replicas().stream())
+                .collect(Collectors.toSet());
+        return now.brokers().orElse(List.of()).stream()
+                .filter(broker -> broker.fenced() && inUse.contains(broker.nodeId()))
+                .toList();
+    }
+}
