@@ -7,6 +7,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.micrometer.core.instrument.Metrics;
 import io.quorate.Quorate;
 import io.quorate.architecture.Await;
+import io.quorate.architecture.Child;
+import io.quorate.cluster.Claim;
+import io.quorate.examples.healer.Healer;
 import io.quorate.fixture.ClusterInUse;
 import io.quorate.reassignment.Reassignments;
 import io.quorate.testkit.cluster.NodeSpec;
@@ -163,6 +166,19 @@ class FirstSamplesIT {
         assertThat(shown).contains("stop its consumers first", "rereads");
         assertThat(inUse.committed("invoicing")).isZero();
         cluster.admin().deleteConsumerGroups(List.of("invoicing")).all().get();
+    }
+
+    /** The cluster stays opted in, so the moves and the upgrade of the last samples take claims. */
+    @Test
+    void aNodeIsClaimedBesideAHealerThatFindsNothingToDo() throws Exception {
+        run("services", 2, () -> {});
+
+        assertThat(topic(Claim.TOPIC).partitions()).hasSize(1);
+        try (Child healer = Child.start(directory, Healer.class, cluster.bootstrapServers(), "600", "50")) {
+            healer.awaitOutput("Leading");
+            run("services", 2, () -> {});
+            assertThat(healer.output()).doesNotContain("Running", "Doing nothing");
+        }
     }
 
     @Test

@@ -133,6 +133,21 @@ class MeasuredGoalsTest {
         assertThat(cluster.partition("orders", 0).replicas).containsExactly(1);
     }
 
+    @Test
+    void aPartitionThatKafkaAddedWithTooManyReplicasHasARemedy() {
+        ReassignmentGoal goal = ReassignmentGoal.moveTopics(Set.of("orders"), 3, 4);
+        ReassignmentPlan plan = Plans.observed(cluster, goal);
+        cluster.grow("orders", List.of(1, 2, 3));
+
+        assertThat(rig.run(cluster, plan).describe())
+                .startsWith("INCOMPLETE")
+                .contains("no place for orders-4", "ChangeReplicationFactor");
+
+        rig.run(cluster, Plans.observed(cluster, ReassignmentGoal.changeReplicationFactor("orders", 2)))
+                .requireSuccess();
+        rig.run(cluster, Plans.observed(cluster, goal)).requireSuccess();
+    }
+
     private ReassignmentPlan emptying() {
         cluster.logDirs.spare.add("/other");
         return Plans.observed(cluster, EMPTY);

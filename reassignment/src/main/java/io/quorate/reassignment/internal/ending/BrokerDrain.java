@@ -65,6 +65,7 @@ public record BrokerDrain(RunContext context, Set<Integer> leaving) {
 
         Map<Integer, Integer> held = new HashMap<>();
         List<PartitionMove> moves = new ArrayList<>();
+        List<TopicPartition> unplaced = new ArrayList<>();
         Map<String, Uuid> topicIds = new HashMap<>();
         List<String> unseen = RunControl.unseen(state.topics());
         boolean isEmpty = unseen.isEmpty();
@@ -86,10 +87,17 @@ public record BrokerDrain(RunContext context, Set<Integer> leaving) {
                             || !planned.topic(topic.name()).id().equals(topic.id());
                     if (isNew && isCovered(topic)) {
                         others.place(name, now, misplaced, state.onlineBrokers())
-                                .ifPresent(target -> moves.add(new PartitionMove(name, now, target)));
+                                .ifPresentOrElse(
+                                        target -> moves.add(new PartitionMove(name, now, target)),
+                                        () -> unplaced.add(name));
                     }
                 }
             }
+        }
+        if (!unplaced.isEmpty()) {
+            facts.add(
+                    "The plan's brokers, racks and limits leave no place for " + Leftovers.names(unplaced)
+                            + ". A partition that is added during a reassignment can get too many replicas; if so, plan ChangeReplicationFactor first.");
         }
         leaving.stream()
                 .sorted()
