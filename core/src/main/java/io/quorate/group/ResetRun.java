@@ -81,7 +81,8 @@ final class ResetRun {
             return new ResetResult(plan, List.of(), problems);
         }
         SeenForReset now = resets.readAgain(plan);
-        ResetPlan current = plan.request().awaitsStop() ? StoredReset.afterStop(plan, now) : plan;
+        ResetPlan current =
+                StoredReset.afterRetention(plan.request().awaitsStop() ? StoredReset.afterStop(plan, now) : plan, now);
         problems.addAll(ResetDecision.since(current, now));
         return problems.isEmpty() && !current.changes().isEmpty()
                 ? write(current, now.isShare())

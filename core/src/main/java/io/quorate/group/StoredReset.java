@@ -13,6 +13,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 
 /** The JSON of a reset. It keeps the offsets that were planned, not the target that they came from, and what they were checked against. */
@@ -34,6 +36,8 @@ final class StoredReset {
                         .put("topicIds", origin.topicIds())
                         .put("groupId", request.groupId())
                         .put("awaitsStop", awaitsStop)
+                        .put("followsLogStart", followsLogStart(request))
+                        .put("namesPartitions", !request.partitions().isEmpty())
                         .put("createGroup", request.mayCreate())
                         .put("allowUncheckedOffsets", request.allowsUnchecked())
                         .put("changes", JsonParts.each(plan.changes(), change -> GroupJson.change(change)
@@ -64,6 +68,12 @@ final class StoredReset {
 
         ResetRequest.Builder request =
                 ResetRequest.builder(json.get("groupId").text(), new ResetTarget.Offsets(targets));
+        if (Boolean.TRUE.equals(json.get("followsLogStart").value())) {
+            request.outOfRange(ResetRequest.OutOfRange.CLAMP);
+        }
+        if (Boolean.TRUE.equals(json.get("namesPartitions").value())) {
+            request.partitions(targets.keySet());
+        }
         if (json.flag("createGroup")) {
             request.createGroup();
         }
@@ -78,6 +88,27 @@ final class StoredReset {
                 changes,
                 List.of(),
                 json.get("notes").list(JsonTree::text));
+    }
+
+    private static boolean followsLogStart(ResetRequest request) {
+        return request.target() instanceof ResetTarget.Earliest
+                || request.outOfRange() == ResetRequest.OutOfRange.CLAMP;
+    }
+
+    /** Raises the targets that retention has passed to the start of the log, if the request allows that. It skips only deleted records. */
+    static ResetPlan afterRetention(ResetPlan plan, SeenForReset seen) {
+        if (!followsLogStart(plan.request())) {
+            return plan;
+        }
+        List<OffsetChange> changes = plan.changes().stream()
+                .map(change -> Optional.ofNullable(seen.logs().get(change.partition()))
+                        .flatMap(Observed::value)
+                        .filter(log -> log.start() > change.to())
+                        .map(log -> new OffsetChange(
+                                change.partition(), change.from(), log.start(), log.start(), log.end()))
+                        .orElse(change))
+                .toList();
+        return new ResetPlan(plan.request(), changes, plan.problems(), plan.notes());
     }
 
     /**
@@ -111,6 +142,16 @@ final class StoredReset {
                         log.map(SeenForReset.Range::end).orElse(change.logEnd())));
                 acknowledged.put(partition, done);
             }
+        }
+        if (plan.request().partitions().isEmpty()) {
+            Set<TopicPartition> planned =
+                    plan.changes().stream().map(OffsetChange::partition).collect(Collectors.toSet());
+            Set<String> topics = planned.stream().map(TopicPartition::topic).collect(Collectors.toSet());
+            seen.commits().orElse(Map.of()).forEach((partition, commit) -> {
+                if (topics.contains(partition.topic()) && !planned.contains(partition)) {
+                    notes.add(partition + " stays at " + commit + ": the plan does not include it");
+                }
+            });
         }
         return new ResetPlan(plan.request().withDone(acknowledged), changes, List.of(), notes);
     }

@@ -13,6 +13,7 @@ import io.quorate.internal.admin.PlanOrigin;
 import io.quorate.result.Finding;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -368,9 +369,45 @@ class ResetDecisionTest {
         assertThatThrownBy(() -> filedWhileRunning(500)).hasMessageContaining("had problems");
     }
 
+    @Test
+    void aTicketFollowsRetentionOnlyIfItsTargetIsTheStartOfTheLog() {
+        SeenForReset before = seen(EMPTY, 40L, 60L);
+        Map<TopicPartition, Observed<SeenForReset.Range>> logs = new HashMap<>(before.logs());
+        logs.replaceAll((partition, log) -> Observed.present(new SeenForReset.Range(30, 100)));
+        SeenForReset later = new SeenForReset(before.group(), before.commits(), logs, Map.of());
+
+        ResetPlan earliest = StoredReset.afterRetention(filedWhileRunning(new ResetTarget.Earliest()), later);
+
+        assertThat(earliest.changes()).extracting(OffsetChange::to).containsExactly(30L);
+        assertThat(ResetDecision.since(earliest, later)).isEmpty();
+        assertThat(ResetDecision.since(StoredReset.afterRetention(filedWhileRunning(20), later), later))
+                .extracting(ResetProblem::kind)
+                .containsExactly(ResetProblem.Kind.OUT_OF_RANGE);
+    }
+
+    @Test
+    void aTicketNamesAPartitionThatWasAddedSince() {
+        ResetPlan filed = filedWhileRunning(20);
+        TopicPartition old = filed.changes().get(0).partition();
+        SeenForReset before = seen(EMPTY, 40L, 60L);
+        var commits = Observed.present(
+                Map.of(old, 40L, new TopicPartition(old.topic(), 7), 5L, new TopicPartition("other", 0), 1L));
+
+        ResetPlan plan =
+                StoredReset.afterStop(filed, new SeenForReset(before.group(), commits, before.logs(), Map.of()));
+
+        assertThat(new ResetResult(plan, plan.changes(), List.of()).describe())
+                .contains("-7 stays at 5")
+                .doesNotContain("other-0");
+    }
+
     private static ResetPlan filedWhileRunning(long target) {
+        return filedWhileRunning(new ResetTarget.Offset(target));
+    }
+
+    private static ResetPlan filedWhileRunning(ResetTarget target) {
         var running = new SeenForReset.Standing(GroupType.CLASSIC, GroupPhase.STABLE, 1);
-        ResetRequest request = ResetRequest.builder("billing", new ResetTarget.Offset(target))
+        ResetRequest request = ResetRequest.builder("billing", target)
                 .build()
                 .withOrigin(Optional.of(new PlanOrigin("cluster", Map.of())));
         return StoredJson.restore(

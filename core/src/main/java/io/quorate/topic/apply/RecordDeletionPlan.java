@@ -163,6 +163,8 @@ public final class RecordDeletionPlan implements Plan {
         if (!movesGroups && affected.stream().anyMatch(AffectedGroup::needsMove)) {
             lines.add("note: with auto.offset.reset=latest, these groups also skip the records that are kept;"
                     + " movingGroups() moves them to the new start");
+        } else if (affected.stream().anyMatch(AffectedGroup::needsMove)) {
+            lines.add("note: the consumers of a group that is moved must be stopped first");
         }
         notes.forEach(note -> lines.add("note: " + note));
         groups.gaps().forEach(gap -> lines.add("note: more groups may be affected; could not read " + gap.describe()));
