@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
@@ -106,11 +107,11 @@ class ClaimHistoryIT {
         for (Child child : running) {
             child.awaitOutput("held");
         }
-        Await.until(() -> assertThat(cluster.admin()
-                        .describeTopics(List.of(Claim.TOPIC))
-                        .allTopicNames()
-                        .get()
-                        .get(Claim.TOPIC)
+        Await.until(() -> assertThat(Objects.requireNonNull(cluster.admin()
+                                .describeTopics(List.of(Claim.TOPIC))
+                                .allTopicNames()
+                                .get()
+                                .get(Claim.TOPIC))
                         .partitions()
                         .get(0)
                         .isr())

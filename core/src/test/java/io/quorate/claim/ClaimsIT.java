@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.quorate.Quorate;
 import io.quorate.architecture.Await;
 import io.quorate.architecture.Child;
@@ -26,6 +27,7 @@ import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Properties;
 import java.util.Queue;
 import java.util.Set;
@@ -331,11 +333,11 @@ class ClaimsIT {
     @Test
     void theTopicOfAnEarlierReleaseIsPinnedByWhoeverMay() throws Exception {
         ConfigResource topic = new ConfigResource(ConfigResource.Type.TOPIC, Claim.TOPIC);
-        Callable<ConfigEntry> unclean = () -> cluster.admin()
-                .describeConfigs(List.of(topic))
-                .all()
-                .get()
-                .get(topic)
+        Callable<ConfigEntry> unclean = () -> Objects.requireNonNull(cluster.admin()
+                        .describeConfigs(List.of(topic))
+                        .all()
+                        .get()
+                        .get(topic))
                 .get("unclean.leader.election.enable");
         ConfigEntry pinned = unclean.call();
         assertThat(pinned.value()).isEqualTo("false");
@@ -365,6 +367,7 @@ class ClaimsIT {
                 {"nodes":[],"role":"%s","holder":"test","purpose":"test","expiryMs":60000,"token":%s}""".formatted(name, token);
     }
 
+    @CanIgnoreReturnValue
     private long write(String id, @Nullable String value) throws Exception {
         try (var producer =
                 new KafkaProducer<>(cluster.clientConfig(), new StringSerializer(), new StringSerializer())) {
