@@ -87,7 +87,6 @@ public final class TransactionChanges {
 
     /** The ids are only for the fingerprint: {@link #apply} finds each transaction again, so an outage need not refuse the plan. */
     private TransactionPlan withOrigin(TransactionPlan plan) {
-
         Observed<PlanOrigin> origin =
                 PlanOrigin.read(calls, plan.ends().stream().map(OpenTransaction::partition));
         return new TransactionPlan(PlannedSteps.withBasis(plan.ends(), origin.orElse(PlanOrigin.UNKNOWN)), List.of());

@@ -168,13 +168,7 @@ final class DurabilityRun {
 
     /** Returns false if the run was asked to stop. */
     private boolean run(List<Position> together) {
-        // A replica change waits in its own loop, which also slows down the copies that it adopts.
-        // The wait for its receivers, which comes before it, changes nothing.
-        DurabilityStep step = together.get(0).step();
-        if (!(step instanceof ReplicaChange || step instanceof DurabilityStep.AwaitBrokers)) {
-            awaitWindow(together.get(0));
-        }
-        claimFor(together.get(0));
+        awaitWindowAndClaim(together.get(0));
         if (control.requested() != null) {
             return false;
         }
@@ -197,6 +191,20 @@ final class DurabilityRun {
             together.forEach(position -> tell(new DurabilityEvent.StepFinished(position, took)));
         }
         return done;
+    }
+
+    private void awaitWindowAndClaim(Position position) {
+        // A replica change waits in its own loop, which also slows down the copies that it adopts.
+        // The wait for its receivers, which comes before it, changes nothing.
+        if (position.step() instanceof ReplicaChange || position.step() instanceof DurabilityStep.AwaitBrokers) {
+            claimFor(position);
+            return;
+        }
+        // The window may close while the run waits for the claim.
+        do {
+            awaitWindow(position);
+            claimFor(position);
+        } while (control.requested() == null && !control.windowReasons().isEmpty());
     }
 
     /** Moves claim their own brokers, and a step that only waits needs no claim. */

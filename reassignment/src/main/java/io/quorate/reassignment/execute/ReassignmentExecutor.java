@@ -75,7 +75,7 @@ import org.apache.kafka.common.KafkaException;
  *
  * <p>When a run takes over the journal of another plan, adopted copies stay throttled until the new rate replaces the
  * old; a run with neither a throttle nor a window removes it. The earlier plan is over, and is never resumed. Copies that
- * cannot be cancelled safely, continue without a throttle, and are named. To keep the copies that would be cancelled,
+ * cannot be cancelled safely continue without a throttle, and are named. To keep the copies that would be cancelled,
  * finish the earlier plan first. Without a journal, the result names the rates on its own brokers, and the throttles of
  * copies that were in flight at its start.
  */

@@ -30,8 +30,8 @@ import org.apache.kafka.common.config.ConfigResource;
  * Takes over from unfinished runs of other plans before a run begins. Not thread-safe.
  *
  * <p>If copies continue, their throttle stays set, and the duty to restore it passes to the journal of the new plan. It is written there
- * before it is removed from the old journal; after a crash in between both restore the same values. So does the duty to restore
- * the brokers that are offline, unless the earlier run has reported that in a result of its own.
+ * before it is removed from the old journal; after a crash in between both restore the same values. The throttles of offline brokers
+ * are handed over in the same way, unless the earlier run has reported them in its own result.
  */
 final class Takeover {
     private final Leftovers leftovers;

@@ -5,9 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.reassignment.execute.PartitionModel.Rules;
 import io.quorate.reassignment.execute.ReassignmentResult.Outcome;
+import io.quorate.reassignment.internal.run.LogDirCancellation;
+import io.quorate.reassignment.internal.run.RunControl;
 import io.quorate.reassignment.plan.LogDirMove;
 import io.quorate.reassignment.plan.ReassignmentGoal;
 import io.quorate.reassignment.plan.ReassignmentPlan;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -93,6 +96,17 @@ class MeasuredGoalsTest {
 
         assertThat(cluster.logDirs.futures).isEmpty();
         assertThat(cluster.throttles.set()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2, 1", "4, 0"})
+    void anOfflineBrokerIsNamedOnlyIfItHostsTheReplica(int broker, int warnings) {
+        cluster.kill(broker);
+        cluster.observe(Set.of(), name -> false); // brokers answer one poll late
+        RunControl control = new RunControl(rig.time, Duration.ofMinutes(1), Duration.ofSeconds(1));
+
+        assertThat(new LogDirCancellation(cluster, control).run(Set.of(new LogDirMove("orders", 0, broker, "/other"))))
+                .hasSize(warnings);
     }
 
     @ParameterizedTest

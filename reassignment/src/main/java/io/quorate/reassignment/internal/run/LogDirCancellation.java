@@ -3,6 +3,7 @@ package io.quorate.reassignment.internal.run;
 
 import io.quorate.cluster.ClusterState;
 import io.quorate.observe.Section;
+import io.quorate.reassignment.internal.moves.Ongoing;
 import io.quorate.reassignment.plan.LogDirMove;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -10,7 +11,9 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.TimeoutException;
 
 /** Cancels copies between log dirs, whichever process started them. A request for the log dir in which a replica is cancels its copy. */
@@ -34,13 +37,15 @@ public record LogDirCancellation(ClusterGateway gateway, RunControl control) {
         Map<LogDirMove, KafkaException> errors = new HashMap<>();
         Set<Integer> online = state.onlineBrokers();
         Set<Integer> brokers = new HashSet<>();
+        List<LogDirMove> offline = new ArrayList<>();
         for (LogDirMove move : moves) {
             if (online.contains(move.broker())) {
                 brokers.add(move.broker());
             } else {
-                errors.put(move, new KafkaException("the broker is offline"));
+                offline.add(move);
             }
         }
+        mayHaveStarted(offline).forEach(move -> errors.put(move, new KafkaException("the broker is offline")));
         List<LogDirMove> back = new ArrayList<>();
         for (LogDirMove copy : gateway.futureReplicaBytes(brokers).keySet()) {
             if (moves.contains(copy)) {
@@ -54,5 +59,27 @@ public record LogDirCancellation(ClusterGateway gateway, RunControl control) {
             errors.putAll(gateway.moveLogDirs(back));
         }
         return errors;
+    }
+
+    /** A plan also names the log dirs of new replicas. None is copied between log dirs before it has arrived on its broker. */
+    private List<LogDirMove> mayHaveStarted(List<LogDirMove> moves) {
+        if (moves.isEmpty()) {
+            return moves;
+        }
+        Set<String> topics = moves.stream().map(LogDirMove::topic).collect(Collectors.toSet());
+        ClusterState state = gateway.observe(Set.of(Section.TOPICS, Section.REASSIGNMENTS), topics::contains);
+        Ongoing ongoing = Ongoing.in(state);
+        return moves.stream()
+                .filter(move -> {
+                    TopicPartition name = new TopicPartition(move.topic(), move.partition());
+                    boolean assigned = Ongoing.partition(state, name)
+                            .map(partition -> partition.replicas().contains(move.broker()))
+                            .orElse(!state.topics().isComplete());
+                    boolean arriving = ongoing.of(name)
+                            .filter(found -> found.adding().contains(move.broker()))
+                            .isPresent();
+                    return assigned && !arriving;
+                })
+                .toList();
     }
 }

@@ -146,7 +146,7 @@ public final class RunControl {
     }
 
     /** Returns why nothing may start now; empty if the window is open, or there is none. */
-    List<String> windowReasons() {
+    public List<String> windowReasons() {
         return closedWindow().stream()
                 .map(hours -> "outside the time window " + hours)
                 .toList();
