@@ -294,6 +294,7 @@ class FirstSamplesIT {
     }
 
     @Test
+    @Tag("full")
     @Order(Order.DEFAULT + 3)
     void aRestartWithASettingIsRolledBack() {
         Upgrades upgrades = Upgrades.of(quorate, new TestClusterLifecycle(cluster), new MemoryUpgradeJournal());
