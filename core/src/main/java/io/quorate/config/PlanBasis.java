@@ -4,6 +4,7 @@ package io.quorate.config;
 import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.Topic;
 import io.quorate.internal.PlanFacts;
+import io.quorate.internal.Redaction;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -104,12 +105,10 @@ final class PlanBasis {
 
     /** Brokers quote the value that they reject. */
     String redact(String text) {
-        String redacted = text;
-        for (String key : secrets) {
-            String value = writes.getOrDefault(key, Optional.empty()).orElse("").strip();
-            redacted = value.isEmpty() ? redacted : redacted.replace(value, "[hidden]");
-        }
-        return redacted;
+        List<String> values = secrets.stream()
+                .flatMap(key -> writes.getOrDefault(key, Optional.empty()).stream())
+                .toList();
+        return Redaction.hideSecrets(text, values, 1);
     }
 
     /** Why the resource is not the one that was planned for. */

@@ -122,6 +122,23 @@ class ConfigPlannerTest {
     }
 
     @Test
+    void noPartOfASecretIsQuoted() {
+        ConfigUpdate update = BROKER.setUnchecked(
+                        "listener.name.outside.plain.sasl.jaas.config", "Module required user_a=\"hunter2\" stray;")
+                .set("listener.name.outside.ssl.key.password", "xyz")
+                .setUnchecked("listener.name.outside.ssl.keystore.password", "xyz-and-more");
+        var error = new InvalidRequestException(
+                "hunter2, xyz, xyz-and-more: Value not specified for key 'stray' in JAAS config");
+
+        ConfigPlan rejected = ConfigPlanner.plan(scene.seen(update.resource()), update, writes -> Optional.of(error));
+
+        assertThat(rejected.refusals())
+                .singleElement()
+                .asString()
+                .endsWith("[hidden], [hidden], [hidden]: Value not specified for key [hidden] in JAAS config");
+    }
+
+    @Test
     void aSecretIsNeverQuotedAndCannotBeRestored() {
         String key = "listener.name.outside.ssl.key.password";
         ConfigUpdate update = BROKER.set(key, "hunter2");

@@ -1,21 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.internal.secret;
 
+import io.quorate.internal.Redaction;
 import io.quorate.internal.SecretKeys;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
-import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
-import java.util.regex.Pattern;
 import javax.crypto.SecretKeyFactory;
 import javax.crypto.spec.PBEKeySpec;
 import org.apache.kafka.common.config.types.Password;
@@ -25,8 +22,6 @@ public final class Secrets {
     /** Stands for a secret in texts and saved plans. */
     public static final String HIDDEN = Password.HIDDEN;
 
-    /** For a JAAS config with a syntax error, Kafka quotes the token at which it stopped. */
-    private static final Pattern JAAS_TOKEN = Pattern.compile("'[^']*'(?= in JAAS)");
     /** Replacing anything shorter would make messages unreadable. */
     private static final int MIN_LENGTH = 4;
 
@@ -78,24 +73,12 @@ public final class Secrets {
 
     /** For text from elsewhere, such as a broker's log or a command's error, which may quote a value or a part of a JAAS config. */
     public String redact(String text) {
-        List<String> parts = new ArrayList<>(values.values());
-        for (String value : values.values()) {
-            SecretKeys.OPTION.matcher(value).results().forEach(option -> {
-                for (int group = 1; group <= option.groupCount(); group++) {
-                    parts.add(Objects.requireNonNullElse(option.group(group), ""));
-                }
-            });
-        }
-        return without(values.isEmpty() ? text : JAAS_TOKEN.matcher(text).replaceAll(HIDDEN), parts);
+        return Redaction.hideSecrets(text, values.values(), MIN_LENGTH);
     }
 
-    /** The longest first: a value that contains another would otherwise be hidden only in part. */
+    /** Hides whole values only. */
     public static String without(String text, Collection<String> secrets) {
-        return secrets.stream()
-                .map(String::strip)
-                .filter(secret -> secret.length() >= MIN_LENGTH)
-                .sorted(Comparator.comparingInt(String::length).reversed())
-                .reduce(text, (clean, secret) -> clean.replace(secret, HIDDEN));
+        return Redaction.hideValues(text, secrets, MIN_LENGTH);
     }
 
     /** Tells a corrected password from the first one without storing either. Slow on purpose; empty without secrets. */
