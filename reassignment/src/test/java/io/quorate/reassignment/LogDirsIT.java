@@ -14,8 +14,10 @@ import io.quorate.reassignment.plan.ReassignmentGoal;
 import io.quorate.reassignment.plan.ReassignmentPlan;
 import io.quorate.reassignment.plan.ReassignmentPlanner;
 import io.quorate.reassignment.plan.ReassignmentRequest;
+import io.quorate.testkit.cluster.Layout;
 import io.quorate.testkit.cluster.NodeSpec;
 import io.quorate.testkit.cluster.TestCluster;
+import io.quorate.testkit.cluster.TestClusterBuilder;
 import io.quorate.testkit.fault.Faults;
 import io.quorate.testkit.fault.Target;
 import java.time.Duration;
@@ -39,6 +41,8 @@ import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Brokers with two log dirs each, judged by a raw {@link Admin}. */
 @Tag("full")
@@ -96,15 +100,21 @@ class LogDirsIT {
     }
 
     /** KAFKA-15608: after the copy, Kafka alone never lets the follower of the empty partition rejoin. */
-    @Test
-    void aFollowerRejoinsAfterTheLeaderMovedAPurgedPartition() throws Exception {
-        try (TestCluster cluster = TestCluster.builder()
-                .node(NodeSpec.combined(1))
-                .node(NodeSpec.broker(2))
-                .node(NodeSpec.broker(3))
-                .logDirs(2)
-                .startTimeout(Duration.ofMinutes(3))
-                .start()) {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aFollowerRejoinsAfterTheLeaderMovedAPurgedPartition(boolean withZooKeeper) throws Exception {
+        TestClusterBuilder nodes = withZooKeeper
+                ? TestCluster.builder()
+                        .version("3.9.2")
+                        .layout(Layout.ZOOKEEPER)
+                        .nodes(3)
+                : TestCluster.builder()
+                        .node(NodeSpec.combined(1))
+                        .node(NodeSpec.broker(2))
+                        .node(NodeSpec.broker(3));
+        try (TestCluster cluster =
+                        nodes.logDirs(2).startTimeout(Duration.ofMinutes(3)).start();
+                Quorate quorate = Quorate.connect(cluster.clientConfig())) {
             Admin admin = cluster.admin();
             createOrders(cluster);
             TopicPartition purged = new TopicPartition("orders", 0);
@@ -114,8 +124,11 @@ class LogDirsIT {
                     .get();
             int epoch = leaderEpoch(admin, withRecords);
 
+            quorate.claims().enable();
+            Reassignments moves = Reassignments.of(quorate);
             for (String dir : dirs(admin, 1).keySet()) {
-                run(Reassignments.of(Quorate.using(admin)), ReassignmentGoal.emptyLogDir(1, dir));
+                String ticket = moves.plan(ReassignmentGoal.emptyLogDir(1, dir)).toJson();
+                run(moves, moves.restorePlan(ticket));
             }
 
             assertThat(leaderEpoch(admin, withRecords)).isEqualTo(epoch);

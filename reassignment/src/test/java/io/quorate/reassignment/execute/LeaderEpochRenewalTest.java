@@ -12,7 +12,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.PreferredLeaderNotAvailableException;
+import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.junit.jupiter.api.Test;
 
@@ -69,6 +72,38 @@ class LeaderEpochRenewalTest {
                 assertThat(disturbed.handedOver).as("call %d", call).containsExactly(0);
             }
         }
+    }
+
+    @Test
+    void aFailedElectionOfThePreferredLeaderIsRepeated() {
+        Case disturbed = new Case();
+        AtomicBoolean failed = new AtomicBoolean();
+        disturbed.cluster.under(() -> CallFault.before(() -> {
+            PartitionModel partition = disturbed.cluster.partition("t", 0);
+            boolean fails = partition.leader == 2 && partition.replicas.get(0) == 1 && !failed.getAndSet(true);
+            disturbed.cluster.restrictions.elections =
+                    fails ? Optional.of(new TimeoutException("late")) : Optional.empty();
+        }));
+
+        assertThat(disturbed.run().describe()).startsWith("COMPLETED").doesNotContain("KAFKA-15608");
+        assertThat(failed).isTrue();
+    }
+
+    @Test
+    void aPreferredLeaderThatIsNotAvailableDoesNotDelayTheRun() {
+        Case stopping = new Case();
+        stopping.cluster.under(() -> CallFault.before(() -> {
+            if (stopping.cluster.partition("t", 0).leader == 2) {
+                stopping.cluster.restrictions.elections =
+                        Optional.of(new PreferredLeaderNotAvailableException("shutting down"));
+            }
+        }));
+
+        assertThat(stopping.rig.run(stopping.cluster, stopping.plan).describe())
+                .startsWith("COMPLETED")
+                .doesNotContain("KAFKA-15608");
+        assertThat(stopping.cluster.replicas()).isEqualTo(stopping.before);
+        assertThat(stopping.cluster.partition("t", 0).leader).isEqualTo(2);
     }
 
     @Test

@@ -20,6 +20,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.PreferredLeaderNotAvailableException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -131,7 +132,12 @@ final class LeaderEpochRenewal {
         if (!back.isEmpty()) {
             errors.putAll(gateway.electPreferredLeaders(back.keySet()));
             errors.putAll(gateway.reassign(back, ClusterGateway.FactorChange.FORBIDDEN));
-            var unused = gateway.electPreferredLeaders(back.keySet()); // the preferred leader may be offline
+            gateway.electPreferredLeaders(back.keySet()).forEach((name, error) -> {
+                // A preferred leader that is offline may stay so, and the epoch is already new.
+                if (!(error instanceof PreferredLeaderNotAvailableException)) {
+                    errors.putIfAbsent(name, error);
+                }
+            });
         }
         for (TopicPartition name : detours.keySet()) {
             KafkaException error = errors.get(name);
