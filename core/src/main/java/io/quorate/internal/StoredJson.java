@@ -4,12 +4,14 @@ package io.quorate.internal;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.quorate.internal.text.Text;
 import java.io.IOException;
 import java.io.StringReader;
 import java.io.UncheckedIOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -54,16 +56,40 @@ public final class StoredJson {
 
     /** Reads a plan of one kind that is executable, or will be once its consumers have stopped. */
     public static <T> T restore(String json, String kind, Function<StoredJson, T> reader) {
-        return read(json, stored -> {
-            String found = stored.facts().get("plan");
-            if (!kind.equals(found)) {
-                throw new IllegalArgumentException("expected a plan of the kind '" + kind + "', found '" + found + "'");
-            }
-            if (!stored.flag("executable") && !stored.awaitsStop()) {
-                throw new IllegalArgumentException("it had problems when it was made");
-            }
-            return reader.apply(stored.requireFormat());
+        read(json, stored -> stored.requireKind(kind).problems()).ifPresent(problems -> {
+            throw new IllegalArgumentException(
+                    "The stored plan had problems when it was made. Correct them, and plan again: " + problems);
         });
+        return read(json, stored -> reader.apply(stored.requireFormat()));
+    }
+
+    private StoredJson requireKind(String kind) {
+        String found = facts().get("plan");
+        if (!kind.equals(found)) {
+            throw new IllegalArgumentException("expected a plan of the kind '" + kind + "', found '" + found + "'");
+        }
+        return this;
+    }
+
+    /** The first few problems, if they keep the plan from being applied. */
+    private Optional<String> problems() {
+        if (flag("executable") || awaitsStop()) {
+            return Optional.empty();
+        }
+        List<String> problems = list("problems", String.class, StoredJson::problem);
+        if (problems.isEmpty()) {
+            throw new IllegalArgumentException("it is not executable, but names no problem");
+        }
+        return Optional.of(Text.clauses(problems, 3));
+    }
+
+    /** Durability and reset plans store a problem as an object, and the others as a string. */
+    private static String problem(JsonTree stored) {
+        return stored.isObject()
+                ? stored.optional("text", JsonTree::text)
+                        .orElseGet(() -> stored.get("subject").text() + ": "
+                                + stored.get("detail").text())
+                : stored.text();
     }
 
     @CanIgnoreReturnValue

@@ -366,7 +366,7 @@ class ResetDecisionTest {
                 .extracting(ResetProblem::kind)
                 .containsExactly(ResetProblem.Kind.GROUP_NOT_EMPTY);
         assertThat(filedWhileRunning(20).toJson()).contains("\"awaitsStop\": true");
-        assertThatThrownBy(() -> filedWhileRunning(500)).hasMessageContaining("had problems");
+        assertThatThrownBy(() -> filedWhileRunning(500)).hasMessageContainingAll("had problems", "500");
     }
 
     @Test

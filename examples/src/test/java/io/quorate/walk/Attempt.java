@@ -40,11 +40,24 @@ final class Attempt<P> {
     void start() throws Exception {
         if (withTicket) {
             operation.approval.check();
-            plan = trying(() -> plan.map(
-                    filed -> filed instanceof Plan ticket ? operation.fromTicket.apply(ticket.toJson()) : filed));
+            plan = trying(
+                    () -> plan.flatMap(filed -> filed instanceof Plan ticket ? readBack(ticket) : Optional.of(filed)));
         }
         run = trying(() -> plan.map(operation.start));
         refused = run.isEmpty() || (plan.orElseThrow() instanceof Plan tried && !tried.isExecutable());
+    }
+
+    /** {@code restorePlan} refuses a plan that was not executable with an {@code IllegalArgumentException}. */
+    private Optional<P> readBack(Plan ticket) {
+        try {
+            return Optional.of(operation.fromTicket.apply(ticket.toJson()));
+        } catch (IllegalArgumentException e) {
+            if (ticket.isExecutable() || !e.toString().contains("had problems")) {
+                throw e;
+            }
+            step.tell(operation.name + ": " + e);
+            return Optional.empty();
+        }
     }
 
     void cancel() {

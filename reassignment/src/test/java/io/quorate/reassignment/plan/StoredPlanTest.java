@@ -182,6 +182,21 @@ class StoredPlanTest {
     }
 
     @Test
+    void aPlanThatHadProblemsIsRefusedWithThemAndNotAsDamaged() {
+        ReassignmentPlan moves = plan(ReassignmentGoal.addBrokers(9));
+        DurabilityPlan durability = DurabilityPlanner.targeting(
+                        DurabilityPolicy.builder().replicationFactor(9).build())
+                .plan(CLUSTER);
+
+        assertThatThrownBy(() -> StoredPlan.restore(moves.toJson(), CLUSTER))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContainingAll("plan again", moves.problems().get(0).describe())
+                .hasMessageNotContaining("toJson()");
+        assertThatThrownBy(() -> DurabilityPlanner.following(durability.toJson()))
+                .hasMessageContaining(durability.problems().get(0).describe());
+    }
+
+    @Test
     void aDrainKeepsItsFingerprintWhileTopicsComeAndGo() {
         ClusterState busier = withTopic(CLUSTER, "scratch-1", List.of(3), List.of(3), List.of(3));
         for (ReassignmentGoal goal : List.of(ReassignmentGoal.decommission(3), ReassignmentGoal.replaceBroker(3, 4))) {
