@@ -28,6 +28,7 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.DescribeFeaturesOptions;
 import org.apache.kafka.clients.admin.ListTopicsOptions;
 import org.apache.kafka.clients.admin.LogDirDescription;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -231,11 +232,22 @@ final class World implements AutoCloseable {
             assertThat(Stream.concat(quorum.voters().stream(), quorum.observers().stream()))
                     .hasSameSizeAs(BROKERS)
                     .allMatch(node -> node.logEndOffset() > end.get());
+            // A broker answers from what it has applied, not fetched. It reports that offset as the epoch of its
+            // features.
+            for (int broker : BROKERS) {
+                var features = admin.describeFeatures(new DescribeFeaturesOptions().nodeId(broker))
+                        .featureMetadata()
+                        .get();
+                assertThat(features.finalizedFeaturesEpoch().orElse(-1L))
+                        .as("applied by broker %d", broker)
+                        .isGreaterThanOrEqualTo(end.get() - 1);
+            }
         });
     }
 
     /** Waits until every broker is online and in sync, and nothing moves. */
     void settle() throws Exception {
+        awaitMetadata(); // a broker that was frozen still shows the cluster as whole
         Await.until(() -> {
             assertThat(admin.describeCluster().nodes().get()).hasSameSizeAs(BROKERS);
             assertThat(moving()).as("copies").isEmpty();
