@@ -177,10 +177,7 @@ public final class ConfigPlan implements Plan {
         if (!refusals.isEmpty()) {
             lines.add("Refused to change the configs of " + subject + ":");
         } else {
-            lines.add(
-                    basis.writes().isEmpty()
-                            ? "Nothing to change on " + subject + "."
-                            : "Will change " + subject + ":");
+            lines.add(basis.isDone() ? "Nothing to change on " + subject + "." : "Will change " + subject + ":");
         }
         lines.addAll(refusals);
         lines.addAll(lines(effects));

@@ -9,6 +9,8 @@ import io.quorate.internal.Rejections;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.ConfigCalls;
 import io.quorate.internal.config.BrokerSettings;
+import io.quorate.internal.config.RetentionPins;
+import io.quorate.internal.config.RetentionReset;
 import io.quorate.topic.ConfigRisk;
 import java.util.ArrayList;
 import java.util.List;
@@ -92,6 +94,7 @@ final class ConfigPlanner {
             TopicEffects topics = TopicEffects.ofBrokerChange(seen, basis);
             effects.addAll(topics.effects());
             refusals.addAll(topics.refusals());
+            basis.pins().note(seen.state()).ifPresent(notes::add);
         } else if (Resources.isTopic(resource)) {
             effects.addAll(TopicEffects.ofTopicChange(seen, basis));
         } else {
@@ -148,6 +151,10 @@ final class ConfigPlanner {
                         + to.orElseThrow().value() + ", which overrides the cluster default";
                 if (wanted.isEmpty() || basis.change().keepsOverrides()) {
                     notes.add(text);
+                } else if (RetentionPins.replacesRemoval(before, key)) {
+                    refusals.add(
+                            text + "; set the default with keepBrokerOverrides(), and then remove the broker's value,"
+                                    + " which until then protects it from " + RetentionReset.BUG);
                 } else {
                     refusals.add(text + "; remove it there, or accept that with keepBrokerOverrides()");
                 }

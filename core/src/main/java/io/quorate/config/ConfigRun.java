@@ -5,6 +5,7 @@ import io.quorate.cluster.ConfigValue;
 import io.quorate.error.KafkaOperationException;
 import io.quorate.error.OperationInterruptedException;
 import io.quorate.internal.admin.AdminCalls;
+import io.quorate.internal.admin.ConfigCalls;
 import io.quorate.internal.admin.Recheck;
 import io.quorate.internal.admin.WriteMode;
 import io.quorate.internal.admin.WriteOutcome;
@@ -21,8 +22,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.apache.kafka.clients.admin.AlterConfigOp;
-import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.ConfigResource;
 import org.slf4j.Logger;
@@ -63,10 +62,11 @@ final class ConfigRun {
             return WriteOutcome.refused(what, objection.get());
         }
         PlanBasis basis = fresh.basis();
-        if (!basis.writes().isEmpty()) {
+        if (!basis.isDone()) {
             try {
                 AdminCalls.writeAndRecheck(
-                        () -> send(plan.resource(), basis.writes(), WriteMode.APPLY)
+                        () -> calls.configs()
+                                .alter(plan.resource(), basis.writes(), basis.pins())
                                 .ifPresent(error -> {
                                     throw error;
                                 }),
@@ -84,9 +84,7 @@ final class ConfigRun {
     private ConfigPlan replan(ConfigPlan plan, SeenConfigs seen) {
         boolean reloads = new PlanBasis(seen, plan.basis().change()).reloads();
         return ConfigPlanner.plan(
-                seen,
-                plan.basis().change(),
-                writes -> reloads ? send(plan.resource(), writes, WriteMode.VALIDATE_ONLY) : Optional.empty());
+                seen, plan.basis().change(), writes -> reloads ? validate(plan.resource(), writes) : Optional.empty());
     }
 
     private Recheck recheck(ConfigPlan plan, Set<Risk> accepted) {
@@ -94,7 +92,7 @@ final class ConfigRun {
         ConfigPlan fresh = replan(plan, seen);
         return objection(plan, fresh, seen, accepted).isPresent()
                 ? Recheck.UNKNOWN
-                : Recheck.appliedIf(fresh.basis().writes().isEmpty());
+                : Recheck.appliedIf(fresh.basis().isDone());
     }
 
     /** Why the plan must not be applied, given the one that would be made now. */
@@ -107,6 +105,9 @@ final class ConfigRun {
             return Optional.of(String.join("; ", fresh.refusals()));
         }
         List<String> stale = new ArrayList<>(plan.basis().changedByOthers(seen));
+        if (!fresh.basis().isDone()) {
+            plan.basis().pins().outdatedBy(fresh.basis().pins()).ifPresent(stale::add);
+        }
         if (stale.isEmpty()) {
             // Consent is to what the plan showed. A topic that is new and not at risk makes no difference.
             Set<String> shown =
@@ -157,13 +158,10 @@ final class ConfigRun {
         return effect.after().map(ConfigValue::value);
     }
 
-    Optional<KafkaException> send(ConfigResource resource, Map<String, Optional<String>> writes, WriteMode mode) {
-        List<AlterConfigOp> operations = new ArrayList<>();
-        writes.forEach((key, value) -> operations.add(new AlterConfigOp(
-                new ConfigEntry(key, value.orElse("")),
-                value.isPresent() ? AlterConfigOp.OpType.SET : AlterConfigOp.OpType.DELETE)));
-        return Optional.ofNullable(
-                calls.configs().alter(Map.of(resource, operations), mode).get(resource));
+    Optional<KafkaException> validate(ConfigResource resource, Map<String, Optional<String>> writes) {
+        return Optional.ofNullable(calls.configs()
+                .alter(Map.of(resource, ConfigCalls.operations(writes)), WriteMode.VALIDATE_ONLY)
+                .get(resource));
     }
 
     private OperationResult readBack(ConfigPlan plan, SeenConfigs before) {
@@ -174,9 +172,9 @@ final class ConfigRun {
                 .inARow(Resources.isBrokers(plan.resource()) || Resources.isLoggers(plan.resource()) ? 1 : 2)
                 .until(
                         "the configs of " + subject,
-                        () -> unconfirmed(plan.basis().change(), before),
+                        () -> unconfirmed(plan.basis().outcome(), before),
                         List::isEmpty);
-        boolean wrote = !plan.basis().writes().isEmpty();
+        boolean wrote = !plan.basis().isDone();
         if (!missing.last().isEmpty()) {
             return new WriteOutcome(
                     false,
@@ -191,9 +189,9 @@ final class ConfigRun {
         return WriteOutcome.done(String.join("\n  ", lines));
     }
 
-    private List<String> unconfirmed(ConfigUpdate change, SeenConfigs before) {
+    private List<String> unconfirmed(Map<String, Optional<String>> edits, SeenConfigs before) {
         try {
-            return differences(change, reads.again(before));
+            return differences(edits, reads.again(before));
         } catch (OperationInterruptedException e) {
             throw e;
         } catch (KafkaOperationException e) {
@@ -201,11 +199,11 @@ final class ConfigRun {
         }
     }
 
-    /** What is not as the change wants it. */
-    static List<String> differences(ConfigUpdate change, SeenConfigs now) {
+    /** What is not as the edits want it. */
+    static List<String> differences(Map<String, Optional<String>> edits, SeenConfigs now) {
         List<String> differences = new ArrayList<>(now.notes());
         ConfigValue.Source level = Resources.level(now.resource());
-        change.edits().forEach((key, edit) -> {
+        edits.forEach((key, edit) -> {
             Optional<String> wanted = now.expected(key, edit);
             if (!Values.mayBe(now.own(key), wanted)) {
                 differences.add(key + " is " + Values.ownText(now.own(key)));

@@ -7,7 +7,6 @@ import io.quorate.internal.Durations;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.ConfigCalls;
 import io.quorate.internal.admin.RequiredReads;
-import io.quorate.internal.admin.WriteMode;
 import io.quorate.result.OperationResult;
 import io.quorate.time.Time;
 import io.quorate.topic.Risk;
@@ -44,6 +43,10 @@ import org.apache.kafka.common.config.ConfigResource;
  * default that could lose the state of an internal topic is refused even if that topic's configs are unreadable. A
  * topic that cannot be described at all is not recognized as internal: only the consent to {@code DATA_LOSS} protects
  * it. After a timeout that a new read cannot resolve, the result says "Outcome unknown".
+ *
+ * <p>On Kafka 2.6 to 3.8, a change of a log default also pins {@code log.retention.ms} and {@code log.roll.ms} where a broker's
+ * file has them in hours or minutes, because the broker may otherwise fall back to seven days (KAFKA-17584). The plan has a note on it.
+ * The pins of single brokers are written first, and stay if the change then fails or is undone.
  *
  * <p>A keystore or truststore location is written even if it is unchanged, to reload the file, and then needs no
  * consent. The broker validates the file first, under an equivalent path with {@code /./} in it. Any other change of
@@ -169,8 +172,8 @@ public final class Configs {
     }
 
     private ConfigPlan plan(SeenConfigs seen, ConfigUpdate change) {
-        return ConfigPlanner.plan(seen, change, writes -> new ConfigRun(calls, reads, time)
-                .send(change.resource(), writes, WriteMode.VALIDATE_ONLY));
+        return ConfigPlanner.plan(
+                seen, change, writes -> new ConfigRun(calls, reads, time).validate(change.resource(), writes));
     }
 
     /**

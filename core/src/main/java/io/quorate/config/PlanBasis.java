@@ -5,6 +5,8 @@ import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.Topic;
 import io.quorate.internal.PlanFacts;
 import io.quorate.internal.Redaction;
+import io.quorate.internal.config.BrokerSettings;
+import io.quorate.internal.config.RetentionPins;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -25,6 +27,7 @@ final class PlanBasis {
     private final Map<String, Optional<String>> writes = new TreeMap<>();
     private final Set<String> secrets = new TreeSet<>();
     private final Set<String> reloads = new TreeSet<>();
+    private final RetentionPins pins;
 
     PlanBasis(SeenConfigs seen, ConfigUpdate change) {
         this.change = change;
@@ -48,6 +51,33 @@ final class PlanBasis {
                 secrets.add(key);
             }
         });
+        Map<Integer, BrokerSettings> brokers = new TreeMap<>();
+        seen.brokers().forEach((nodeId, broker) -> {
+            if (broker.isRead() && Resources.isBrokers(change.resource())) {
+                brokers.put(nodeId, broker.settings());
+            }
+        });
+        this.pins = RetentionPins.of(brokers, Map.of(change.resource().name(), writes));
+    }
+
+    /** They keep effective values as they are, so they are not among the {@link #facts()}, and an undo leaves them. */
+    RetentionPins pins() {
+        return pins;
+    }
+
+    /** What the resource has once the plan is applied: the edits with their pins. */
+    Map<String, Optional<String>> outcome() {
+        return pins.addTo(change.resource(), change.edits());
+    }
+
+    /** Whether nothing is left to write. A removal is done if the key has the value of the pin that replaces it. */
+    boolean isDone() {
+        Map<String, String> own = pins.values().getOrDefault(change.resource().name(), Map.of());
+        return pins.values().keySet().stream().allMatch(change.resource().name()::equals)
+                && own.keySet().containsAll(writes.keySet())
+                && own.entrySet().stream()
+                        .allMatch(pin -> Values.is(
+                                before.getOrDefault(pin.getKey(), Optional.empty()), Optional.of(pin.getValue())));
     }
 
     ConfigUpdate change() {
@@ -125,8 +155,8 @@ final class PlanBasis {
     /** The keys that have neither the value that they had, nor the one that the plan sets. */
     List<String> changedByOthers(SeenConfigs now) {
         List<String> changed = new ArrayList<>();
-        change.edits().forEach((key, wanted) -> {
-            Optional<ConfigValue> was = before.getOrDefault(key, Optional.empty());
+        before.forEach((key, was) -> {
+            Optional<String> wanted = outcome().getOrDefault(key, Optional.empty());
             if (!now.own(key).equals(was) && !Values.is(now.own(key), wanted)) {
                 changed.add(key + " was " + Values.ownText(was) + " when planned, but now is "
                         + Values.ownText(now.own(key)));
@@ -165,7 +195,7 @@ final class PlanBasis {
                 .forEach(key -> objections.add("the previous value of " + key + " is sensitive, so it is unknown"));
         undo().edits().forEach((key, earlier) -> {
             Optional<ConfigValue> own = now.own(key);
-            Optional<String> written = now.expected(key, writes.getOrDefault(key, Optional.empty()));
+            Optional<String> written = now.expected(key, outcome().getOrDefault(key, Optional.empty()));
             if (!Values.mayBe(own, written) && !Values.is(own, earlier)) {
                 objections.add("another client has since changed " + key + " to "
                         + (own.isEmpty() ? "its default" : Values.text(own)));

@@ -6,8 +6,13 @@ import io.quorate.cluster.Observed;
 import io.quorate.internal.text.Text;
 import java.util.List;
 
-/** Settings that were left behind, or work that was not finished. */
-public sealed interface SettingFinding extends HealthFinding {
+/** Settings that were left behind or may not be in effect, or work that was not finished. */
+public sealed interface SettingFinding extends HealthFinding
+        permits RetentionAtRisk,
+                SettingFinding.Claimed,
+                SettingFinding.StaticQuorum,
+                SettingFinding.ThrottlesLeftBehind,
+                SettingFinding.UpgradeUnfinished {
     /**
      * Replication throttles are set and nothing is being reassigned.
      *

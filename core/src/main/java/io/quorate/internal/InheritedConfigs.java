@@ -165,13 +165,14 @@ public final class InheritedConfigs {
         return values;
     }
 
-    /** A broker config's value in the unit of the topic config. */
+    /** A broker config's value in the unit of the topic config. Synonyms show it as the file spells it, with any trailing space. */
     public static String converted(String name, String value) {
-        if (name.startsWith("log.retention.") && !name.endsWith(".bytes") && value.matches("-\\d+")) {
+        String number = value.strip();
+        if (name.startsWith("log.retention.") && !name.endsWith(".bytes") && number.matches("-\\d+")) {
             return "-1";
         }
         long unit = name.endsWith(".hours") ? 3_600_000 : name.endsWith(".minutes") ? 60_000 : 1;
-        return unit > 1 && value.matches("\\d{1,10}") ? String.valueOf(unit * Long.parseLong(value)) : value;
+        return unit > 1 && number.matches("\\+?0*\\d{1,10}") ? String.valueOf(unit * Long.parseLong(number)) : value;
     }
 
     /** The different sets of defaults. An empty one stands for the brokers of the topic whose configs were not read. */

@@ -100,7 +100,11 @@ final class ConfigReader {
     /** Asks online brokers only: a dead one answers with its time-out. */
     Supplier<Observed<Map<Integer, ConfigSet>>> askBrokers(Collection<Integer> online) {
         Replies<Integer, ConfigSet> replies = calls.configs()
-                .describe(online, ConfigCalls::broker, (nodeId, config) -> relevant(config, BROKER_KEYS));
+                .describe(
+                        online,
+                        ConfigCalls::broker,
+                        (nodeId, config) -> ConfigCalls.brokerSet(
+                                config, relevant(config, BROKER_KEYS).values()));
         return () -> replies.observed(nodeId -> "configs of broker " + nodeId);
     }
 

@@ -247,11 +247,12 @@ class ConfigPlannerTest {
         ConfigEntry written = entry("log.retention.ms", "86400000", DYNAMIC_DEFAULT_BROKER_CONFIG);
         scene.withBroker(2, written).described = new Config(List.of(written));
 
-        assertThat(ConfigRun.differences(ONE_DAY, scene.seen(Configs.cluster())))
+        assertThat(ConfigRun.differences(ONE_DAY.edits(), scene.seen(Configs.cluster())))
                 .singleElement()
                 .asString()
                 .startsWith("broker 1");
-        assertThat(ConfigRun.differences(ONE_DAY, scene.withBroker(1, written).seen(Configs.cluster())))
+        assertThat(ConfigRun.differences(
+                        ONE_DAY.edits(), scene.withBroker(1, written).seen(Configs.cluster())))
                 .isEmpty();
     }
 
@@ -370,7 +371,8 @@ class ConfigPlannerTest {
         ConfigUpdate update =
                 BROKER.set("log.cleaner.min.cleanable.ratio", ".50").set("log.cleanup.policy", "delete, delete");
 
-        assertThat(ConfigRun.differences(update, scene.seen(update.resource()))).isEmpty();
+        assertThat(ConfigRun.differences(update.edits(), scene.seen(update.resource())))
+                .isEmpty();
     }
 
     @Test

@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.MatchResult;
@@ -75,6 +76,7 @@ class FindingsDocumentedTest {
             new SettingFinding.Claimed(
                     Observed.present(List.of(Claim.on(Set.of(2), "upgrader", "rolling restart", Instant.EPOCH)
                             .withId("k3")))),
+            new RetentionAtRisk(Map.of(Map.of("log.retention.ms", 2_592_000_000L), List.of(1, 2, 3)), true),
             new SettingFinding.UpgradeUnfinished(1, 2),
             new TieredStorageFinding.UploadsBehind(List.of(new TieredPartition(
                     ORDERS.get(0),

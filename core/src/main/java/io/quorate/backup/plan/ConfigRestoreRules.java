@@ -6,6 +6,7 @@ import io.quorate.backup.ClusterBackup;
 import io.quorate.backup.ConfigBackup;
 import io.quorate.backup.ConfigScope;
 import io.quorate.cluster.Observed;
+import io.quorate.internal.config.RetentionPins;
 import io.quorate.topic.ConfigRisk;
 import io.quorate.topic.Risk;
 import java.util.ArrayList;
@@ -57,6 +58,19 @@ final class ConfigRestoreRules {
         judged.keySet().removeAll(refused.keySet());
         judged.forEach(steps::accept);
         all(steps);
+        warnOfPins(steps);
+    }
+
+    private void warnOfPins(Steps steps) {
+        Map<String, Map<String, String>> ofBrokers = new HashMap<>();
+        writes.forEach((of, values) -> {
+            if (of.scope() == ConfigScope.BROKER) {
+                ofBrokers.put(of.scope().resource(of.name()).name(), values);
+            }
+        });
+        RetentionPins.of(target.state(), ofBrokers)
+                .note(target.state())
+                .ifPresent(note -> steps.warn(new RestoreItem.Other(SECTION, "broker configs"), note));
     }
 
     private void judge(ConfigScope scope, String name, String key, String value) {

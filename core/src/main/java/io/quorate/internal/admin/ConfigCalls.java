@@ -7,11 +7,14 @@ import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.ConfigValue;
 import io.quorate.internal.ClientFeature;
+import io.quorate.internal.config.RetentionPins;
+import io.quorate.internal.config.RetentionReset;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiFunction;
@@ -102,7 +105,28 @@ public final class ConfigCalls {
                 .includeSynonyms(true));
     }
 
+    /** Returns the failures. A change of the brokers' log defaults also writes the {@link RetentionPins} that it needs. */
     public Map<ConfigResource, KafkaException> alter(
+            Map<ConfigResource, ? extends Collection<AlterConfigOp>> changes, WriteMode mode) {
+        return mode == WriteMode.APPLY ? new LogDefaultWrites(calls).apply(changes) : send(changes, mode);
+    }
+
+    /** Applies the edits of a caller that has just read the brokers, and has found the pins itself. */
+    public Optional<KafkaException> alter(
+            ConfigResource resource, Map<String, Optional<String>> edits, RetentionPins pins) {
+        return new LogDefaultWrites(calls).apply(resource, edits, pins);
+    }
+
+    /** An empty value deletes its key. */
+    public static List<AlterConfigOp> operations(Map<String, Optional<String>> edits) {
+        return edits.entrySet().stream()
+                .map(edit -> new AlterConfigOp(
+                        new ConfigEntry(edit.getKey(), edit.getValue().orElse("")),
+                        edit.getValue().isPresent() ? AlterConfigOp.OpType.SET : AlterConfigOp.OpType.DELETE))
+                .toList();
+    }
+
+    Map<ConfigResource, KafkaException> send(
             Map<ConfigResource, ? extends Collection<AlterConfigOp>> changes, WriteMode mode) {
         return calls.write(
                 changes.keySet(),
@@ -144,19 +168,32 @@ public final class ConfigCalls {
                 .map(all -> all.stream().map(ClientMetricsResourceListing::name).toList());
     }
 
-    /** Adds the effective values of these configs on each online broker, without their sources. */
+    /** Adds the effective values of these configs on each online broker. */
     public ClusterState withBrokerValues(ClusterState state, Predicate<String> keys) {
         Replies<Integer, ConfigSet> replies = describe(state.onlineBrokers(), ConfigCalls::broker, (nodeId, config) -> {
             Map<String, ConfigValue> values = new HashMap<>();
             config.entries().stream()
                     .filter(entry -> entry.value() != null && keys.test(entry.name()))
-                    .forEach(entry ->
-                            values.put(entry.name(), new ConfigValue(entry.value(), ConfigValue.Source.OTHER)));
-            return new ConfigSet(values);
+                    .forEach(entry -> values.put(entry.name(), new ConfigValue(entry.value(), source(entry.source()))));
+            return brokerSet(config, values);
         });
         return state.toBuilder()
                 .brokerConfigs(replies.observed(nodeId -> "configs of broker " + nodeId))
                 .build();
+    }
+
+    /** The selected values of a broker, and the keys by which {@link RetentionReset#mayAffect} recognizes its release. */
+    public static ConfigSet brokerSet(Config broker, Map<String, ConfigValue> selected) {
+        Map<String, ConfigValue> values = new HashMap<>(selected);
+        if (broker.get(RetentionReset.BEFORE_4_0) != null) {
+            Stream.of(RetentionReset.SINCE_2_6, RetentionReset.SINCE_3_9, RetentionReset.BEFORE_4_0)
+                    .map(broker::get)
+                    .filter(entry -> entry != null && !entry.isSensitive())
+                    .forEach(entry -> values.put(
+                            entry.name(),
+                            new ConfigValue(Objects.toString(entry.value(), ""), source(entry.source()))));
+        }
+        return new ConfigSet(values);
     }
 
     /** One of an entry's values. Brokers also call a sensitive config that nobody has set sensitive. */

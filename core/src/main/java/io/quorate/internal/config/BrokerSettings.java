@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.internal.config;
 
+import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.ConfigValue;
 import io.quorate.internal.BrokerKeys;
@@ -14,6 +15,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -33,6 +35,13 @@ public record BrokerSettings(Map<String, List<ConfigValue>> values) {
         Map<String, List<ConfigValue>> values = new HashMap<>();
         effective.values().forEach((key, value) -> values.put(key, List.of(value)));
         return new BrokerSettings(values);
+    }
+
+    /** Those of each broker whose configs were observed, in the order of their ids. */
+    public static Map<Integer, BrokerSettings> byBroker(ClusterState state) {
+        Map<Integer, BrokerSettings> brokers = new TreeMap<>();
+        state.brokerConfigs().orElse(Map.of()).forEach((nodeId, configs) -> brokers.put(nodeId, of(configs)));
+        return brokers;
     }
 
     /** After edits at one level; an empty value removes the key there. */
@@ -56,6 +65,12 @@ public record BrokerSettings(Map<String, List<ConfigValue>> values) {
 
     public Optional<ConfigValue> strongest(String key) {
         return values.getOrDefault(key, List.of()).stream().findFirst();
+    }
+
+    /** Whether the key has a dynamic value, on the broker or as the cluster's default. */
+    public boolean isDynamic(String key) {
+        return at(ConfigValue.Source.DYNAMIC_BROKER, key).isPresent()
+                || at(ConfigValue.Source.DYNAMIC_CLUSTER_DEFAULT, key).isPresent();
     }
 
     /** The value that applies: of the key, of the same config without a listener prefix, or of its synonym in hours or minutes. */

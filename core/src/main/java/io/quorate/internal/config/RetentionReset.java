@@ -1,0 +1,95 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.internal.config;
+
+import io.quorate.cluster.ConfigValue;
+import io.quorate.internal.InheritedConfigs;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * Recognizes KAFKA-17584. When any dynamic log config of a broker is set or removed, the broker rebuilds its log defaults from the keys
+ * in milliseconds alone, so a time in hours or minutes becomes seven days. DescribeConfigs still reports the configured time. With
+ * KRaft this recurs at each start, because the broker applies its dynamic configs as a change. {@link RetentionPins} avoids it.
+ */
+public final class RetentionReset {
+    /** The bug and its releases, for messages. */
+    public static final String BUG = "KAFKA-17584, fixed in Kafka 3.7.2, 3.8.1 and 3.9.0";
+
+    public static final String RETENTION = "log.retention.ms";
+
+    /** Kafka's default of both {@link #KEYS}, in milliseconds. */
+    public static final long SEVEN_DAYS = Duration.ofDays(7).toMillis();
+
+    /** The roll time counts too, because a segment is deleted only when its newest record has expired. */
+    static final List<String> KEYS = List.of(RETENTION, "log.roll.ms");
+
+    /** Brokers describe this key from Kafka 2.6, usually without a value. */
+    public static final String SINCE_2_6 = "ssl.engine.factory.class";
+
+    /** Brokers describe this key from Kafka 3.9. */
+    public static final String SINCE_3_9 = "group.share.session.timeout.ms";
+
+    /** Brokers describe this key up to Kafka 3.9. */
+    public static final String BEFORE_4_0 = "inter.broker.protocol.version";
+
+    private RetentionReset() {}
+
+    /** Whether a release has the bug. */
+    public static boolean affects(int major, int minor, int patch) {
+        return (major == 2 && minor >= 6)
+                || (major == 3 && (minor < 7 || (minor == 7 && patch < 2) || (minor == 8 && patch < 1)));
+    }
+
+    /** Whether a broker runs Kafka 2.6 to 3.8, judged by the keys that it describes. The protocol does not show the patch release. */
+    public static boolean mayAffect(BrokerSettings broker) {
+        return defines(broker, SINCE_2_6) && defines(broker, BEFORE_4_0) && !defines(broker, SINCE_3_9);
+    }
+
+    /** A broker also describes the unknown keys of its file, but hides their values. */
+    private static boolean defines(BrokerSettings broker, String key) {
+        return broker.values().containsKey(key)
+                && broker.strongest(key).filter(ConfigValue::isHidden).isEmpty();
+    }
+
+    /** Whether a dynamic change of this broker config triggers the bug. */
+    public static boolean isTrigger(String key) {
+        return InheritedConfigs.topicKey(key).isPresent();
+    }
+
+    /** The configured times, by their keys in milliseconds, that an affected broker with these dynamic configs has lost. */
+    public static SortedMap<String, Long> lost(BrokerSettings broker) {
+        SortedMap<String, Long> lost = new TreeMap<>();
+        if (broker.values().keySet().stream().anyMatch(key -> broker.isDynamic(key) && isTrigger(key))) {
+            KEYS.stream().filter(key -> isAtRisk(broker, key)).forEach(key -> millis(broker, key)
+                    .ifPresent(time -> lost.put(key, time)));
+        }
+        return lost;
+    }
+
+    /** Whether the bug would change one of the {@link #KEYS}. */
+    static boolean isAtRisk(BrokerSettings broker, String key) {
+        return broker.strongest(key).isEmpty()
+                && millis(broker, key).filter(time -> time != SEVEN_DAYS).isPresent();
+    }
+
+    /** The configured time: -1 if it is unlimited, and empty if it is not a number. */
+    static Optional<Long> millis(BrokerSettings broker, String key) {
+        try {
+            return Optional.of(broker.effective(key)
+                    .map(value -> Math.max(-1, Long.parseLong(value.value().strip())))
+                    .orElse(SEVEN_DAYS));
+        } catch (NumberFormatException e) {
+            return Optional.empty();
+        }
+    }
+
+    /** Whether these times include a retention below seven days, so that restoring it deletes records. */
+    public static boolean hasShorterRetention(Map<String, Long> times) {
+        long retention = times.getOrDefault(RETENTION, SEVEN_DAYS);
+        return retention >= 0 && retention < SEVEN_DAYS;
+    }
+}

@@ -1,0 +1,150 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.config;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.internal.BrokerKeys;
+import io.quorate.internal.config.RetentionReset;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.ConfigEntry.ConfigSource;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Which values a config plan pins because of KAFKA-17584. */
+class RetentionPinsTest {
+    private static final String MS = "log.retention.ms";
+    private static final ConfigUpdate UPDATE =
+            ConfigUpdate.of(Configs.cluster()).set("log.retention.bytes", "-1");
+
+    private final Scene scene = new Scene();
+
+    /** The keys that show the release come from the table that was read from Kafka's jars. */
+    private static ConfigEntry[] release(int major, int minor, ConfigEntry... own) {
+        Stream<ConfigEntry> defined = Stream.of(
+                        RetentionReset.SINCE_2_6, RetentionReset.SINCE_3_9, RetentionReset.BEFORE_4_0)
+                .filter(key -> BrokerKeys.isKnown(key, major, minor))
+                .map(key -> Scene.entry(key, null, ConfigSource.DEFAULT_CONFIG));
+        return Stream.concat(defined, Stream.of(own)).toArray(ConfigEntry[]::new);
+    }
+
+    private static ConfigEntry inFile(String key, String value) {
+        return Scene.entry(key, value, ConfigSource.STATIC_BROKER_CONFIG);
+    }
+
+    private static ConfigEntry hours(int hours) {
+        return inFile("log.retention.hours", String.valueOf(hours));
+    }
+
+    private Map<String, Map<String, String>> pins(ConfigUpdate update) {
+        ConfigPlan plan = scene.plan(update);
+        Map<String, Map<String, String>> pins = plan.basis().pins().values();
+        assertThat(plan.refusals()).isEmpty();
+        assertThat(plan.describe().contains("KAFKA-17584")).isEqualTo(!pins.isEmpty());
+        return pins;
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2, 5, 0", "2, 6, 1", "3, 0, 1", "3, 7, 1", "3, 8, 1", "3, 9, 0", "4, 0, 0", "4, 4, 0"})
+    void onlyReleaseLinesWithTheBugGetAPin(int major, int minor, int pins) {
+        scene.withBroker(1, release(major, minor, hours(720)));
+
+        assertThat(pins(UPDATE)).hasSize(pins);
+        assertThat(RetentionReset.affects(major, minor, 0)).isEqualTo(pins == 1);
+    }
+
+    @Test
+    void aNewerKeyInTheFileDoesNotHideAnOldRelease() {
+        ConfigEntry unknown = new ConfigEntry(
+                RetentionReset.SINCE_3_9,
+                null,
+                ConfigSource.STATIC_BROKER_CONFIG,
+                true,
+                true,
+                List.of(),
+                ConfigEntry.ConfigType.UNKNOWN,
+                null);
+        scene.withBroker(1, release(3, 8, hours(720), unknown));
+
+        assertThat(pins(UPDATE)).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "log.retention.hours, '720 ', log.retention.ms, 2592000000",
+        "log.retention.hours, +24, log.retention.ms, 86400000",
+        "log.retention.hours, -1, log.retention.ms, -1",
+        "log.retention.hours, 2147483647, log.retention.ms, 7730941129200000",
+        "log.retention.minutes, 5, log.retention.ms, 300000",
+        "log.roll.hours, 1, log.roll.ms, 3600000"
+    })
+    void aPinHasTheTimeOfTheFile(String key, String value, String pinned, String millis) {
+        scene.withBroker(1, release(3, 8, inFile(key, value)));
+
+        assertThat(pins(UPDATE)).isEqualTo(Map.of("", Map.of(pinned, millis)));
+    }
+
+    @Test
+    void sevenDaysMillisecondsAndOtherKeysNeedNoPin() {
+        scene.withBroker(1, release(3, 8, hours(168))).withBroker(2, release(3, 8, hours(720), inFile(MS, "5000")));
+        assertThat(pins(UPDATE)).isEmpty();
+
+        scene.withBroker(1, release(3, 8, hours(720)));
+        assertThat(pins(UPDATE.set(MS, "-1"))).isEmpty();
+        assertThat(pins(ConfigUpdate.of(Configs.cluster()).set("max.connections", "200")))
+                .isEmpty();
+        assertThat(pins(ConfigUpdate.of(Configs.cluster()).remove("log.retention.bytes")))
+                .isEmpty();
+    }
+
+    @Test
+    void theClusterGetsTheLongestTimeAndOtherBrokersKeepTheirs() {
+        scene.withBroker(1, release(3, 8, hours(1)))
+                .withBroker(2, release(3, 8, hours(-1)))
+                .withBroker(3, release(3, 9, inFile(MS, "5000")))
+                .withBroker(4, release(3, 8, Scene.entry(MS, "9000", ConfigSource.DYNAMIC_BROKER_CONFIG)));
+
+        assertThat(pins(UPDATE))
+                .isEqualTo(Map.of("", Map.of(MS, "-1"), "1", Map.of(MS, "3600000"), "3", Map.of(MS, "5000")));
+    }
+
+    @Test
+    void aDefaultThatOneBrokerHasNotSeenYetIsNotOverwritten() {
+        scene.withBroker(1, release(3, 8, hours(720)))
+                .withBroker(2, release(3, 8, Scene.entry(MS, "-1", ConfigSource.DYNAMIC_DEFAULT_BROKER_CONFIG)));
+
+        assertThat(pins(UPDATE)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"720, false", "2160, true"})
+    void aPlanIsStaleOnlyIfABrokerWithAnotherTimeHasGone(int hours, boolean stale) {
+        ConfigPlan plan = scene.withBroker(1, release(3, 8, hours(720)))
+                .withBroker(2, release(3, 8, hours(hours)))
+                .plan(UPDATE);
+        scene.brokers.remove(2);
+
+        assertThat(scene.objection(plan).contains("broker 2")).isEqualTo(stale);
+    }
+
+    @Test
+    void aTicketWithoutPinsStillApplies() {
+        ConfigPlan filed = scene.withBroker(1, hours(720)).plan(UPDATE);
+        ConfigPlan plan = scene.withBroker(1, release(3, 8, hours(720))).plan(UPDATE);
+
+        plan.requireSameAs(filed.toJson());
+        assertThat(plan.fingerprint()).isEqualTo(filed.fingerprint());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"24, true", "720, false"})
+    void restoringAShorterRetentionIsAnnounced(int hours, boolean deletes) {
+        ConfigEntry dynamic = Scene.entry("min.insync.replicas", "2", ConfigSource.DYNAMIC_BROKER_CONFIG);
+        scene.withBroker(1, release(3, 8, hours(hours), dynamic));
+
+        assertThat(scene.plan(UPDATE).describe().contains("will delete")).isEqualTo(deletes);
+    }
+}
