@@ -28,6 +28,7 @@ public final class DurabilityPlan implements Plan {
     private final List<DurabilityStep> steps;
     private final List<DurabilityProblem> problems;
     private final List<DurabilityAdvice> advice;
+    private final List<String> notes;
     private final Optional<List<String>> scope;
     private final Predicate<String> isGone;
 
@@ -37,6 +38,7 @@ public final class DurabilityPlan implements Plan {
             List<DurabilityStep> steps,
             List<DurabilityProblem> problems,
             List<DurabilityAdvice> advice,
+            List<String> notes,
             Optional<List<String>> scope,
             Predicate<String> isGone) {
         this.isGone = isGone;
@@ -45,6 +47,7 @@ public final class DurabilityPlan implements Plan {
         this.steps = List.copyOf(steps);
         this.problems = List.copyOf(problems);
         this.advice = List.copyOf(advice);
+        this.notes = List.copyOf(notes);
         this.scope = scope;
     }
 
@@ -121,12 +124,13 @@ public final class DurabilityPlan implements Plan {
         if (!steps.isEmpty()) {
             lines.add("Total to copy between brokers: " + Text.bytes(bytesToCopy()) + ".");
         }
+        notes.forEach(note -> lines.add("  * Note: " + note));
         advice.forEach(item -> lines.add("  * Manual action: " + item.describe()));
         return String.join("\n", lines) + "\n";
     }
 
     /**
-     * Returns the plan as a JSON object with {@code clusterId}, {@code steps}, {@code bytes}, {@code problems} and {@code advice}.
+     * Returns the plan as a JSON object with {@code clusterId}, {@code steps}, {@code bytes}, {@code problems}, {@code advice} and any {@code notes}.
      * See {@code docs/json.md}. {@code Reassignments.restoreDurabilityPlan} reads it back.
      *
      * @return the JSON
@@ -140,7 +144,8 @@ public final class DurabilityPlan implements Plan {
                         .put("bytes", bytesToCopy())
                         .put("problems", JsonParts.each(problems(), problem -> JsonObject.of("text", problem.describe())
                                 .put("remedy", problem.remedy())))
-                        .put("advice", JsonParts.each(advice(), DurabilityAdvice::describe)));
+                        .put("advice", JsonParts.each(advice(), DurabilityAdvice::describe))
+                        .put("notes", Optional.of(notes).filter(all -> !all.isEmpty())));
     }
 
     @Override
@@ -150,7 +155,9 @@ public final class DurabilityPlan implements Plan {
 
     @Override
     public List<Finding> findings() {
-        return Stream.<Finding>concat(problems.stream(), advice.stream()).toList();
+        return Stream.of(problems, advice, Finding.of(List.of(), notes))
+                .<Finding>flatMap(List::stream)
+                .toList();
     }
 
     @Override

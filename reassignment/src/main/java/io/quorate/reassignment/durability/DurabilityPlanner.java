@@ -92,6 +92,7 @@ public final class DurabilityPlanner {
                     List.of(),
                     List.of(noReplicas.get()),
                     List.of(),
+                    List.of(),
                     Optional.empty(),
                     topic -> false);
         }
@@ -148,6 +149,7 @@ public final class DurabilityPlanner {
                 hopeless || (noSizes && !problems.isEmpty()) ? List.of() : steps,
                 problems,
                 advice,
+                minIsr.pins(policy, state).filter(note -> !hopeless).stream().toList(),
                 policy.scope(state),
                 topic -> state.topicVisibility().gap().isEmpty()
                         && state.topic(topic).isEmpty());

@@ -6,9 +6,12 @@ import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.Topic;
+import io.quorate.internal.config.RetentionPins;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 
 /**
@@ -52,6 +55,23 @@ record MinIsrRaise(List<DurabilityStep> steps, List<DurabilityAdvice> advice) {
             }
         }
         return new MinIsrRaise(steps, advice);
+    }
+
+    /** What raising the default must also write. A run raises a broker's own value on that broker. */
+    Optional<String> pins(DurabilityPolicy policy, ClusterState state) {
+        if (steps.stream().noneMatch(DurabilityStep.RaiseDefaultMinIsr.class::isInstance)) {
+            return Optional.empty();
+        }
+        int wanted = policy.minInSyncReplicas();
+        Map<String, Map<String, String>> writes = new HashMap<>();
+        state.brokerConfigs().orElse(Map.of()).forEach((nodeId, configs) -> {
+            if (configs.intValue(ElrImpact.CONFIG).orElse(0) < wanted) {
+                writes.put(
+                        state.minIsr().ownValues().containsKey(nodeId) ? nodeId.toString() : RetentionPins.CLUSTER,
+                        Map.of(ElrImpact.CONFIG, String.valueOf(wanted)));
+            }
+        });
+        return RetentionPins.of(state, writes).note(state);
     }
 
     /** A topic left as it is that takes its value from the default, and would stop at the loss of one broker with it. */

@@ -41,7 +41,14 @@ class DurabilityPlannerProperties {
         ClusterState half = AppliedPlan.to(
                 state,
                 new DurabilityPlan(
-                        state.clusterId(), POLICY, done, List.of(), List.of(), Optional.empty(), topic -> false));
+                        state.clusterId(),
+                        POLICY,
+                        done,
+                        List.of(),
+                        List.of(),
+                        List.of(),
+                        Optional.empty(),
+                        topic -> false));
 
         assertThat(plan(half).problems()).isEmpty();
         assertThat(plan(AppliedPlan.to(half, plan(half))).isEmpty()).isTrue();

@@ -6,6 +6,7 @@ import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.Topic;
 import io.quorate.internal.BrokerKeys;
 import io.quorate.internal.config.BrokerSettings;
+import io.quorate.internal.config.RetentionReset;
 import io.quorate.internal.text.Text;
 import io.quorate.upgrade.internal.ControllerConfigs;
 import io.quorate.upgrade.lifecycle.ConfigChange;
@@ -54,6 +55,12 @@ final class EffectChecks {
         });
         settings.brokers().forEach((node, broker) -> Changes.keys(settings.change(node))
                 .forEach(key -> overridden(node, broker, key)));
+        settings.lostTimes()
+                .forEach((node, times) -> times.forEach((key, time) -> add(
+                        warnings,
+                        node,
+                        "has a dynamic log setting, so it may start with seven days instead of its time in hours or minutes ("
+                                + RetentionReset.BUG + "). Set " + key + "=" + time + " in the request")));
     }
 
     List<String> breaking() {

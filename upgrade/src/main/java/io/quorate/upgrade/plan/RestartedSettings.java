@@ -5,9 +5,12 @@ import io.quorate.cluster.ConfigValue;
 import io.quorate.internal.BrokerKeys;
 import io.quorate.internal.config.BrokerSettings;
 import io.quorate.internal.config.InheritedChange;
+import io.quorate.internal.config.RetentionReset;
 import io.quorate.upgrade.internal.secret.Secrets;
 import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.plan.internal.Changes;
+import io.quorate.upgrade.version.DetectedVersion;
+import io.quorate.upgrade.version.Era;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,6 +35,7 @@ final class RestartedSettings {
     private final Map<Integer, Broker> brokers = new TreeMap<>();
     private final List<InheritedChange> inherited;
     private final Map<String, Integer> minIsr = new HashMap<>();
+    private final Map<Integer, Map<String, Long>> lostTimes = new TreeMap<>();
 
     RestartedSettings(UpgradeSurvey survey, UpgradeRequest request) {
         this.roles = ClusterNodes.of(survey, request.controllers()).roles();
@@ -59,8 +63,13 @@ final class RestartedSettings {
         boolean anyRead = brokers.values().stream().anyMatch(Broker::isRead);
         Map<Integer, InheritedChange.Defaults> defaults = new TreeMap<>();
         brokers.forEach((node, broker) -> {
+            if (survey.era() == Era.KRAFT
+                    && request.restarts(node)
+                    && mayResetRetention(survey, request, node, broker)) {
+                lostTimes.put(node, RetentionReset.lost(broker.after()));
+            }
             if ((broker.isRead() || !anyRead) && !change(node).isEmpty()) {
-                defaults.put(node, InheritedChange.Defaults.of(broker.before(), broker.after()));
+                defaults.put(node, InheritedChange.Defaults.of(broker.before(), worstCase(node, broker)));
             }
         });
         this.inherited =
@@ -71,6 +80,31 @@ final class RestartedSettings {
                         .map(value -> value.value().strip())
                         .filter(text -> text.matches("\\d{1,9}"))
                         .ifPresent(text -> minIsr.merge(change.topic().name(), Integer.valueOf(text), Math::max)));
+    }
+
+    /** Whether the release that the broker will start may have the bug. */
+    private static boolean mayResetRetention(UpgradeSurvey survey, UpgradeRequest request, int node, Broker broker) {
+        return request.target()
+                .or(() -> Optional.ofNullable(survey.versions().get(node)).flatMap(DetectedVersion::exact))
+                .map(release -> RetentionReset.affects(release.major(), release.minor(), release.patch()))
+                .orElseGet(() -> RetentionReset.mayAffect(broker.before()));
+    }
+
+    /** The settings after the restart, with a retention of seven days if the request makes the broker lose a longer one. */
+    private BrokerSettings worstCase(int node, Broker broker) {
+        Map<String, Long> lost = lostTimes.getOrDefault(node, Map.of());
+        if (!lost.containsKey(RetentionReset.RETENTION)
+                || RetentionReset.hasShorterRetention(lost)
+                || RetentionReset.lost(broker.before()).containsKey(RetentionReset.RETENTION)) {
+            return broker.after();
+        }
+        ConfigValue week = new ConfigValue(String.valueOf(RetentionReset.SEVEN_DAYS), ConfigValue.Source.DEFAULT);
+        return broker.after().with(week.source(), Map.of(RetentionReset.RETENTION, Optional.of(week)));
+    }
+
+    /** By broker, the times that it may lose when it starts ({@link RetentionReset}). With ZooKeeper, a start loses none. */
+    Map<Integer, Map<String, Long>> lostTimes() {
+        return lostTimes;
     }
 
     private static Map<String, Optional<ConfigValue>> edits(ConfigChange change) {

@@ -96,6 +96,31 @@ class SettingRisksTest {
         assertThat(blocking(plan(setting(key, harmless)))).isEmpty();
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "3.8.0, DYNAMIC_CLUSTER_DEFAULT, true",
+        "3.7.1, DYNAMIC_BROKER, true",
+        "3.8.0, STATIC_BROKER, false",
+        "3.7.2, DYNAMIC_BROKER, false",
+        "3.8.1, DYNAMIC_CLUSTER_DEFAULT, false"
+    })
+    void aRetentionInHoursIsAtRiskOnlyWhereKafkaResetsIt(String running, Source minIsr, boolean resets) {
+        release = running;
+        oldest = Map.of("orders", Sketch.NOW.minus(Duration.ofDays(10)));
+        settings.put("min.insync.replicas", List.of(new ConfigValue("1", minIsr)));
+        UpgradePlan raise = plan(setting("log.retention.hours", "720"));
+        assertThat(blocking(raise)).isEmpty();
+        assertThat(raise.describe().contains("Set log.retention.ms=2592000000")).isEqualTo(resets);
+
+        settings.put("log.retention.hours", List.of(new ConfigValue("720", Source.STATIC_BROKER)));
+        assertThat(blocking(plan(setting("log.retention.hours", "800")))).isEmpty();
+        assertThat(plan(setting("log.retention.ms", "2592000000")).describe()).doesNotContain("seven days");
+
+        settings.put("log.retention.ms", List.of(new ConfigValue("2592000000", Source.STATIC_BROKER)));
+        assertThat(blocking(plan(UpgradeRequest.restart().change(ConfigChange.unsetting("log.retention.ms")))))
+                .isEqualTo(resets ? List.of(PreflightCheck.DATA_LOSS) : List.of());
+    }
+
     @Test
     void aShorterRetentionWithoutOldRecordsIsAWarning() {
         assertThat(plan(setting("log.retention.hours", "73")).describe())
