@@ -11,6 +11,7 @@ import io.quorate.deploy.lint.ManifestLint;
 import io.quorate.topology.ClusterTopology;
 import io.quorate.topology.Listener;
 import io.quorate.topology.QuorumKind;
+import io.quorate.topology.TopologyNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -63,6 +64,46 @@ class ReleasedClusterTest {
                         "13 IK7_3FhPMyCLLcFhnYUDNA");
         assertThat(TOPOLOGY.bootstrapServers(Listener.INTERNAL)).isEqualTo("kafka-11:9092,kafka-12:9092,kafka-13:9092");
         assertThat(ClientProperties.of(TOPOLOGY, Listener.INTERNAL).path()).isEqualTo("client.properties");
+    }
+
+    @Test
+    void aGrownClusterKeepsItsAddressesAndFormatCommands() throws IOException {
+        ClusterTopology one = ClusterTopology.builder("q1Sh-9_ISia_zwGINzRvyQ")
+                .release("4.4.0")
+                .quorum(QuorumKind.DYNAMIC)
+                .node(node(5))
+                .build();
+        ClusterTopology grown = one.toBuilder()
+                .node(node(2))
+                .node(node(7))
+                .build()
+                .changeFrom(one)
+                .topology();
+
+        List<String> lines = new ArrayList<>();
+        for (int id : grown.nodes().keySet()) {
+            Stream.of(
+                            "node.id",
+                            "log.dirs",
+                            "advertised.listeners",
+                            "controller.quorum.voters",
+                            "controller.quorum.bootstrap.servers")
+                    .forEach(key ->
+                            lines.add(key + "=" + ServerProperties.of(grown, id).get(key)));
+            lines.add(
+                    StorageFormat.of(grown, id, "server.properties").arguments().toString());
+        }
+
+        assertThat(lines)
+                .isEqualTo(Files.readAllLines(
+                        ReleasedFile.of("bb4c173/grown-topology.txt").path()));
+    }
+
+    private static TopologyNode node(int id) {
+        return TopologyNode.combined(id)
+                .host("kafka-" + id)
+                .logDir("/data/kafka")
+                .build();
     }
 
     private static LintReport lint(String name) throws IOException {

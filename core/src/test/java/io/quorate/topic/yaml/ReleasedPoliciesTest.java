@@ -137,6 +137,14 @@ class ReleasedPoliciesTest {
                         new AccessControlEntry("User:shop", "localhost", AclOperation.WRITE, AclPermissionType.ALLOW)));
     }
 
+    @Test
+    void anEmptyCleanupPolicyStaysEmpty() {
+        assertThat(TopicPolicyFile.read(ReleasedFile.of("bb4c173/policy.yaml").path())
+                        .policies())
+                .hasSize(2)
+                .allSatisfy(topic -> assertThat(topic.configs()).isEqualTo(Map.of("cleanup.policy", "")));
+    }
+
     private static TopicPolicies read(String name) {
         return TopicPolicyFile.read(ReleasedFile.of("76c3d39/" + name).path());
     }

@@ -4,9 +4,11 @@ package io.quorate.reassignment.execute;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.quorate.architecture.ReleasedFile;
 import io.quorate.observe.Section;
 import io.quorate.reassignment.execute.PartitionModel.Rules;
 import io.quorate.reassignment.execute.ReassignmentResult.Outcome;
+import io.quorate.reassignment.journal.FileJournal;
 import io.quorate.reassignment.journal.JournalRecord;
 import io.quorate.reassignment.journal.JournalSession;
 import io.quorate.reassignment.journal.PlanId;
@@ -17,12 +19,16 @@ import io.quorate.reassignment.plan.ReassignmentPlan;
 import io.quorate.reassignment.plan.ReassignmentRequest;
 import io.quorate.reassignment.plan.StoredPlan;
 import io.quorate.reassignment.progress.ReassignmentEvent;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
+import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -103,6 +109,24 @@ class RerouteTest {
         next.resume(cluster).orElseThrow().requireSuccess();
 
         assertThat(cluster.partition("orders", 0).replicas).containsExactlyInAnyOrder(1, 4);
+    }
+
+    @Test
+    void aResumedRunFollowsTheAmendmentInAReleasedJournal(@TempDir Path directory) throws IOException {
+        cluster.topicIds.put("orders", new Uuid(7, 1));
+        String planId = PlanId.of(detachAfterTheReroute());
+        FileJournal released = FileJournal.in(
+                ReleasedFile.of("bb4c173/reassignment-journal-rerouted").copyTo(directory));
+        assertThat(released.unfinished(ControllerModel.CLUSTER)).containsExactly(planId);
+
+        new Rig()
+                .with(builder -> builder.journal(released))
+                .resume(cluster)
+                .orElseThrow()
+                .requireSuccess();
+
+        assertThat(cluster.partition("orders", 0).replicas).containsExactlyInAnyOrder(1, 4);
+        assertThat(released.unfinished(ControllerModel.CLUSTER)).isEmpty();
     }
 
     @Test

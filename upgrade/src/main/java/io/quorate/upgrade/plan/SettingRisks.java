@@ -31,7 +31,10 @@ import java.util.stream.Stream;
  * warnings.
  */
 final class SettingRisks {
-    /** Precedes the full list of topics at the end of each sentence that needs consent. */
+    /**
+     * Precedes the full list of topics at the end of each sentence that needs consent. This is a stored format: a saved plan has the
+     * topics only there, and the facts of its ticket are parsed from it.
+     */
     private static final String TOPICS = ". Topics: ";
 
     private static final String HIDDEN_TOPICS = "(hidden)";

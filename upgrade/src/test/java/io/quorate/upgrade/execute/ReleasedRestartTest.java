@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Journals of simulated restarts that set a password, as a released version wrote them. */
+/** Journals of simulated restarts that change a setting, as a released version wrote them. */
 class ReleasedRestartTest {
     private static final String KEY = "ssl.keystore.password";
     private static final String SECRET = "sample-only";
@@ -51,7 +51,7 @@ class ReleasedRestartTest {
         UpgradeJournal released = open("upgrade-journal-killed");
         UpgradeRecord begun = released.read(SimulatedCluster.ID).get(0);
         UpgradePlan plan = simulation.restart(KEY, SECRET);
-        runUntilNode3IsStopped(begun, plan);
+        runUntilStopped(3, begun, plan);
 
         UpgradeResult resumed = simulation.with(released).start(plan).throwIfFailed();
 
@@ -86,15 +86,38 @@ class ReleasedRestartTest {
                                 .endsWith("rollBack(plan)."));
     }
 
+    /** Only the journal knows that the broker "admitted" the run before, and that its previous value may be "resolved". */
+    @Test
+    void aResumedRunRevertsANewDenialAndWarnsOfAReference() throws IOException {
+        String key = "authorizer.class.name";
+        simulation.lifecycle().keepsSettings = false;
+        simulation.cluster().nodes.values().forEach(node -> {
+            node.files.putAll(Map.of("config.providers", "file", key, "${file:/site:selector}"));
+            node.loaded.putAll(Map.of("config.providers", "file", key, "resolved"));
+        });
+        UpgradePlan plan = simulation.restart(key, SimulatedLifecycle.DENYING);
+        UpgradeJournal released = FileUpgradeJournal.in(
+                ReleasedFile.of("bb4c173/upgrade-journal-killed").copyTo(directory));
+        runUntilStopped(2, released.read(SimulatedCluster.ID).get(0), plan);
+
+        UpgradeResult resumed = simulation
+                .with(released)
+                .run(coordinator -> coordinator.resume(Map.of()).orElseThrow());
+
+        assertThat(resumed.outcome()).isEqualTo(Outcome.BLOCKED);
+        assertThat(resumed.describe()).contains("broker 2 denies this client", "restore that reference");
+        assertThat(simulation.cluster().node(2).loaded).containsEntry(key, "resolved");
+    }
+
     /** Brings the cluster to the journal's state under the same run id, which names the saved configs. */
-    private void runUntilNode3IsStopped(UpgradeRecord begun, UpgradePlan plan) {
+    private void runUntilStopped(int node, UpgradeRecord begun, UpgradePlan plan) {
         try (JournalSession session = simulation.journal().open(SimulatedCluster.ID)) {
             session.append(begun);
         }
         UpgradeJournal killing = new FaultyJournal(simulation.journal()) {
             @Override
             void append(JournalSession session, UpgradeRecord record) {
-                if (!simulation.cluster().node(3).running) {
+                if (!simulation.cluster().node(node).running) {
                     throw new KillingJournal.Killed();
                 }
                 session.append(record);

@@ -1,0 +1,24 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.topic.apply;
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.architecture.ReleasedFile;
+import io.quorate.internal.StoredJson;
+import java.io.IOException;
+import org.junit.jupiter.api.Test;
+
+class ReleasedPurgeTest {
+    @Test
+    void aTicketIsReadWholeAndItsChecksumsShowAnEdit() throws IOException {
+        String ticket = ReleasedFile.of("bb4c173/ticket-purge.json").text();
+
+        RecordDeletionPlan plan =
+                StoredJson.restore(ticket, RecordDeletionPlan.KIND, stored -> RecordDeletionPlan.read(stored, false));
+
+        plan.requireSameAs(ticket);
+        ReleasedFile.assertWhole(ticket, plan.toJson());
+        assertThatThrownBy(() -> plan.requireSameAs(ticket.replace("\"logEnd\": 10", "\"logEnd\": 11")))
+                .hasMessageContaining("cuts");
+    }
+}
