@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -86,6 +87,7 @@ class ReaderLimitsTest {
     }
 
     @Test
+    @Tag("sweep")
     void settingsThatMultiplyAreRefused() throws IOException {
         refused(
                 "a.properties",
@@ -115,6 +117,7 @@ class ReaderLimitsTest {
     }
 
     @Test
+    @Tag("sweep")
     void manifestsThatMultiplyAreNotClean() {
         String doubling = each(40, i -> "        - {name: V%d, value: $(V%d)$(V%d)}\n".formatted(i + 1, i, i));
         String chain = each(150, i -> "  s%d: {extends: s%d}\n".formatted(i, i + 1));

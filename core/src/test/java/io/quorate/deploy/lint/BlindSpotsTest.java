@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -144,6 +145,7 @@ class BlindSpotsTest {
     }
 
     @Test
+    @Tag("sweep")
     void moreNodesThanAnyClusterHasAreNotAllLookedAt() {
         EditedFile many = EditedFile.kubernetes().with("  replicas: 3\n", "  replicas: 3000000\n");
 

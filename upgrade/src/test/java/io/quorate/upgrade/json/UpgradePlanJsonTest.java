@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -79,6 +80,7 @@ class UpgradePlanJsonTest {
     }
 
     @Test
+    @Tag("sweep")
     void anEditOfAnyFieldIsRefused() throws IOException {
         UpgradePlan plan = PlanSamples.blocked();
 
