@@ -843,6 +843,58 @@
       </properties>
     </profile>
     <profile>
+      <!-- For .ci/run: the first tier records its coverage, and leaves the verdict to the second pass. -->
+      <id>first-pass</id>
+      <properties>
+        <jacoco.skip>false</jacoco.skip>
+        <quorate.pure.branches>0</quorate.pure.branches>
+      </properties>
+    </profile>
+    <profile>
+      <!-- For .ci/run, with "ci", which it overrides by standing below it: only the unit tests that the first pass left out or shortened. -->
+      <id>second-pass</id>
+      <properties>
+        <quorate.unit.tags>sweep</quorate.unit.tags>
+      </properties>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <groupId>org.apache.maven.plugins</groupId>
+              <artifactId>maven-surefire-plugin</artifactId>
+              <executions>
+                <execution>
+                  <id>properties-with-all-tries</id>
+                  <goals>
+                    <goal>test</goal>
+                  </goals>
+                  <configuration>
+                    <groups>!sweep</groups>
+                    <!-- By engine, because a FooTest may have properties too; by exclusion, because some modules lack jqwik. -->
+                    <excludeJUnit5Engines>
+                      <engine>junit-jupiter</engine>
+                    </excludeJUnit5Engines>
+                  </configuration>
+                </execution>
+              </executions>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-clean-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>forget-coverage</id>
+                <phase>none</phase>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
       <!-- The third tier: exactly the tests that the other two leave out. -->
       <id>full</id>
       <properties>
