@@ -19,14 +19,15 @@ import org.junit.jupiter.api.Test;
 class ConditionsPagesTest {
     @Test
     void reliabilityShowsEveryException() throws IOException {
-        assertGenerated(
-                "reliability.md",
-                String.join(
-                        "\n",
-                        section("Principals", PrincipalColumns.all()),
-                        section("Faults", FaultColumns.all(), TimeoutColumn.column()),
-                        section("Plans and runs", PlanColumns.all()),
-                        section("Other kinds of cluster", ServiceColumns.imitations(), ServiceColumns.zooKeeper())));
+        StringBuilder uncovered = new StringBuilder();
+        String content = String.join(
+                "\n",
+                section("Principals", uncovered, PrincipalColumns.all()),
+                section("Faults", uncovered, FaultColumns.all(), TimeoutColumn.column()),
+                section("Plans and runs", uncovered, PlanColumns.all()),
+                section("Other kinds of cluster", uncovered, ServiceColumns.imitations(), ServiceColumns.zooKeeper()));
+        Files.writeString(Path.of("target", "not-covered.txt"), uncovered);
+        assertGenerated("reliability.md", content);
     }
 
     @Test
@@ -38,25 +39,34 @@ class ConditionsPagesTest {
                         .collect(Collectors.joining("", "| Operation | Call | ACLs |\n|---|---|---|\n", "")));
     }
 
-    private static String section(String title, List<Condition> first, Condition... more) {
+    private static String section(String title, StringBuilder uncovered, List<Condition> first, Condition... more) {
         return "### " + title + "\n\n"
                 + Stream.concat(first.stream(), Stream.of(more))
-                        .map(column -> "- **" + column.id + "**: " + column.description + "\n" + exceptions(column))
+                        .map(column ->
+                                "- **" + column.id + "**: " + column.description + "\n" + exceptions(column, uncovered))
                         .collect(Collectors.joining());
     }
 
     /** A table of the calls that do not simply succeed, folded under the number of each outcome. */
-    private static String exceptions(Condition column) {
+    private static String exceptions(Condition column, StringBuilder uncovered) {
         Map<String, List<Operation>> byLabel = new TreeMap<>(Comparator.reverseOrder());
         byLabel.putAll(Matrix.current().stream().collect(Collectors.groupingBy(column::label)));
-        byLabel.keySet().removeAll(List.of("ok", Condition.NOT_APPLICABLE));
         StringJoiner counts = new StringJoiner(", ");
-        StringBuilder table = new StringBuilder("  |Outcome|Operation|Call|\n  |---|---|---|\n");
+        counts.add(byLabel.getOrDefault("ok", List.of()).size() + " succeeded");
+        byLabel.keySet().removeAll(List.of("ok", Condition.NOT_APPLICABLE));
+        StringBuilder table = new StringBuilder();
         byLabel.forEach((label, rows) -> {
             counts.add(rows.size() + " " + label);
-            rows.forEach(row -> table.append("  |" + label + "|" + row.id + "|`" + row.api + "`|\n"));
+            if (label.equals(Condition.NOT_COVERED)) {
+                rows.forEach(row -> uncovered.append(column.id + ": " + row.id + "\n"));
+            } else {
+                rows.forEach(row -> table.append("  |" + label + "|" + row.id + "|`" + row.api + "`|\n"));
+            }
         });
-        return byLabel.isEmpty() ? "" : "  <details><summary>" + counts + "</summary>\n\n" + table + "\n  </details>\n";
+        return table.isEmpty()
+                ? "  " + counts + ".\n"
+                : "  <details><summary>" + counts + "</summary>\n\n  |Outcome|Operation|Call|\n  |---|---|---|\n"
+                        + table + "\n  </details>\n";
     }
 
     private static String acls(Operation row) {
