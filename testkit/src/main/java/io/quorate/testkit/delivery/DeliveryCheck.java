@@ -142,6 +142,9 @@ public final class DeliveryCheck {
      * Spring's {@code SendResult}. With {@link #application}, any other input is tried with a burst before the first fault, and must
      * keep that in order. Otherwise an item waits for the one before.
      *
+     * <p>If the input sends from a thread pool, overlapping calls count as reordered only if one overtakes another by more than 250 ms
+     * before the first fault, because during a fault any pool releases its sends in any order.
+     *
      * @param input the call; made by one thread for each key
      * @return this
      */
