@@ -42,6 +42,8 @@ class ReleasedScriptIT {
         Files.createDirectories(host.resolve("releases/4.3.0"));
         Files.createDirectories(host.resolve("releases/4.3.1"));
         Files.writeString(host.resolve("server.properties"), "node.id=1\nbackground.threads=4\n");
+        // Newer scripts accept only a process named java, with MAIN_CLASS on its command line.
+        Files.createSymbolicLink(host.resolve("java"), Path.of("/bin/sleep"));
         CommandLifecycle lifecycle = CommandLifecycle.builder(Map.of(1, "localhost"))
                 .status(here("status"))
                 .stop(here("stop", "{startId}", "{runId}/{token}"))
@@ -83,7 +85,8 @@ class ReleasedScriptIT {
                                 "CONFIG=" + host.resolve("server.properties"),
                                 "LOG=" + host.resolve("server.log"),
                                 "STATE=" + host.resolve("state"),
-                                "RUN=sleep 120",
+                                "RUN=" + host.resolve("java") + " 120",
+                                "MAIN_CLASS=" + host.resolve("java"),
                                 "bash",
                                 script.toString()),
                         Stream.of(command))
