@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The script of a released version stays on hosts when the library is updated. A sleeping process stands for the broker. */
 @ParameterizedClass
-@ValueSource(strings = {"76c3d39", "2319528", "c83581d"})
+@ValueSource(strings = {"76c3d39", "2319528", "c83581d", "bb4c173"})
 @EnabledOnOs(OS.LINUX)
 class ReleasedScriptIT {
     private static final Fence FENCE = new Fence("run", 2);
@@ -42,6 +42,8 @@ class ReleasedScriptIT {
         Files.createDirectories(host.resolve("releases/4.3.0"));
         Files.createDirectories(host.resolve("releases/4.3.1"));
         Files.writeString(host.resolve("server.properties"), "node.id=1\nbackground.threads=4\n");
+        // Newer scripts accept only a process named java, with MAIN_CLASS on its command line.
+        Files.createSymbolicLink(host.resolve("java"), Path.of("/bin/sleep"));
         CommandLifecycle lifecycle = CommandLifecycle.builder(Map.of(1, "localhost"))
                 .status(here("status"))
                 .stop(here("stop", "{startId}", "{runId}/{token}"))
@@ -83,7 +85,8 @@ class ReleasedScriptIT {
                                 "CONFIG=" + host.resolve("server.properties"),
                                 "LOG=" + host.resolve("server.log"),
                                 "STATE=" + host.resolve("state"),
-                                "RUN=sleep 120",
+                                "RUN=" + host.resolve("java") + " 120",
+                                "MAIN_CLASS=" + host.resolve("java"),
                                 "bash",
                                 script.toString()),
                         Stream.of(command))
