@@ -4,7 +4,7 @@ package io.quorate.config;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.internal.BrokerKeys;
-import io.quorate.internal.config.RetentionReset;
+import io.quorate.internal.RetentionReset;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;

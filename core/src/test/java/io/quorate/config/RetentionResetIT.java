@@ -58,7 +58,7 @@ class RetentionResetIT {
                 Quorate quorate = Quorate.connect(cluster.clientConfig())) {
             OldRecords old = OldRecords.on(cluster);
             Configs configs = quorate.configs();
-            ConfigPlan threads = configs.plan(ConfigUpdate.of(Configs.cluster()).set("log.cleaner.threads", "2"));
+            ConfigPlan threads = configs.plan(ConfigUpdate.of(Configs.cluster()).set("log.cleaner.backoff.ms", "9000"));
             assertThat(apply(configs, threads)).doesNotContain(BUG);
             assertThat(finding(quorate)).isEmpty();
             old.assertKept();
@@ -189,7 +189,8 @@ class RetentionResetIT {
             OldRecords old = OldRecords.on(cluster);
             cluster.stop(2);
 
-            assertThat(apply(quorate.configs(), quorate.configs().plan(LARGER))).contains("also applies to broker 2");
+            assertThat(apply(quorate.configs(), quorate.configs().plan(LARGER), Risk.PRODUCER_BREAK))
+                    .contains("also applies to broker 2");
 
             cluster.start(2);
             assertRetentionBetween(cluster, 2, 10, 40);
@@ -197,8 +198,8 @@ class RetentionResetIT {
         }
     }
 
-    private static String apply(Configs configs, ConfigPlan plan) {
-        var result = configs.apply(plan);
+    private static String apply(Configs configs, ConfigPlan plan, Risk... accepted) {
+        var result = configs.apply(plan, accepted);
         result.requireSuccess();
         return result.describe();
     }

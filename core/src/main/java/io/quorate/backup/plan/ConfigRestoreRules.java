@@ -6,7 +6,7 @@ import io.quorate.backup.ClusterBackup;
 import io.quorate.backup.ConfigBackup;
 import io.quorate.backup.ConfigScope;
 import io.quorate.cluster.Observed;
-import io.quorate.internal.config.RetentionPins;
+import io.quorate.internal.RetentionPins;
 import io.quorate.topic.ConfigRisk;
 import io.quorate.topic.Risk;
 import java.util.ArrayList;

@@ -5,6 +5,7 @@ import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.Topic;
+import io.quorate.internal.BrokerSettings;
 import io.quorate.internal.InheritedConfigs;
 import io.quorate.topic.ConfigRisk;
 import java.util.ArrayList;

@@ -6,7 +6,7 @@ import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.Topic;
-import io.quorate.internal.config.RetentionPins;
+import io.quorate.internal.RetentionPins;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

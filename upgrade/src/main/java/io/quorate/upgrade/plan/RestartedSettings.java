@@ -3,9 +3,9 @@ package io.quorate.upgrade.plan;
 
 import io.quorate.cluster.ConfigValue;
 import io.quorate.internal.BrokerKeys;
-import io.quorate.internal.config.BrokerSettings;
+import io.quorate.internal.BrokerSettings;
+import io.quorate.internal.RetentionReset;
 import io.quorate.internal.config.InheritedChange;
-import io.quorate.internal.config.RetentionReset;
 import io.quorate.upgrade.internal.secret.Secrets;
 import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.plan.internal.Changes;

@@ -5,7 +5,7 @@ import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.Gap;
 import io.quorate.internal.BrokerKeys;
-import io.quorate.internal.config.BrokerSettings;
+import io.quorate.internal.BrokerSettings;
 import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.version.ReleaseLine;
 import io.quorate.upgrade.version.internal.SettingTable;

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.quorate.internal.config;
+package io.quorate.internal;
 
 import io.quorate.cluster.ConfigValue;
-import io.quorate.internal.InheritedConfigs;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

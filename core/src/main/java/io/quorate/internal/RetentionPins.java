@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.quorate.internal.config;
+package io.quorate.internal;
 
 import static io.quorate.cluster.ConfigValue.Source.DYNAMIC_BROKER;
 import static io.quorate.cluster.ConfigValue.Source.DYNAMIC_CLUSTER_DEFAULT;
 
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.ConfigValue;
-import io.quorate.internal.InheritedConfigs;
 import io.quorate.internal.text.Text;
 import java.util.ArrayList;
 import java.util.Collection;

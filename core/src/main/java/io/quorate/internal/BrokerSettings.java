@@ -1,11 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.quorate.internal.config;
+package io.quorate.internal;
 
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.ConfigValue;
-import io.quorate.internal.BrokerKeys;
-import io.quorate.internal.InheritedConfigs;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.Comparator;
