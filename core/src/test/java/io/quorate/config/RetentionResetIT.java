@@ -65,7 +65,7 @@ class RetentionResetIT {
 
             ConfigPlan own = configs.plan(ConfigUpdate.of(Configs.broker(1)).set(TRIGGER, "3000000"));
             assertThat(apply(configs, own)).contains(BUG, RETENTION + "=" + MONTH + " on broker 1");
-            assertThat(apply(configs, configs.planUndo(own))).doesNotContain(BUG);
+            assertThat(apply(configs, configs.planUndo(own), Risk.PRODUCER_BREAK)).doesNotContain(BUG);
             old.assertKept();
 
             ConfigUpdate forever = ConfigUpdate.of(Configs.cluster()).set(RETENTION, "-1");
