@@ -100,10 +100,9 @@ final class ConfigReader {
     /** Asks online brokers only: a dead one answers with its time-out. */
     Supplier<Observed<Map<Integer, ConfigSet>>> askBrokers(Collection<Integer> online) {
         Replies<Integer, ConfigSet> replies = calls.configs()
-                .describe(
+                .describeBrokersWithSynonyms(
                         online,
-                        ConfigCalls::broker,
-                        (nodeId, config) -> ConfigCalls.brokerSet(
+                        config -> ConfigCalls.brokerSet(
                                 config, relevant(config, BROKER_KEYS).values()));
         return () -> replies.observed(nodeId -> "configs of broker " + nodeId);
     }
@@ -128,10 +127,11 @@ final class ConfigReader {
                     || entry.source() == ConfigEntry.ConfigSource.DYNAMIC_DEFAULT_BROKER_CONFIG;
             boolean told = BROKER_SECRETS.contains(entry.name())
                     || (entry.isSensitive() && OAUTH.matcher(entry.name()).matches());
+            String value = ConfigCalls.configuredValue(entry);
             if (ofBroker && told) {
                 values.put(entry.name(), ConfigValue.hidden(ConfigCalls.source(entry.source())));
-            } else if (entry.value() != null && !entry.isSensitive() && (set || keys.contains(entry.name()))) {
-                values.put(entry.name(), new ConfigValue(entry.value(), ConfigCalls.source(entry.source())));
+            } else if (value != null && !entry.isSensitive() && (set || keys.contains(entry.name()))) {
+                values.put(entry.name(), new ConfigValue(value, ConfigCalls.source(entry.source())));
             }
         }
         return new ConfigSet(values);

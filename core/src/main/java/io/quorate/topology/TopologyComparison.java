@@ -10,6 +10,7 @@ import io.quorate.cluster.Gap;
 import io.quorate.cluster.MetadataQuorum;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.QuorumReplica;
+import io.quorate.internal.BrokerSettings;
 import io.quorate.topology.TopologyDiff.Difference;
 import io.quorate.topology.TopologyDiff.Difference.Kind;
 import java.util.ArrayList;
@@ -142,8 +143,14 @@ final class TopologyComparison {
             return;
         }
         Map<String, String> declared = new TreeMap<>(DeclaredConfigs.of(topology));
+        BrokerSettings settings = BrokerSettings.of(configs);
         declared.forEach((key, value) -> {
-            ConfigValue found = configs.values().get(key);
+            ConfigValue found = settings.overriding(key)
+                    .filter(other -> settings.isDynamic(other.getKey()))
+                    .map(other -> new ConfigValue(
+                            other.getKey() + "=" + other.getValue().value(),
+                            other.getValue().source()))
+                    .orElse(configs.values().get(key));
             if (found == null || found.isHidden()) {
                 // What sensitive ones are is never read, and unset ones are not either.
                 return;

@@ -17,6 +17,7 @@ import io.quorate.testkit.cluster.NodeSpec;
 import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.testkit.cluster.TestClusterBuilder;
 import io.quorate.topic.Risk;
+import io.quorate.topology.ClusterTopology;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -58,15 +59,21 @@ class RetentionResetIT {
                 Quorate quorate = Quorate.connect(cluster.clientConfig())) {
             OldRecords old = OldRecords.on(cluster);
             Configs configs = quorate.configs();
-            ConfigPlan threads = configs.plan(ConfigUpdate.of(Configs.cluster()).set("log.cleaner.backoff.ms", "9000"));
-            assertThat(apply(configs, threads)).doesNotContain(BUG);
+            ClusterTopology declared = quorate.topology().toBuilder()
+                    .property("log.retention.hours", "720")
+                    .build();
+            ConfigPlan other = configs.plan(ConfigUpdate.of(Configs.cluster()).set("log.cleaner.backoff.ms", "9000"));
+            assertThat(apply(configs, other)).doesNotContain(BUG);
             assertThat(finding(quorate)).isEmpty();
             old.assertKept();
 
             ConfigPlan own = configs.plan(ConfigUpdate.of(Configs.broker(1)).set(TRIGGER, "3000000"));
             assertThat(apply(configs, own)).contains(BUG, RETENTION + "=" + MONTH + " on broker 1");
-            assertThat(apply(configs, configs.planUndo(own), Risk.PRODUCER_BREAK)).doesNotContain(BUG);
+            assertThat(apply(configs, configs.planUndo(own), Risk.PRODUCER_BREAK))
+                    .doesNotContain(BUG);
             old.assertKept();
+
+            assertThat(declared.difference(quorate.observe()).describe()).doesNotContain("log.retention");
 
             ConfigUpdate forever = ConfigUpdate.of(Configs.cluster()).set(RETENTION, "-1");
             assertThat(configs.plan(forever).describe()).contains("keepBrokerOverrides(), and then remove");
@@ -75,6 +82,7 @@ class RetentionResetIT {
             configs.apply(configs.plan(ConfigUpdate.of(Configs.broker(1)).remove(RETENTION)))
                     .requireSuccess();
             assertThat(value(cluster, 1, RETENTION)).contains("-1");
+            assertThat(declared.difference(quorate.observe()).describe()).contains("log.retention.ms=-1");
 
             ConfigPlan undo = configs.planUndo(raise);
             assertThat(undo.describe()).contains("replaces the removal of " + RETENTION);

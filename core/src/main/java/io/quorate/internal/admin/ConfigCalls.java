@@ -101,8 +101,14 @@ public final class ConfigCalls {
     }
 
     public Replies<Integer, Config> describeBrokersWithSynonyms(Collection<Integer> nodeIds) {
-        return describe(nodeIds, ConfigCalls::broker, (key, config) -> config, () -> new DescribeConfigsOptions()
-                .includeSynonyms(true));
+        return describeBrokersWithSynonyms(nodeIds, config -> config);
+    }
+
+    public <T> Replies<Integer, T> describeBrokersWithSynonyms(
+            Collection<Integer> nodeIds, Function<Config, T> convert) {
+        return describe(
+                nodeIds, ConfigCalls::broker, (key, config) -> convert.apply(config), () -> new DescribeConfigsOptions()
+                        .includeSynonyms(true));
     }
 
     /** Returns the failures. A change of the brokers' log defaults also writes the {@link RetentionPins} that it needs. */
@@ -194,6 +200,18 @@ public final class ConfigCalls {
                             new ConfigValue(Objects.toString(entry.value(), ""), source(entry.source()))));
         }
         return new ConfigSet(values);
+    }
+
+    /** An entry's value. Under a dynamic value in milliseconds, only the synonyms show the hours or minutes of the broker's file. */
+    public static @Nullable String configuredValue(ConfigEntry entry) {
+        if (entry.name().endsWith(".hours") || entry.name().endsWith(".minutes")) {
+            for (ConfigEntry.ConfigSynonym synonym : entry.synonyms()) {
+                if (synonym.name().equals(entry.name()) && synonym.value() != null) {
+                    return synonym.value().strip();
+                }
+            }
+        }
+        return entry.value();
     }
 
     /** One of an entry's values. Brokers also call a sensitive config that nobody has set sensitive. */

@@ -46,8 +46,9 @@ final class SettingsReader {
         Map<String, String> values = new HashMap<>();
         Set<String> inFile = new HashSet<>();
         for (ConfigEntry entry : config.entries()) {
-            if (entry.value() != null && !entry.isSensitive()) {
-                values.put(entry.name(), ownValue(entry));
+            String value = ConfigCalls.configuredValue(entry);
+            if (value != null && !entry.isSensitive()) {
+                values.put(entry.name(), ownValue(entry, value));
             }
             boolean isStatic = entry.source() == ConfigEntry.ConfigSource.STATIC_BROKER_CONFIG
                     || entry.synonyms().stream()
@@ -61,10 +62,10 @@ final class SettingsReader {
     }
 
     /** A cluster-wide dynamic value is migrated with the metadata. In a controller's file it would outlive its own deletion. */
-    private static String ownValue(ConfigEntry entry) {
+    private static String ownValue(ConfigEntry entry, String value) {
         if (entry.source() != ConfigEntry.ConfigSource.DYNAMIC_DEFAULT_BROKER_CONFIG
                 || !ControllerConfigs.isCopied(entry.name())) {
-            return entry.value();
+            return value;
         }
         return entry.synonyms().stream()
                 .filter(one -> one.name().equals(entry.name()) && one.value() != null)
