@@ -6,6 +6,7 @@ import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.Gap;
 import io.quorate.internal.BrokerSettings;
 import io.quorate.internal.InternalTopics;
+import io.quorate.internal.LogDefaultNotes;
 import io.quorate.internal.Rejections;
 import io.quorate.internal.RetentionPins;
 import io.quorate.internal.RetentionReset;
@@ -94,7 +95,7 @@ final class ConfigPlanner {
             TopicEffects topics = TopicEffects.ofBrokerChange(seen, basis);
             effects.addAll(topics.effects());
             refusals.addAll(topics.refusals());
-            basis.pins().note(seen.state()).ifPresent(notes::add);
+            notes.addAll(LogDefaultNotes.of(basis.pins(), seen.state()));
         } else if (Resources.isTopic(resource)) {
             effects.addAll(TopicEffects.ofTopicChange(seen, basis));
         } else {
@@ -142,7 +143,9 @@ final class ConfigPlanner {
         BrokerSettings after = before.with(Resources.level(resource), basis.shown());
         basis.change().edits().forEach((key, wanted) -> {
             Optional<ConfigValue> from = before.effective(key);
-            Optional<ConfigValue> to = after.effective(key);
+            Optional<ConfigValue> to = basis.outcome().getOrDefault(key, wanted).equals(wanted)
+                    ? after.effective(key)
+                    : basis.pins().after().getOrDefault(nodeId, after).effective(key); // a pin replaces the removal
             boolean shadowed = resource.isDefault()
                     && to.filter(value -> value.source() == ConfigValue.Source.DYNAMIC_BROKER)
                             .isPresent();

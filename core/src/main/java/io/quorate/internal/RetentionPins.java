@@ -14,6 +14,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -34,7 +35,6 @@ public final class RetentionPins {
     private final Map<Integer, BrokerSettings> before;
     private final Map<Integer, BrokerSettings> after;
     private final Map<String, Map<String, String>> pins = new TreeMap<>();
-    private final Set<String> notRemoved = new TreeSet<>();
 
     private RetentionPins(Map<Integer, BrokerSettings> brokers) {
         this.before = new TreeMap<>(brokers);
@@ -64,8 +64,7 @@ public final class RetentionPins {
 
     /** Whether a pin would replace the removal of a broker's own value. */
     public static boolean replacesRemoval(BrokerSettings broker, String key) {
-        return RetentionReset.KEYS.contains(key)
-                && needsPin(List.of(broker.with(DYNAMIC_BROKER, Map.of(key, Optional.empty()))), key);
+        return RetentionReset.KEYS.contains(key) && needsPin(List.of(withoutOwn(broker, key)), key);
     }
 
     private void change(String name, Map<String, Optional<String>> edits) {
@@ -76,13 +75,18 @@ public final class RetentionPins {
         for (String key : RetentionReset.KEYS) {
             Map<Integer, BrokerSettings> reached = new TreeMap<>(after);
             reached.keySet().removeIf(nodeId -> !reaches(name, nodeId));
+            if (name.equals(CLUSTER)) {
+                // A broker's own value does not protect one that joins later with the same file.
+                reached.replaceAll((nodeId, broker) -> withoutOwn(broker, key));
+            }
             if (needsPin(reached.values(), key)) {
                 pin(name, key, reached);
-                if (edits.containsKey(key)) {
-                    notRemoved.add(key);
-                }
             }
         }
+    }
+
+    private static BrokerSettings withoutOwn(BrokerSettings broker, String key) {
+        return broker.with(DYNAMIC_BROKER, Map.of(key, Optional.empty()));
     }
 
     /** If one broker reports a cluster default, the others only lag behind, and a pin would overwrite it. */
@@ -95,17 +99,20 @@ public final class RetentionPins {
 
     private void pin(String name, String key, Map<Integer, BrokerSettings> brokers) {
         Map<Integer, Long> times = new TreeMap<>();
-        brokers.forEach((nodeId, broker) -> {
-            if (!broker.isDynamic(key)) {
-                RetentionReset.millis(broker, key).ifPresent(time -> times.put(nodeId, time));
-            }
-        });
+        brokers.forEach(
+                (nodeId, broker) -> RetentionReset.millis(broker, key).ifPresent(time -> times.put(nodeId, time)));
         long longest = times.containsValue(-1L) ? -1 : Collections.max(times.values());
         times.forEach((nodeId, time) -> {
-            String target = time == longest ? name : nodeId.toString();
-            pins.computeIfAbsent(target, any -> new TreeMap<>()).put(key, time.toString());
-            edit(target, key, Optional.of(time.toString()));
+            if (time != longest && !Objects.requireNonNull(after.get(nodeId)).isDynamic(key)) {
+                add(nodeId.toString(), key, time);
+            }
         });
+        add(name, key, longest);
+    }
+
+    private void add(String name, String key, long time) {
+        pins.computeIfAbsent(name, any -> new TreeMap<>()).put(key, String.valueOf(time));
+        edit(name, key, Optional.of(String.valueOf(time)));
     }
 
     private void edit(String name, String key, Optional<String> value) {
@@ -131,6 +138,10 @@ public final class RetentionPins {
         return all;
     }
 
+    Map<Integer, BrokerSettings> before() {
+        return before;
+    }
+
     /** The brokers' settings after the changes and the pins. */
     public Map<Integer, BrokerSettings> after() {
         return Collections.unmodifiableMap(after);
@@ -144,39 +155,6 @@ public final class RetentionPins {
                 ? Optional.empty()
                 : Optional.of(Text.named("broker", unread)
                         + " can no longer be read, so the retention there would not be kept: start the broker");
-    }
-
-    /** What a plan says about the pins; empty if there are none. */
-    public Optional<String> note(ClusterState state) {
-        if (pins.isEmpty()) {
-            return Optional.empty();
-        }
-        List<String> sentences = new ArrayList<>();
-        sentences.add("Quorate pins " + this + ", as in the brokers' files, because a dynamic log setting may make"
-                + " these brokers replace a time in hours or minutes with seven days (" + RetentionReset.BUG + ")");
-        if (!notRemoved.isEmpty()) {
-            sentences.add("That replaces the removal of " + Text.and(notRemoved));
-        }
-        sentences.add("A pin overrides later edits of the files, so change it with quorate.configs(); it can be removed"
-                + " once the files have the same key, or from Kafka 3.9");
-        Set<Integer> unread = unread(state);
-        if (pins.containsKey(CLUSTER) && !unread.isEmpty()) {
-            sentences.add("The cluster's pin also applies to " + Text.named("broker", unread)
-                    + ", which could not be read: if the time differs there, start the broker and plan again");
-        }
-        if (before.values().stream().map(RetentionReset::lost).anyMatch(RetentionReset::hasShorterRetention)) {
-            sentences.add(
-                    "A broker that already uses seven days will delete the records beyond its configured retention");
-        }
-        return Optional.of(String.join(". ", sentences) + ".");
-    }
-
-    /** Before Kafka 4.0, only its replicas show a broker that is down. */
-    private Set<Integer> unread(ClusterState state) {
-        Set<Integer> all = new TreeSet<>(state.onlineBrokers());
-        state.topics().orElse(Map.of()).values().forEach(topic -> all.addAll(InheritedConfigs.hosts(topic, Set.of())));
-        all.removeAll(before.keySet());
-        return all;
     }
 
     @Override

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.internal;
 
-import io.quorate.cluster.ConfigValue;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -26,15 +25,6 @@ public final class RetentionReset {
     /** The roll time counts too, because a segment is deleted only when its newest record has expired. */
     static final List<String> KEYS = List.of(RETENTION, "log.roll.ms");
 
-    /** Brokers describe this key from Kafka 2.6, usually without a value. */
-    public static final String SINCE_2_6 = "ssl.engine.factory.class";
-
-    /** Brokers describe this key from Kafka 3.9. */
-    public static final String SINCE_3_9 = "group.share.session.timeout.ms";
-
-    /** Brokers describe this key up to Kafka 3.9. */
-    public static final String BEFORE_4_0 = "inter.broker.protocol.version";
-
     private RetentionReset() {}
 
     /** Whether a release has the bug. */
@@ -43,15 +33,9 @@ public final class RetentionReset {
                 || (major == 3 && (minor < 7 || (minor == 7 && patch < 2) || (minor == 8 && patch < 1)));
     }
 
-    /** Whether a broker runs Kafka 2.6 to 3.8, judged by the keys that it describes. The protocol does not show the patch release. */
+    /** Whether a broker's release line has the bug in any patch release. */
     public static boolean mayAffect(BrokerSettings broker) {
-        return defines(broker, SINCE_2_6) && defines(broker, BEFORE_4_0) && !defines(broker, SINCE_3_9);
-    }
-
-    /** A broker also describes the unknown keys of its file, but hides their values. */
-    private static boolean defines(BrokerSettings broker, String key) {
-        return broker.values().containsKey(key)
-                && broker.strongest(key).filter(ConfigValue::isHidden).isEmpty();
+        return BrokerRelease.mayRun(broker, "2.6", "3.8");
     }
 
     /** Whether a dynamic change of this broker config triggers the bug. */

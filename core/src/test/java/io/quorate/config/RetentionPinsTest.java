@@ -4,6 +4,7 @@ package io.quorate.config;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.internal.BrokerKeys;
+import io.quorate.internal.BrokerRelease;
 import io.quorate.internal.RetentionReset;
 import java.util.List;
 import java.util.Map;
@@ -24,10 +25,11 @@ class RetentionPinsTest {
 
     /** The keys that show the release come from the table that was read from Kafka's jars. */
     private static ConfigEntry[] release(int major, int minor, ConfigEntry... own) {
-        Stream<ConfigEntry> defined = Stream.of(
-                        RetentionReset.SINCE_2_6, RetentionReset.SINCE_3_9, RetentionReset.BEFORE_4_0)
+        Stream<ConfigEntry> defined = BrokerRelease.KEYS.stream()
                 .filter(key -> BrokerKeys.isKnown(key, major, minor))
-                .map(key -> Scene.entry(key, null, ConfigSource.DEFAULT_CONFIG));
+                .map(key -> key.equals(BrokerRelease.PROTOCOL)
+                        ? inFile(key, "2.1")
+                        : Scene.entry(key, null, ConfigSource.DEFAULT_CONFIG));
         return Stream.concat(defined, Stream.of(own)).toArray(ConfigEntry[]::new);
     }
 
@@ -59,7 +61,7 @@ class RetentionPinsTest {
     @Test
     void aNewerKeyInTheFileDoesNotHideAnOldRelease() {
         ConfigEntry unknown = new ConfigEntry(
-                RetentionReset.SINCE_3_9,
+                "group.share.session.timeout.ms",
                 null,
                 ConfigSource.STATIC_BROKER_CONFIG,
                 true,
@@ -109,6 +111,26 @@ class RetentionPinsTest {
 
         assertThat(pins(UPDATE))
                 .isEqualTo(Map.of("", Map.of(MS, "-1"), "1", Map.of(MS, "3600000"), "3", Map.of(MS, "5000")));
+    }
+
+    @Test
+    void theClusterGetsAPinForLaterBrokersEvenIfEachBrokerHasItsOwn() {
+        scene.withBroker(1, release(3, 8, hours(720), Scene.entry(MS, "9000", ConfigSource.DYNAMIC_BROKER_CONFIG)));
+
+        assertThat(pins(UPDATE)).isEqualTo(Map.of("", Map.of(MS, "2592000000")));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3, true, true", "4, true, true", "5, false, true", "6, false, false"})
+    void olderBugsAreNamedOnlyOnTheirReleases(int minor, boolean dropsOverrides, boolean ignoresRemoval) {
+        scene.withBroker(1, release(2, minor, Scene.entry(MS, "9000", ConfigSource.DYNAMIC_BROKER_CONFIG)));
+        ConfigUpdate own = ConfigUpdate.of(Configs.broker(1));
+
+        assertThat(scene.plan(UPDATE).describe().contains("KAFKA-9254")).isEqualTo(dropsOverrides);
+        assertThat(scene.plan(own.remove(MS)).describe().contains("KAFKA-10268"))
+                .isEqualTo(ignoresRemoval);
+        assertThat(scene.plan(own.set(MS, "-1")).describe()).doesNotContain("KAFKA-10268");
+        assertThat(scene.plan(own.set("max.connections", "200")).describe()).doesNotContain("KAFKA-");
     }
 
     @Test

@@ -85,7 +85,7 @@ class RetentionResetIT {
             assertThat(declared.difference(quorate.observe()).describe()).contains("log.retention.ms=-1");
 
             ConfigPlan undo = configs.planUndo(raise);
-            assertThat(undo.describe()).contains("replaces the removal of " + RETENTION);
+            assertThat(undo.describe()).contains("replaces the removal", "-> " + MONTH + " (DYNAMIC_CLUSTER_DEFAULT)");
             configs.apply(undo, Risk.DATA_LOSS).requireSuccess();
             assertThat(apply(configs, undo)).startsWith("Nothing to change");
             assertThat(configs.planUndo(undo).refusals()).isEmpty();
@@ -198,10 +198,39 @@ class RetentionResetIT {
             cluster.stop(2);
 
             assertThat(apply(quorate.configs(), quorate.configs().plan(LARGER), Risk.PRODUCER_BREAK))
-                    .contains("also applies to broker 2");
+                    .contains("may be deleted on broker 2");
 
             cluster.start(2);
             assertRetentionBetween(cluster, 2, 10, 40);
+            old.assertKept();
+        }
+    }
+
+    @Tag("full")
+    @Test
+    void theRestartsThatPlansAdviseOnKafka240KeepOldRecords() throws Exception {
+        try (TestCluster cluster =
+                        withPast("2.4.0").layout(Layout.ZOOKEEPER).nodes(1).start();
+                Quorate quorate = Quorate.connect(cluster.clientConfig())) {
+            OldRecords old = OldRecords.on(cluster);
+            Configs configs = quorate.configs();
+            configs.apply(configs.plan(
+                            ConfigUpdate.of(Configs.topic(OldRecords.TOPIC)).set("retention.ms", "-1")))
+                    .requireSuccess();
+            configs.apply(configs.plan(LARGER)).requireSuccess();
+
+            ConfigPlan second = configs.plan(ConfigUpdate.of(Configs.cluster()).set(RETENTION, "86400000"));
+            assertThat(second.describe()).contains("KAFKA-9254");
+            cluster.stop(1);
+            cluster.start(1);
+            configs.apply(second, Risk.DATA_LOSS).requireSuccess();
+            old.assertKept();
+
+            assertThat(apply(configs, configs.planUndo(second))).contains("KAFKA-10268");
+            assertRetentionBetween(cluster, 1, 0, 2);
+            cluster.stop(1);
+            cluster.start(1);
+            assertRetentionBetween(cluster, 1, 10, 40);
             old.assertKept();
         }
     }

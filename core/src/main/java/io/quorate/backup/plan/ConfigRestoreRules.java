@@ -6,6 +6,7 @@ import io.quorate.backup.ClusterBackup;
 import io.quorate.backup.ConfigBackup;
 import io.quorate.backup.ConfigScope;
 import io.quorate.cluster.Observed;
+import io.quorate.internal.LogDefaultNotes;
 import io.quorate.internal.RetentionPins;
 import io.quorate.topic.ConfigRisk;
 import io.quorate.topic.Risk;
@@ -58,19 +59,18 @@ final class ConfigRestoreRules {
         judged.keySet().removeAll(refused.keySet());
         judged.forEach(steps::accept);
         all(steps);
-        warnOfPins(steps);
+        warnOfKafkaBugs(steps);
     }
 
-    private void warnOfPins(Steps steps) {
+    private void warnOfKafkaBugs(Steps steps) {
         Map<String, Map<String, String>> ofBrokers = new HashMap<>();
         writes.forEach((of, values) -> {
             if (of.scope() == ConfigScope.BROKER) {
                 ofBrokers.put(of.scope().resource(of.name()).name(), values);
             }
         });
-        RetentionPins.of(target.state(), ofBrokers)
-                .note(target.state())
-                .ifPresent(note -> steps.warn(new RestoreItem.Other(SECTION, "broker configs"), note));
+        LogDefaultNotes.of(RetentionPins.of(target.state(), ofBrokers), target.state())
+                .forEach(note -> steps.warn(new RestoreItem.Other(SECTION, "broker configs"), note));
     }
 
     private void judge(ConfigScope scope, String name, String key, String value) {

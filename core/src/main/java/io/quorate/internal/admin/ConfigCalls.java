@@ -6,9 +6,9 @@ import static java.util.Objects.requireNonNull;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.ConfigValue;
+import io.quorate.internal.BrokerRelease;
 import io.quorate.internal.ClientFeature;
 import io.quorate.internal.RetentionPins;
-import io.quorate.internal.RetentionReset;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -176,11 +176,14 @@ public final class ConfigCalls {
 
     /** Adds the effective values of these configs on each online broker. */
     public ClusterState withBrokerValues(ClusterState state, Predicate<String> keys) {
-        Replies<Integer, ConfigSet> replies = describe(state.onlineBrokers(), ConfigCalls::broker, (nodeId, config) -> {
+        Replies<Integer, ConfigSet> replies = describeBrokersWithSynonyms(state.onlineBrokers(), config -> {
             Map<String, ConfigValue> values = new HashMap<>();
-            config.entries().stream()
-                    .filter(entry -> entry.value() != null && keys.test(entry.name()))
-                    .forEach(entry -> values.put(entry.name(), new ConfigValue(entry.value(), source(entry.source()))));
+            for (ConfigEntry entry : config.entries()) {
+                String value = configuredValue(entry);
+                if (value != null && keys.test(entry.name())) {
+                    values.put(entry.name(), new ConfigValue(value, source(entry.source())));
+                }
+            }
             return brokerSet(config, values);
         });
         return state.toBuilder()
@@ -188,11 +191,11 @@ public final class ConfigCalls {
                 .build();
     }
 
-    /** The selected values of a broker, and the keys by which {@link RetentionReset#mayAffect} recognizes its release. */
+    /** The selected values of a broker, and the keys by which {@link BrokerRelease} recognizes its release. */
     public static ConfigSet brokerSet(Config broker, Map<String, ConfigValue> selected) {
         Map<String, ConfigValue> values = new HashMap<>(selected);
-        if (broker.get(RetentionReset.BEFORE_4_0) != null) {
-            Stream.of(RetentionReset.SINCE_2_6, RetentionReset.SINCE_3_9, RetentionReset.BEFORE_4_0)
+        if (broker.get(BrokerRelease.PROTOCOL) != null) {
+            BrokerRelease.KEYS.stream()
                     .map(broker::get)
                     .filter(entry -> entry != null && !entry.isSensitive())
                     .forEach(entry -> values.put(

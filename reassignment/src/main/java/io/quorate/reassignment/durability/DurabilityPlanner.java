@@ -149,7 +149,7 @@ public final class DurabilityPlanner {
                 hopeless || (noSizes && !problems.isEmpty()) ? List.of() : steps,
                 problems,
                 advice,
-                minIsr.pins(policy, state).filter(note -> !hopeless).stream().toList(),
+                hopeless ? List.of() : minIsr.notes(policy, state),
                 policy.scope(state),
                 topic -> state.topicVisibility().gap().isEmpty()
                         && state.topic(topic).isEmpty());

@@ -6,12 +6,12 @@ import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.Topic;
+import io.quorate.internal.LogDefaultNotes;
 import io.quorate.internal.RetentionPins;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.OptionalInt;
 
 /**
@@ -57,10 +57,10 @@ record MinIsrRaise(List<DurabilityStep> steps, List<DurabilityAdvice> advice) {
         return new MinIsrRaise(steps, advice);
     }
 
-    /** What raising the default must also write. A run raises a broker's own value on that broker. */
-    Optional<String> pins(DurabilityPolicy policy, ClusterState state) {
+    /** The pins and Kafka bugs that come with raising the default. A run raises a broker's own value on that broker. */
+    List<String> notes(DurabilityPolicy policy, ClusterState state) {
         if (steps.stream().noneMatch(DurabilityStep.RaiseDefaultMinIsr.class::isInstance)) {
-            return Optional.empty();
+            return List.of();
         }
         int wanted = policy.minInSyncReplicas();
         Map<String, Map<String, String>> writes = new HashMap<>();
@@ -71,7 +71,7 @@ record MinIsrRaise(List<DurabilityStep> steps, List<DurabilityAdvice> advice) {
                         Map.of(ElrImpact.CONFIG, String.valueOf(wanted)));
             }
         });
-        return RetentionPins.of(state, writes).note(state);
+        return LogDefaultNotes.of(RetentionPins.of(state, writes), state);
     }
 
     /** A topic left as it is that takes its value from the default, and would stop at the loss of one broker with it. */

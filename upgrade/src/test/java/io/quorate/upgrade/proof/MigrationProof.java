@@ -36,6 +36,7 @@ record MigrationProof(TestCluster cluster, Proof proof, TestClusterMigration mig
             builder.node(NodeSpec.broker(node)
                     .withProperty("num.partitions", "5")
                     .withProperty("default.replication.factor", "2")
+                    .withProperty("log.roll.hours", "5")
                     .withProperty("log.retention.hours", "100"));
         }
         TestCluster cluster = builder.layout(Layout.ZOOKEEPER)

@@ -77,6 +77,7 @@ final class SecuredCluster {
                 + cluster.node(1).clientEndpoint().orElseThrow().listener().toLowerCase(Locale.ROOT);
         String password = Objects.requireNonNull(cluster.properties(1).get("ssl.keystore.password"));
         change(admin, "", "log.cleaner.backoff.ms", "16000");
+        change(admin, "", "log.roll.ms", "18000000");
         for (int broker = 1; broker <= 3; broker++) {
             change(admin, String.valueOf(broker), listener + ".ssl.keystore.password", password);
         }

@@ -56,6 +56,9 @@ class ZooKeeperMigrationIT {
             assertThat(migration.migration().phaseByAdmin()).isEqualTo(MigrationPhase.FINALIZED);
             migration.secured().assertKeeps(kept);
             assertHasTheBrokersDefaults(migration.cluster().admin());
+            assertThat(migration.cluster().properties(101))
+                    .as("the file's value under a dynamic log.roll.ms")
+                    .containsEntry("log.roll.hours", "5");
             WorkloadReport report = migration.proof().load().stop(Duration.ofMinutes(2));
             report.throwIfNotClean();
             assertThat(report.acknowledged()).isPositive();
