@@ -53,6 +53,7 @@ final class Rules {
             unread.forEach((partition, offsets) ->
                     assertThat(offsets).as("lost in %s", partition).isEmpty());
             inUse.assertNothingLost();
+            inUse.oldRecords().assertKept();
             for (String group : List.of(
                     ClusterInUse.WORKING_GROUP,
                     ClusterInUse.IDLE_GROUP,

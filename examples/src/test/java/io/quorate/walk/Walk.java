@@ -42,7 +42,7 @@ public final class Walk {
         this.world = world;
         this.first = first;
         this.second = second;
-        inUse = ClusterInUse.on(world.cluster);
+        inUse = world.inUse;
         rules = new Rules(world, inUse);
     }
 

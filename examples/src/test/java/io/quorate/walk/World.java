@@ -4,6 +4,7 @@ package io.quorate.walk;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.architecture.Await;
+import io.quorate.fixture.ClusterInUse;
 import io.quorate.testkit.cluster.NodeSpec;
 import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.testkit.cluster.TestClusterBuilder;
@@ -52,6 +53,7 @@ final class World implements AutoCloseable {
     static final String OWN = "walk-";
     static final String MIN_ISR = "min.insync.replicas";
 
+    final ClusterInUse inUse;
     final TestCluster cluster;
     final Admin admin;
     /** For each partition of the walk, the number in the record at each acknowledged offset. */
@@ -60,7 +62,7 @@ final class World implements AutoCloseable {
     private final AtomicLong records = new AtomicLong();
     private int topics;
 
-    World() {
+    World() throws Exception {
         TestClusterBuilder builder = TestCluster.builder()
                 .logDirs(2)
                 .links()
@@ -84,12 +86,11 @@ final class World implements AutoCloseable {
                         "5000",
                         "broker.heartbeat.interval.ms",
                         "500",
-                        "log.retention.check.interval.ms",
-                        "2000",
                         "auto.leader.rebalance.enable",
                         "false")
                 .forEach(builder::property);
-        cluster = builder.start();
+        inUse = ClusterInUse.start(builder);
+        cluster = inUse.cluster();
         Map<String, Object> settings = new HashMap<>(cluster.clientConfig());
         settings.put("request.timeout.ms", 5000);
         admin = Admin.create(settings);
@@ -271,6 +272,6 @@ final class World implements AutoCloseable {
     @Override
     public void close() {
         admin.close(Duration.ZERO);
-        cluster.close();
+        inUse.close();
     }
 }

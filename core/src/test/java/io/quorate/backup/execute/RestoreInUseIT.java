@@ -13,7 +13,6 @@ import io.quorate.fixture.ClusterInUse;
 import io.quorate.group.ResetRequest;
 import io.quorate.group.ResetTarget;
 import io.quorate.testkit.cluster.TestCluster;
-import io.quorate.testkit.junit.TestClusterExtension;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -31,27 +30,38 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Restores of a cluster whose applications keep running. */
 class RestoreInUseIT {
-    @RegisterExtension
-    static final TestClusterExtension KAFKA =
-            TestClusterExtension.of(TestCluster.builder().nodes(1));
-
     private static final String LIMIT = "max.connections.per.ip";
 
     private static ClusterInUse inUse;
 
-    private final Admin admin = KAFKA.cluster().admin();
+    @RegisterExtension
+    static final AfterEachCallback KEEP_FILES_OF_A_FAILURE =
+            test -> test.getExecutionException().ifPresent(failure -> {
+                inUse.cluster().keepFiles();
+                failure.addSuppressed(new AssertionError(
+                        "The broker's log is in " + inUse.cluster().directory()));
+            });
+
+    private final Admin admin = inUse.cluster().admin();
     private final Quorate quorate = Quorate.using(admin);
     private final ClusterRestore restore = quorate.restore();
 
     @BeforeAll
     static void use() throws Exception {
-        inUse = ClusterInUse.on(KAFKA.cluster());
+        inUse = ClusterInUse.start(TestCluster.builder().nodes(1));
+    }
+
+    @AfterAll
+    static void stop() {
+        inUse.close();
     }
 
     @Test
@@ -172,14 +182,14 @@ class RestoreInUseIT {
 
     private static void send(String topic, String value) throws Exception {
         try (var producer =
-                new KafkaProducer<>(KAFKA.cluster().clientConfig(), new StringSerializer(), new StringSerializer())) {
+                new KafkaProducer<>(inUse.cluster().clientConfig(), new StringSerializer(), new StringSerializer())) {
             producer.send(new ProducerRecord<>(topic, value)).get();
         }
     }
 
     /** The group has the name of the topic. */
     private static KafkaConsumer<String, String> subscribe(String topic) {
-        Map<String, Object> config = new HashMap<>(KAFKA.cluster().clientConfig());
+        Map<String, Object> config = new HashMap<>(inUse.cluster().clientConfig());
         config.putAll(Map.of("group.id", topic, "auto.offset.reset", "earliest", "allow.auto.create.topics", false));
         var consumer = new KafkaConsumer<>(config, new StringDeserializer(), new StringDeserializer());
         consumer.subscribe(List.of(topic));

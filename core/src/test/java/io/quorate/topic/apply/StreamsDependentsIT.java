@@ -47,12 +47,11 @@ class StreamsDependentsIT {
 
     @Test
     void plansNameTheStreamsApplicationAndNoPlainGroup() throws Exception {
-        try (TestCluster cluster = TestCluster.builder()
+        try (ClusterInUse inUse = ClusterInUse.start(TestCluster.builder()
                         .nodes(1)
-                        .security(Security.saslPlain().withAuthorizer())
-                        .start();
-                Quorate quorate = Quorate.connect(cluster.clientConfig())) {
-            ClusterInUse.on(cluster).assertWorking();
+                        .security(Security.saslPlain().withAuthorizer()));
+                Quorate quorate = Quorate.connect(inUse.cluster().clientConfig())) {
+            inUse.assertWorking();
             TopicReconciler topics = quorate.topics();
             TopicConsent consent = new TopicConsent(CLICKS, Risk.ORDERING);
 
@@ -81,7 +80,7 @@ class StreamsDependentsIT {
             assertThat(policy.describe()).contains(NAMED);
             assertThat(policy.findings().toString()).contains(NAMED);
             assertRestoreNamesIt(quorate);
-            assertNoAclOnGroupsIsNeeded(cluster);
+            assertNoAclOnGroupsIsNeeded(inUse.cluster());
 
             TopicDeletion deletion = quorate.topicDeletion();
             TopicDeletionPlan stored =

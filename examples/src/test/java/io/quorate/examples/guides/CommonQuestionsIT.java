@@ -62,17 +62,16 @@ class CommonQuestionsIT {
     @BeforeAll
     void start(@TempDir Path temporary) throws Exception {
         directory = temporary;
-        cluster =
-                TestCluster.builder().nodes(3).timeouts(Timeouts.KAFKA_DEFAULTS).start();
+        inUse = ClusterInUse.start(TestCluster.builder().nodes(3).timeouts(Timeouts.KAFKA_DEFAULTS));
+        cluster = inUse.cluster();
         admin = cluster.admin();
         quorate = Quorate.connect(cluster.bootstrapServers());
-        inUse = ClusterInUse.on(cluster);
     }
 
     @AfterAll
     void stop() {
         quorate.close();
-        cluster.close();
+        inUse.close();
     }
 
     @Test

@@ -33,6 +33,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.TopicDescription;
@@ -73,13 +75,12 @@ class FirstSamplesIT {
     @BeforeAll
     void start(@TempDir Path temporary) throws Exception {
         directory = temporary;
-        cluster = withAuthorizer()
+        inUse = ClusterInUse.start(withAuthorizer()
                 .version("4.3.1")
                 .nodes(3)
                 .property("broker.session.timeout.ms", "9000")
-                .property("auto.leader.rebalance.enable", "false")
-                .start();
-        inUse = ClusterInUse.on(cluster);
+                .property("auto.leader.rebalance.enable", "false"));
+        cluster = inUse.cluster();
         quorate = Quorate.connect(cluster.clientConfig());
         cluster.closeFirst(quorate);
     }
@@ -94,7 +95,7 @@ class FirstSamplesIT {
         try {
             inUse.assertNothingLost();
         } finally {
-            cluster.close();
+            inUse.close();
         }
     }
 
@@ -224,6 +225,8 @@ class FirstSamplesIT {
 
     @Test
     void aDefaultOfTheClusterIsChanged() throws Exception {
+        inUse.oldRecords().assertKept();
+
         run("configs");
 
         var orders = List.of(new ConfigResource(ConfigResource.Type.TOPIC, ClusterInUse.ORDERS));
@@ -231,6 +234,15 @@ class FirstSamplesIT {
                         cluster.admin().describeConfigs(orders).all().get().values())
                 .map(config -> config.get("retention.ms").value())
                 .containsExactly("86400000"));
+        inUse.oldRecords().assertDeleted();
+
+        // Only this sample consents to that loss, so the others get the past back.
+        var remove = new AlterConfigOp(new ConfigEntry("log.retention.ms", ""), AlterConfigOp.OpType.DELETE);
+        cluster.admin()
+                .incrementalAlterConfigs(Map.of(new ConfigResource(ConfigResource.Type.BROKER, ""), List.of(remove)))
+                .all()
+                .get();
+        inUse.oldRecords().writeAgain();
     }
 
     @Test
