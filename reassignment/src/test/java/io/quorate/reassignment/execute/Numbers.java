@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.execute;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.architecture.Await;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -11,6 +14,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -30,6 +34,7 @@ public final class Numbers implements AutoCloseable {
     private final String topic;
     private final KafkaProducer<Integer, Integer> producer;
     private final FutureTask<Integer> written;
+    private final AtomicInteger progress = new AtomicInteger();
     private volatile boolean ended;
 
     private Numbers(Map<String, Object> client, String topic) {
@@ -53,11 +58,22 @@ public final class Numbers implements AutoCloseable {
             while (!ended) {
                 producer.send(new ProducerRecord<>(topic, acknowledged, acknowledged))
                         .get();
-                acknowledged++;
+                acknowledged = progress.incrementAndGet();
             }
             return acknowledged;
         } catch (ExecutionException | InterruptedException e) {
             throw new IllegalStateException("Writing failed after " + acknowledged + " numbers", e);
+        }
+    }
+
+    /** Waits for further acknowledgements, and throws if the writing has failed. */
+    void awaitMore(int count) throws Exception {
+        int goal = progress.get() + count;
+        Await.until(() -> assertThat(written.isDone() || progress.get() >= goal)
+                .as("%d of %d numbers are acknowledged", progress.get(), goal)
+                .isTrue());
+        if (written.isDone()) {
+            assertThat(written.get()).isGreaterThanOrEqualTo(goal);
         }
     }
 
