@@ -155,11 +155,13 @@ final class Cancellation {
                             + " lost, elect another with elections().planUnclean(...), which works during a move. Then let the"
                             + " move complete, or cancel it again");
         }
+        // With ZooKeeper, a target without the leader would delete its replica at once (KAFKA-14808).
         return Optional.of("too few of its original replicas " + originals(move) + " are in the ISR " + partition.isr()
                 + ", so cancelling could lose records or block producers; wait until they are in sync, or let it complete"
                 + (originals(move).stream().anyMatch(partition.isr()::contains)
                         ? ". If a broker is lost, lower min.insync.replicas and cancel again"
-                        : ". If it cannot, give it a new target (Admin.alterPartitionReassignments)")
+                        : ". If it cannot, give it a new target (Admin.alterPartitionReassignments) that includes its leader, broker "
+                                + partition.leader())
                 + (state.minInSyncReplicas(topic).isPresent()
                         ? ""
                         : ". All are required, because min.insync.replicas could not be read"

@@ -40,7 +40,7 @@ class CancellationTest {
         assertThat(objection(REPLACES, List.of(1, 2), "2")).isEmpty();
         assertThat(objection(REPLACES, List.of(1), "1")).isEmpty();
         assertThat(objection(REPLACES, List.of(2, 3), "2")).contains("too few");
-        assertThat(objection(REPLACES, List.of(3), "1")).contains("too few");
+        assertThat(objection(REPLACES, List.of(3), "1")).contains("too few", "includes its leader, broker 3");
         assertThat(objection(REPLACES, List.of(1), "")).contains("min.insync.replicas could not be read");
     }
 
