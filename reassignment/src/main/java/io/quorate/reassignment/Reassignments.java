@@ -298,7 +298,8 @@ public final class Reassignments {
      * and uses {@code DESCRIBE_CONFIGS} on both.
      *
      * <p>With fewer in sync, Kafka would block producers, or hold an unclean election where the topic allows that. If
-     * the config cannot be read, all must be in sync. Kafka does not restore the order of the original replicas.
+     * the config cannot be read, all must be in sync. Kafka does not restore the order of the original replicas. With ZooKeeper,
+     * Kafka 2.6 to 3.4.0 leaves the cancelled copies on disk (KAFKA-13972).
      *
      * @param reassignments entries from {@link #list()}; if empty, nothing is cancelled
      * @return what was cancelled, and why the rest was not

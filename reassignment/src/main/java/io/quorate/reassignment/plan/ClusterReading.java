@@ -130,6 +130,7 @@ final class ClusterReading {
                     .ifPresent(text -> warnings.add(new PlanWarning(PlanWarning.Kind.CLAIMED, text)));
         }
         if (problems.isEmpty()) {
+            warnings.addAll(KafkaBugWarnings.of(plan, state));
             return Elections.addTo(plan, state).withWarnings(warnings);
         }
         problems.addAll(0, plan.problems());

@@ -37,7 +37,9 @@ public record PlanWarning(Kind kind, String text) implements Finding {
         /** Reassignments were in flight, and the plan counts them as finished. */
         IN_FLIGHT,
         /** The run would be refused now, because another tool has claimed one of its brokers, or claims are unreadable. */
-        CLAIMED
+        CLAIMED,
+        /** The plan can trigger a bug that the Kafka release of some of its brokers may have. */
+        KAFKA_BUG
     }
 
     /** {@return {@code WARNING}: it does not block the plan} */

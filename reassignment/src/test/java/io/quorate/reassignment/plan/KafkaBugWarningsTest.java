@@ -1,0 +1,122 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.reassignment.plan;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.cluster.ClusterFeatures;
+import io.quorate.cluster.ClusterState;
+import io.quorate.cluster.ConfigSet;
+import io.quorate.cluster.ConfigValue;
+import io.quorate.cluster.ConfigValue.Source;
+import io.quorate.cluster.Observed;
+import io.quorate.cluster.VersionRange;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class KafkaBugWarningsTest {
+    private static final String PROTOCOL = "inter.broker.protocol.version";
+    private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
+    private static final ConfigSet OLD = new ConfigSet(Map.of(PROTOCOL, new ConfigValue("2.8-IV1", Source.DEFAULT)));
+    private static final ConfigSet CURRENT = new ConfigSet(Map.of());
+
+    @ParameterizedTest
+    @CsvSource({
+        "2.5-IV0, DEFAULT, other, false, true",
+        "2.6-IV0, DEFAULT, other, true, true",
+        "3.4-IV0, DEFAULT, other, true, true",
+        "3.4-IV0, DEFAULT, process.roles, false, true",
+        "3.5-IV2, DEFAULT, other, false, true",
+        "3.7-IV4, DEFAULT, telemetry.max.bytes, false, true",
+        "3.8-IV0, DEFAULT, telemetry.max.bytes, false, false",
+        "0.11.0, STATIC_BROKER, other, true, true",
+        "2.8, STATIC_BROKER, telemetry.max.bytes, false, true",
+        "2.8, STATIC_BROKER, group.share.session.timeout.ms, false, false",
+        "3.8, STATIC_BROKER, other, false, false"
+    })
+    void onlyReleasesThatMayHaveABugAreWarned(
+            String protocol, Source source, String key, boolean keepsCopies, boolean stopsRetention) {
+        ConfigSet configs = new ConfigSet(
+                Map.of(PROTOCOL, new ConfigValue(protocol, source), key, new ConfigValue("1", Source.DEFAULT)));
+        ClusterState state = cluster(configs, configs);
+
+        assertThat(bugs(plan(state, 2, "/second")))
+                .hasSize(keepsCopies ? 1 : 0)
+                .allMatch(text -> text.contains("broker 2 (KAFKA-13972"));
+        assertThat(bugs(plan(state, 1, "/second")))
+                .anyMatch(text -> text.contains("KAFKA-19571"))
+                .filteredOn(text -> !text.contains("KAFKA-19571"))
+                .hasSize(stopsRetention ? 1 : 0)
+                .allMatch(text -> text.contains("broker 1 may") && text.contains("KAFKA-16709"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"25, 1000, 1", "27, 1000, 1", "27, 0, 0", "29, 1000, 0"})
+    void kafka4IsJudgedByTheMetadataVersionThatItSupports(int supported, long bytes, int warnings) {
+        var features = new ClusterFeatures(
+                Map.of("metadata.version", 21), Map.of("metadata.version", new VersionRange(7, supported)));
+        ClusterState state = States.withSize(cluster(CURRENT, CURRENT), ORDERS, 1, bytes).toBuilder()
+                .features(Observed.present(features))
+                .build();
+
+        assertThat(bugs(plan(state, 1, "/second"))).hasSize(warnings).allMatch(text -> text.contains("KAFKA-19571"));
+        assertThat(bugs(plan(state, 2, "/second"))).isEmpty();
+    }
+
+    @Test
+    void onlyTheBrokerThatWritesTheCopyCounts() {
+        assertThat(bugs(plan(cluster(OLD, CURRENT), 2, "any"))).isEmpty();
+        assertThat(bugs(plan(cluster(CURRENT, OLD), 1, "/second"))).isEmpty();
+    }
+
+    @Test
+    void aPlanThatCopiesNoRecordsIsNotWarned() {
+        ClusterState state = cluster(OLD, OLD);
+
+        assertThat(bugs(plan(state, 1, "/first"))).isEmpty();
+        assertThat(bugs(plan(States.withSize(state, ORDERS, 1, 0), 2, "any"))).isEmpty();
+    }
+
+    @Test
+    void aStoredPlanStaysValidAndIsWarnedAboutTheBrokersAsTheyAreNow() {
+        ClusterState old = cluster(OLD, OLD);
+        ClusterState upgraded = cluster(CURRENT, CURRENT);
+        for (int broker : List.of(1, 2)) {
+            ReassignmentPlan warned = plan(old, broker, "/second");
+            ReassignmentPlan plain = plan(upgraded, broker, "/second");
+
+            assertThat(warned.facts()).isEqualTo(plain.facts());
+            assertThat(bugs(StoredPlan.restore(plain.toJson(), old)))
+                    .isNotEmpty()
+                    .isEqualTo(bugs(warned));
+            assertThat(bugs(StoredPlan.restore(warned.toJson(), upgraded))).isEmpty();
+        }
+    }
+
+    /** The only replica is in the first log dir of broker 1. */
+    private static ClusterState cluster(ConfigSet first, ConfigSet second) {
+        ClusterState state = States.withTopic(States.cluster(1, 2), "orders", List.of(1));
+        for (int broker : List.of(1, 2)) {
+            state = States.withLogDirs(state, broker, States.dir("/first", 1L << 30), States.dir("/second", 1L << 30));
+        }
+        return States.withSize(state, ORDERS, 1, 1000).toBuilder()
+                .brokerConfigs(Observed.present(Map.of(1, first, 2, second)))
+                .build();
+    }
+
+    private static ReassignmentPlan plan(ClusterState state, int broker, String logDir) {
+        TargetReplicas target = new TargetReplicas("orders", 0, List.of(broker), List.of(logDir));
+        return ReassignmentPlanner.plan(state, ReassignmentRequest.of(ReassignmentGoal.explicitTarget(target)));
+    }
+
+    private static List<String> bugs(ReassignmentPlan plan) {
+        assertThat(plan.problems()).isEmpty();
+        return plan.warnings().stream()
+                .filter(warning -> warning.kind() == PlanWarning.Kind.KAFKA_BUG)
+                .map(PlanWarning::text)
+                .toList();
+    }
+}
