@@ -10,6 +10,7 @@ import io.quorate.reassignment.plan.PartitionMove;
 import io.quorate.reassignment.plan.ReassignmentGoal;
 import io.quorate.reassignment.plan.ReassignmentPlanner;
 import io.quorate.reassignment.plan.ReassignmentRequest;
+import io.quorate.reassignment.plan.internal.bugs.KafkaBugWarnings;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -139,6 +140,9 @@ public final class DurabilityPlanner {
             advice.add(new DurabilityAdvice.NotChecked(
                     new Gap("free disk space", Gap.Kind.UNSUPPORTED, "brokers before Kafka 3.3 do not report it")));
         }
+        List<String> notes = new ArrayList<>(minIsr.notes(policy, state));
+        KafkaBugWarnings.ofMoves(growth.steps().stream().flatMap(step -> step.moves().stream()), state)
+                .ifPresent(notes::add);
         // Without log dirs the steps would show sizes of zero.
         boolean noSizes = state.logDirs().orElse(Map.of()).isEmpty();
         // Without enough brokers none of the steps would do any good, and the later ones would do harm.
@@ -149,7 +153,7 @@ public final class DurabilityPlanner {
                 hopeless || (noSizes && !problems.isEmpty()) ? List.of() : steps,
                 problems,
                 advice,
-                hopeless ? List.of() : minIsr.notes(policy, state),
+                hopeless ? List.of() : notes,
                 policy.scope(state),
                 topic -> state.topicVisibility().gap().isEmpty()
                         && state.topic(topic).isEmpty());

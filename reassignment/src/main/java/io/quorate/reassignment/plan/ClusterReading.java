@@ -10,6 +10,7 @@ import io.quorate.cluster.OngoingReassignment;
 import io.quorate.cluster.Topic;
 import io.quorate.internal.ClaimWarning;
 import io.quorate.internal.text.Text;
+import io.quorate.reassignment.plan.internal.bugs.KafkaBugWarnings;
 import io.quorate.reassignment.plan.internal.placement.Placement;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -10,6 +10,8 @@ import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.ConfigValue.Source;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.VersionRange;
+import io.quorate.reassignment.durability.DurabilityPlanner;
+import io.quorate.reassignment.durability.DurabilityPolicy;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.TopicPartition;
@@ -32,7 +34,8 @@ class KafkaBugWarningsTest {
         "3.5-IV2, DEFAULT, other, false, true",
         "3.7-IV4, DEFAULT, telemetry.max.bytes, false, true",
         "3.8-IV0, DEFAULT, telemetry.max.bytes, false, false",
-        "0.11.0, STATIC_BROKER, other, true, true",
+        "0.11.0, STATIC_BROKER, ssl.engine.factory.class, true, true",
+        "0.11.0, STATIC_BROKER, other, false, true",
         "2.8, STATIC_BROKER, telemetry.max.bytes, false, true",
         "2.8, STATIC_BROKER, group.share.session.timeout.ms, false, false",
         "3.8, STATIC_BROKER, other, false, false"
@@ -64,6 +67,17 @@ class KafkaBugWarningsTest {
 
         assertThat(bugs(plan(state, 1, "/second"))).hasSize(warnings).allMatch(text -> text.contains("KAFKA-19571"));
         assertThat(bugs(plan(state, 2, "/second"))).isEmpty();
+    }
+
+    @Test
+    void aDurabilityPlanIsWarnedToo() {
+        DurabilityPlanner planner = DurabilityPlanner.targeting(DurabilityPolicy.builder()
+                .replicationFactor(2)
+                .minInSyncReplicas(1)
+                .build());
+
+        assertThat(planner.plan(cluster(OLD, OLD)).describe()).contains("broker 2 (KAFKA-13972");
+        assertThat(planner.plan(cluster(OLD, CURRENT)).describe()).doesNotContain("KAFKA-");
     }
 
     @Test

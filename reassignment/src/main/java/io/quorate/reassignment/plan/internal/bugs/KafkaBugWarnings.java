@@ -1,49 +1,59 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.quorate.reassignment.plan;
+package io.quorate.reassignment.plan.internal.bugs;
 
 import io.quorate.cluster.ClusterState;
-import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.ConfigValue;
+import io.quorate.internal.BrokerRelease;
+import io.quorate.internal.BrokerSettings;
 import io.quorate.internal.text.Text;
+import io.quorate.reassignment.plan.LogDirMove;
+import io.quorate.reassignment.plan.PartitionMove;
+import io.quorate.reassignment.plan.PlanWarning;
+import io.quorate.reassignment.plan.ReassignmentPlan;
+import io.quorate.reassignment.plan.ReplicaMap;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 
 /** Names the bugs of older brokers that a plan can trigger and a run cannot avoid. {@code docs/kafka-versions.md} has the evidence. */
-final class KafkaBugWarnings {
-    private static final String PROTOCOL = "inter.broker.protocol.version";
+public final class KafkaBugWarnings {
     private static final int METADATA_VERSION_4_2 = 28;
-    private static final Pattern LINE = Pattern.compile("(\\d)\\.(\\d{1,2})");
 
     private KafkaBugWarnings() {}
 
-    static List<PlanWarning> of(ReassignmentPlan plan, ClusterState state) {
-        List<PlanWarning> warnings = new ArrayList<>();
+    /** The warning for moves between brokers, if one applies. */
+    public static Optional<String> ofMoves(Stream<PartitionMove> moves, ClusterState state) {
         Set<Integer> receivers = select(
                 state,
-                configs ->
-                        configs.value("process.roles").orElse("").isEmpty() && mayRun(configs, line(2, 6), line(3, 4)),
-                plan.moves().stream()
-                        .filter(move -> mayHaveRecords(move.partition(), state))
-                        .flatMap(move -> move.adding().stream()));
-        if (!receivers.isEmpty()) {
-            warnings.add(new PlanWarning(
-                    PlanWarning.Kind.KAFKA_BUG,
-                    "If a move is cancelled, its copy may stay on the disk of " + Text.named("broker", receivers)
-                            + " (KAFKA-13972, fixed in Kafka 3.4.1). To free the space, stop the broker, and delete the"
-                            + " partition's directory if the broker is not among its replicas."));
-        }
+                broker -> broker.strongest("process.roles")
+                                .map(ConfigValue::value)
+                                .orElse("")
+                                .isEmpty()
+                        && BrokerRelease.mayRun(broker, "2.6", "3.4"),
+                moves.filter(move -> mayHaveRecords(move.partition(), state)).flatMap(move -> move.adding().stream()));
+        return receivers.isEmpty()
+                ? Optional.empty()
+                : Optional.of(
+                        "If a move is cancelled, its copy may stay on the disk of " + Text.named("broker", receivers)
+                                + " (KAFKA-13972, fixed in Kafka 3.4.1). To free the space, stop the broker, and delete the"
+                                + " partition's directory if the broker is not among its replicas.");
+    }
+
+    /** The warnings for a plan's moves between brokers and between log dirs. */
+    public static List<PlanWarning> of(ReassignmentPlan plan, ClusterState state) {
+        List<PlanWarning> warnings = new ArrayList<>();
+        ofMoves(plan.moves().stream(), state)
+                .ifPresent(text -> warnings.add(new PlanWarning(PlanWarning.Kind.KAFKA_BUG, text)));
         Set<Integer> copying = select(
                 state,
-                configs -> mayRun(configs, 0, line(3, 7)),
+                broker -> BrokerRelease.mayRun(broker, "2.1", "3.7"),
                 plan.logDirMoves().stream().filter(move -> isCopy(move, state)).map(LogDirMove::broker));
         if (!copying.isEmpty()) {
             warnings.add(new PlanWarning(
@@ -55,7 +65,7 @@ final class KafkaBugWarnings {
         }
         Set<Integer> flushing = select(
                 state,
-                configs -> configs.value(PROTOCOL).isPresent() || isKRaftBefore42(state),
+                broker -> BrokerRelease.mayRun(broker, "2.1", "3.9") || isKRaftBefore42(state),
                 plan.logDirMoves().stream()
                         .filter(move -> isCopy(move, state) && mayHaveRecords(partition(move), state))
                         .map(LogDirMove::broker));
@@ -89,8 +99,8 @@ final class KafkaBugWarnings {
     }
 
     /** The stream is not read if no broker is affected, because a plan can have a million moves. */
-    private static Set<Integer> select(ClusterState state, Predicate<ConfigSet> hasBug, Stream<Integer> involved) {
-        Set<Integer> affected = state.brokerConfigs().orElse(Map.of()).entrySet().stream()
+    private static Set<Integer> select(ClusterState state, Predicate<BrokerSettings> hasBug, Stream<Integer> involved) {
+        Set<Integer> affected = BrokerSettings.byBroker(state).entrySet().stream()
                 .filter(broker -> hasBug.test(broker.getValue()))
                 .map(Map.Entry::getKey)
                 .collect(Collectors.toSet());
@@ -104,30 +114,5 @@ final class KafkaBugWarnings {
         TopicPartition partition = partition(move);
         return state.logDirs().orElse(Map.of()).getOrDefault(move.broker(), List.of()).stream()
                 .anyMatch(dir -> dir.size(partition).isPresent() && !dir.path().equals(move.logDir()));
-    }
-
-    /** The default protocol version is the broker's release line, and a configured one is a lower bound. Kafka 4 has neither. */
-    private static boolean mayRun(ConfigSet configs, int first, int last) {
-        ConfigValue protocol = configs.values().get(PROTOCOL);
-        if (protocol == null) {
-            return false;
-        }
-        Matcher version = LINE.matcher(protocol.value());
-        int stated =
-                version.lookingAt() ? line(Integer.parseInt(version.group(1)), Integer.parseInt(version.group(2))) : 0;
-        return Math.max(stated, oldestByKeys(configs)) <= last
-                && (stated >= first || protocol.source() != ConfigValue.Source.DEFAULT);
-    }
-
-    /** Many clusters keep an old protocol version after an upgrade. The keys that a release added still show it. */
-    private static int oldestByKeys(ConfigSet configs) {
-        if (configs.value("group.share.session.timeout.ms").isPresent()) {
-            return line(3, 9);
-        }
-        return configs.value("telemetry.max.bytes").isPresent() ? line(3, 7) : 0;
-    }
-
-    private static int line(int major, int minor) {
-        return 100 * major + minor;
     }
 }
