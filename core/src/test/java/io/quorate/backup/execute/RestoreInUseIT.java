@@ -41,6 +41,9 @@ class RestoreInUseIT {
     private static final String LIMIT = "max.connections.per.ip";
 
     private static ClusterInUse inUse;
+    private static Admin admin;
+    private static Quorate quorate;
+    private static ClusterRestore restore;
 
     @RegisterExtension
     static final AfterEachCallback KEEP_FILES_OF_A_FAILURE =
@@ -50,13 +53,12 @@ class RestoreInUseIT {
                         "The broker's log is in " + inUse.cluster().directory()));
             });
 
-    private final Admin admin = inUse.cluster().admin();
-    private final Quorate quorate = Quorate.using(admin);
-    private final ClusterRestore restore = quorate.restore();
-
     @BeforeAll
     static void use() throws Exception {
         inUse = ClusterInUse.start(TestCluster.builder().nodes(1));
+        admin = inUse.cluster().admin();
+        quorate = Quorate.using(admin);
+        restore = quorate.restore();
     }
 
     @AfterAll
