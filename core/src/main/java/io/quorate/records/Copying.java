@@ -11,6 +11,7 @@ import io.quorate.records.NewestValues.Use;
 import io.quorate.records.SendResult.Delivery;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,6 +28,7 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.errors.RecordTooLargeException;
+import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 
 /** One copy. It stops at the first record that cannot be written, and remembers of the others only their number. */
@@ -48,6 +50,7 @@ final class Copying<K, V> {
 
     private @Nullable NewestValues newest;
     private long superseded;
+    private boolean maySplitKeys;
 
     // The producer's thread writes these.
     private final AtomicLong copied = new AtomicLong();
@@ -131,6 +134,11 @@ final class Copying<K, V> {
                         ? ""
                         : "\nLeft out " + Text.count(superseded, "record")
                                 + " with a newer value in another partition.")
+                + (maySplitKeys
+                        ? "\nNote: some keys of the source are not where Java's default partitioner puts them. If their producers"
+                                + " use another one, as librdkafka does, new values and tombstones may go to other partitions than the"
+                                + " copies. To choose the partition, use copy(query, mapping)."
+                        : "")
                 + (unknownPolicy.isEmpty()
                         ? ""
                         : "\nNote: could not read the cleanup.policy of " + Text.named("topic", unknownPolicy)
@@ -231,10 +239,18 @@ final class Copying<K, V> {
         if (isSuperseded(raw, record)) {
             superseded++;
         } else {
+            maySplitKeys = maySplitKeys || maySplitKey(raw, record);
             writing.fit(targets, record.topic());
             writing.send(record, delivery -> note(partition, offset, delivery));
         }
         return true;
+    }
+
+    private boolean maySplitKey(ConsumerRecord<byte[], byte[]> raw, ProducerRecord<byte[], byte[]> record) {
+        return raw.key() != null
+                && targets.needsPartitioner(record)
+                && Arrays.equals(raw.key(), record.key())
+                && Utils.toPositive(Utils.murmur2(raw.key())) % reading.partitionCount() != raw.partition();
     }
 
     private void note(int partition, long offset, Delivery delivery) {

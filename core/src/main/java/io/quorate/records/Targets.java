@@ -64,6 +64,11 @@ final class Targets {
                 : Optional.empty();
     }
 
+    /** Whether the producer chooses among several partitions for a record to which there is no objection. */
+    boolean needsPartitioner(ProducerRecord<byte[], byte[]> record) {
+        return record.partition() == null && topic(record.topic()).get().partitionCount() > 1;
+    }
+
     private Reply<Topic> topic(String name) {
         return topics.computeIfAbsent(name, cluster::topic);
     }

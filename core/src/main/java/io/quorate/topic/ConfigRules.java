@@ -8,6 +8,7 @@ import static io.quorate.topic.EffectiveConfigs.TIMESTAMP_TYPE;
 
 import io.quorate.cluster.Partition;
 import io.quorate.cluster.Topic;
+import io.quorate.internal.InheritedConfigs;
 import io.quorate.internal.text.Text;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,6 +26,10 @@ import java.util.stream.Stream;
 record ConfigRules(Topic topic, EffectiveConfigs before, EffectiveConfigs after) {
     static final String NO_CLEANUP = "an empty cleanup.policy turns off compaction and, without tiered storage,"
             + " retention, so the topic can fill the disks";
+
+    static final String LEAVES_COMPACT =
+            "an application that requires cleanup.policy=compact, as Kafka Connect does for"
+                    + " its internal topics, fails at its next start";
 
     static final String UNKNOWN = "Quorate does not know this config, so it assumes the worst";
 
@@ -220,9 +225,24 @@ record ConfigRules(Topic topic, EffectiveConfigs before, EffectiveConfigs after)
         if (beginsToExpire()) {
             return expiry();
         }
+        if (before.is(CLEANUP_POLICY, "compact")) {
+            return warning((after.is(CLEANUP_POLICY, "") ? NO_CLEANUP + "; " : "") + LEAVES_COMPACT);
+        }
         return after.is(CLEANUP_POLICY, "") && !before.is(CLEANUP_POLICY, "")
                 ? warning(NO_CLEANUP)
                 : safe("no currently retained record is deleted");
+    }
+
+    static boolean leavesCompact(TopicStep step) {
+        if (!(step instanceof TopicStep.AlterConfigs alter)) {
+            return false;
+        }
+        String policy = alter.removed().contains(CLEANUP_POLICY)
+                ? alter.before().get(InheritedConfigs.defaultOf(CLEANUP_POLICY))
+                : alter.set().get(CLEANUP_POLICY);
+        return policy != null
+                && !ConfigType.same(CLEANUP_POLICY, policy, "compact")
+                && new EffectiveConfigs(alter.before()).is(CLEANUP_POLICY, "compact");
     }
 
     private boolean beginsToExpire() {

@@ -84,7 +84,7 @@ public record TopicChanges(String clusterId, List<TopicStep> steps, List<LeftOut
                         + PlannedSteps.warnings(steps)
                                 .getOrDefault(step.topic(), GrowthWarning.NONE)
                                 .text()
-                : step.describe();
+                : step.describe() + (ConfigRules.leavesCompact(step) ? "; warning: " + ConfigRules.LEAVES_COMPACT : "");
     }
 
     /**
@@ -116,9 +116,15 @@ public record TopicChanges(String clusterId, List<TopicStep> steps, List<LeftOut
         Stream<String> streams = steps.stream()
                 .filter(TopicStep.GrowPartitions.class::isInstance)
                 .flatMap(step -> PlannedSteps.streamsWarning(steps, step.topic()).stream());
+        Stream<String> compaction = steps.stream()
+                .filter(ConfigRules::leavesCompact)
+                .map(step -> "topic " + step.topic() + ": " + ConfigRules.LEAVES_COMPACT);
         return Finding.of(
                 List.of(),
-                Stream.concat(streams, leftOut.stream().map(LeftOut::text)).toList());
+                Stream.concat(
+                                Stream.concat(streams, compaction),
+                                leftOut.stream().map(LeftOut::text))
+                        .toList());
     }
 
     @Override

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
+import java.util.zip.CRC32;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -73,6 +74,33 @@ class CopyIT {
     @AfterAll
     static void disconnect() {
         quorate.close();
+    }
+
+    @Test
+    void aCopySaysWhenItMaySplitKeysThatAnotherPartitionerPlaced() {
+        List.of("crc", "rehashed", "rehashed-again", "crc-kept").forEach(topic -> create(topic, 3, Map.of()));
+        create("crc-single", 1, Map.of());
+        send(IntStream.range(0, 60)
+                .mapToObj(number -> {
+                    CRC32 hash = new CRC32();
+                    hash.update(("k" + number).getBytes(StandardCharsets.UTF_8));
+                    return new ProducerRecord<>("crc", (int) (hash.getValue() % 3), "k" + number, "v");
+                })
+                .toList());
+        var source = RecordQuery.bytes("crc");
+
+        CopyResult split = records.copy(source, "rehashed");
+
+        assertThat(split.isSuccess()).isTrue();
+        assertThat(split.describe()).containsOnlyOnce("partitioner");
+        assertThat(List.of(
+                        records.copy(RecordQuery.bytes("rehashed"), "rehashed-again"),
+                        records.copy(source, "crc-single"),
+                        records.copy(
+                                source,
+                                one -> new ProducerRecord<>("crc-kept", one.partition(), one.key(), one.value()))))
+                .allSatisfy(copy ->
+                        assertThat(copy.describe()).startsWith("Copied 60").doesNotContain("partitioner"));
     }
 
     @Test

@@ -141,6 +141,36 @@ class RiskByEffectTest {
     }
 
     @Test
+    void leavingCompactIsAWarningButNeedsNoConsent() {
+        for (String from : List.of("compact", "compact,delete")) {
+            for (String to : List.of("delete", "compact,delete", "compact", "")) {
+                Seen seen = new Seen()
+                        .topic(
+                                "a",
+                                1,
+                                Map.of(
+                                        "cleanup.policy",
+                                        Seen.set(from),
+                                        "retention.ms",
+                                        Seen.set(-1),
+                                        "retention.bytes",
+                                        Seen.set(-1),
+                                        "remote.storage.enable",
+                                        Seen.set(false)));
+                TopicReport report = TopicValidationTest.report(
+                        seen.state(), TopicPolicy.named("a").config("cleanup.policy", to));
+                TopicChanges plan = plan(report);
+                boolean leaves = from.equals("compact") && !to.equals("compact");
+
+                assertThat(plan.leftOut()).isEmpty();
+                assertThat(plan.findings()).hasSize(leaves ? 1 : 0);
+                assertThat(List.of(plan.describe(), plan.explain(report).describe()))
+                        .allMatch(text -> text.contains("Kafka Connect") == leaves);
+            }
+        }
+    }
+
+    @Test
     void aPlanWarnsOfAnEmptyCleanupPolicy() {
         Seen seen = new Seen().topic("a", 1, Map.of("cleanup.policy", Seen.set("compact,delete")));
         for (String topic : List.of("a", "missing")) {

@@ -11,6 +11,7 @@ import io.quorate.group.ConsumerGroups;
 import io.quorate.internal.Durations;
 import io.quorate.internal.RecordTime;
 import io.quorate.internal.admin.AdminCalls;
+import io.quorate.internal.admin.TransactionCalls;
 import io.quorate.internal.admin.Visibility;
 import io.quorate.observe.ClusterObservationException;
 import io.quorate.observe.ClusterObserver;
@@ -48,6 +49,7 @@ public final class OpenTransactions {
     private final AdminCalls calls;
     private final Duration callTimeout;
     private final Duration openFor;
+    private final boolean onlyOverdue;
     private final Predicate<String> topics;
     private final Time time;
 
@@ -55,6 +57,7 @@ public final class OpenTransactions {
         this.calls = new AdminCalls(builder.admin, builder.callTimeout);
         this.callTimeout = builder.callTimeout;
         this.openFor = builder.openFor;
+        this.onlyOverdue = builder.onlyOverdue;
         this.topics = builder.topics;
         this.time = builder.time;
     }
@@ -114,8 +117,11 @@ public final class OpenTransactions {
         List<Topic> topics = cluster.topics().orElse(Map.of()).values().stream()
                 .filter(topic -> this.topics.test(topic.name()))
                 .toList();
-        List<OpenTransaction> found =
-                new ArrayList<>(new ProducerStates(calls).open(StablePoints.heldBack(calls, topics, gaps), gaps));
+        List<OpenTransaction> found = new ArrayList<>(new ProducerStates(calls)
+                .open(
+                        StablePoints.heldBack(calls, topics, gaps),
+                        gaps,
+                        ongoing -> onlyOverdue && TransactionCalls.isWithinTimeout(ongoing, time.now())));
         gaps.removeIf(gap -> gap.kind() == Gap.Kind.VANISHED); // a deleted topic has no open transactions
         Instant now = time.now();
         found.removeIf(open -> isYoung(open, now));
@@ -168,6 +174,7 @@ public final class OpenTransactions {
         private final Admin admin;
         private Duration callTimeout = Duration.ofSeconds(10);
         private Duration openFor = LONGER_THAN_ALLOWED;
+        private boolean onlyOverdue = true;
         private Predicate<String> topics = topic -> true;
         private Time time = Time.system();
 
@@ -188,8 +195,8 @@ public final class OpenTransactions {
         }
 
         /**
-         * Sets for how long a transaction must have been open to be told. If not set, {@link #LONGER_THAN_ALLOWED}: raise it where the
-         * brokers have a higher {@code transaction.max.timeout.ms}.
+         * Reports every transaction that has been open for this long, including healthy ones. If not set, a transaction must be older
+         * than {@link #LONGER_THAN_ALLOWED}, and an {@code ONGOING} one must also be a minute past its own {@code transaction.timeout.ms}.
          *
          * <p>The age of a hanging transaction is that of its last record's timestamp.
          *
@@ -199,6 +206,7 @@ public final class OpenTransactions {
          */
         public Builder openFor(Duration least) {
             this.openFor = Durations.positive("openFor", least);
+            this.onlyOverdue = false;
             return this;
         }
 

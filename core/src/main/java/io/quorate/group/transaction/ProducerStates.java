@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.ProducerState;
 import org.apache.kafka.clients.admin.TransactionDescription;
@@ -36,6 +37,12 @@ final class ProducerStates {
 
     /** Every transaction that is open in these partitions, without groups; a partition that does not answer leaves a gap. */
     List<OpenTransaction> open(Collection<TopicPartition> partitions, List<Gap> gaps) {
+        return open(partitions, gaps, ongoing -> false);
+    }
+
+    /** Likewise, without the ongoing transactions that are {@code ignored}. */
+    List<OpenTransaction> open(
+            Collection<TopicPartition> partitions, List<Gap> gaps, Predicate<TransactionDescription> ignored) {
         Map<TopicPartition, List<ProducerState>> states = producers(partitions, gaps);
         Set<Long> ids = new HashSet<>();
         states.values().forEach(all -> all.forEach(state -> ids.add(state.producerId())));
@@ -52,6 +59,11 @@ final class ProducerStates {
         List<OpenTransaction> open = new ArrayList<>();
         states.forEach((partition, all) -> all.forEach(state ->
                 open.add(transaction(partition, state, known.orElse(Map.of()).get(state.producerId()), unlisted))));
+        open.removeIf(one -> one.standing() == Standing.ONGOING
+                && Optional.ofNullable(known.orElse(Map.of()).get(one.writer().producerId()))
+                        .flatMap(Known::description)
+                        .filter(ignored)
+                        .isPresent());
         return withoutEnded(open, gaps);
     }
 

@@ -24,9 +24,11 @@ import org.apache.kafka.common.KafkaException;
  * Ends transactions that were left open, by a plan.
  *
  * <pre>{@code
- * List<OpenTransaction> open = OpenTransactions.using(admin).observe().orElse(List.of());
+ * List<OpenTransaction> hanging = OpenTransactions.using(admin).observe().orElse(List.of()).stream()
+ *         .filter(open -> open.standing() == OpenTransaction.Standing.HANGING)
+ *         .toList();
  * TransactionChanges transactions = TransactionChanges.using(admin);
- * TransactionPlan plan = transactions.plan(open);
+ * TransactionPlan plan = transactions.plan(hanging);
  * LOGGER.info(plan.describe());
  * transactions.apply(plan).requireSuccess();
  * }</pre>

@@ -8,6 +8,7 @@ import io.quorate.internal.PlanFacts;
 import io.quorate.internal.PlannedSteps;
 import io.quorate.internal.admin.PlanOrigin;
 import io.quorate.internal.text.Repeats;
+import io.quorate.internal.text.Text;
 import io.quorate.result.Finding;
 import io.quorate.result.Plan;
 import io.quorate.result.PlanChangedException;
@@ -79,7 +80,7 @@ public record TransactionPlan(List<OpenTransaction> ends, List<String> problems)
     /**
      * Returns all of it for people.
      *
-     * @return a line for each problem and each transaction
+     * @return a line for each problem, transaction and warning
      */
     @Override
     public String describe() {
@@ -98,6 +99,7 @@ public record TransactionPlan(List<OpenTransaction> ends, List<String> problems)
                                             : "")
                     .append('\n');
         }
+        warnings().forEach(warning -> text.append("warning: ").append(warning).append('\n'));
         return String.join(
                 "",
                 Repeats.similar(text.toString().lines().map(line -> line + "\n").toList()));
@@ -124,7 +126,22 @@ public record TransactionPlan(List<OpenTransaction> ends, List<String> problems)
 
     @Override
     public List<Finding> findings() {
-        return Finding.of(problems, List.of());
+        return Finding.of(problems, warnings());
+    }
+
+    private List<String> warnings() {
+        return ends.stream()
+                .filter(open -> open.standing() != OpenTransaction.Standing.HANGING)
+                .map(open -> open.writer()
+                        .transactionalId()
+                        .map(id -> "transactional id " + Text.printable(id))
+                        .orElse("producer " + open.writer().producerId()))
+                .distinct()
+                .map(
+                        writer -> "the transaction of " + writer
+                                + " may still be committed; if it is aborted, its records are lost"
+                                + " unless the application writes them again, which a job restored from a checkpoint may not do")
+                .toList();
     }
 
     @Override

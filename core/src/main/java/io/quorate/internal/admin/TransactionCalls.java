@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.internal.admin;
 
+import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
 import java.util.function.UnaryOperator;
@@ -56,5 +57,11 @@ public final class TransactionCalls {
                 .needsOnCluster(AclOperation.CLUSTER_ACTION)
                 .needs(key -> RequiredAcl.topic(
                         AclOperation.DESCRIBE, spec.topicPartition().topic())));
+    }
+
+    /** Whether a transaction is within its own timeout, plus a minute for its coordinator, which checks every 10 s by default. */
+    public static boolean isWithinTimeout(TransactionDescription transaction, Instant now) {
+        return transaction.transactionStartTimeMs().stream()
+                .anyMatch(start -> now.toEpochMilli() - start < transaction.transactionTimeoutMs() + 60_000);
     }
 }

@@ -132,7 +132,7 @@ public final class UpgradeObserver {
                 .protocols(protocols)
                 .migratingControllers(
                         new MigrationReader(nodes.probe(), lifecycle).read(nodes.brokers(), nodes.voters()))
-                .hangingTransactions(new TransactionReader(calls).read())
+                .hangingTransactions(new TransactionReader(calls).read(state.observedAt()))
                 .traffic(traffic.read(partitions(state), state.observedAt()));
         hosts.addTo(survey);
         int level = state.features()
