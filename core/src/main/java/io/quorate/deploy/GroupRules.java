@@ -24,7 +24,7 @@ final class GroupRules {
                         "10m",
                         new Text(
                                 "Group {{ $labels.group }} has lag and no members",
-                                "Start its application, or delete the group if it is no longer needed.")),
+                                "Start its application if it is down. A running job may have no members, and a small lag may be only transaction markers.")),
                 AlertRule.info(
                         "KafkaGroupRewound",
                         in.series("kafka_group_status", "status=\"rewound\"") + " == 1",

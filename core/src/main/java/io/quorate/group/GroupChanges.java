@@ -170,7 +170,8 @@ public final class GroupChanges {
     }
 
     /**
-     * Deletes groups of any type with all their commits. Kafka refuses groups that have members.
+     * Deletes groups of any type with all their commits. Kafka refuses groups that have members. A job that assigns its
+     * own partitions has none, even while it runs.
      *
      * @param groupIds the groups
      * @return the groups that were not deleted, and why; empty if all were

@@ -65,6 +65,13 @@ final class ResetNotes {
                     "the application's state stores and internal topics are not reset, so reprocessed records would"
                             + " be counted twice: delete its internal topics (TopicOperations.delete) and call KafkaStreams.cleanUp");
         }
+        if (!(request.target() instanceof ResetTarget.Current)
+                && standing.filter(found -> found.protocol().isEmpty() && found.members() == 0)
+                        .isPresent()) {
+            notes.add(
+                    "the group has never had members, so Kafka cannot tell whether it is in use. A running job that assigns"
+                            + " its own partitions will overwrite the new offsets, and one that restores a checkpoint ignores them");
+        }
         boolean expires = standing.filter(found ->
                         found.type() == GroupType.CLASSIC && !found.protocol().isEmpty())
                 .isPresent();

@@ -168,7 +168,7 @@ groups:
       severity: warning
     annotations:
       summary: "Group {{ $labels.group }} has lag and no members"
-      action: "Start its application, or delete the group if it is no longer needed."
+      action: "Start its application if it is down. A running job may have no members, and a small lag may be only transaction markers."
   - alert: KafkaGroupRewound
     expr: "kafka_group_status{status=\"rewound\"} == 1"
     for: "0m"

@@ -14,6 +14,8 @@ import io.quorate.client.ClientAudit;
 import io.quorate.client.ClientRole;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
+import io.quorate.health.group.GroupStatus;
+import io.quorate.health.monitor.HealthMonitor;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.observe.Live;
 import io.quorate.records.RecordQuery;
@@ -37,6 +39,7 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
@@ -67,6 +70,53 @@ class ConsumerGroupsIT {
     @AfterAll
     static void disconnect() {
         live.close();
+    }
+
+    @Test
+    void plansWarnOfAJobWithoutMembers() {
+        records("rates", 1);
+        commitWithoutMembers("pricing", "rates", 1);
+        try (Quorate quorate = Quorate.connect(cluster.bootstrapServers())) {
+            assertThat(quorate.topicDeletion().plan("rates").describe()).contains("group pricing", "without a group");
+            var reset = quorate.groupChanges()
+                    .plan(ResetRequest.builder("pricing", new ResetTarget.Earliest())
+                            .build());
+            assertThat(reset.isExecutable()).isTrue();
+            assertThat(reset.notes()).singleElement().asString().contains("overwrite", "checkpoint");
+        }
+    }
+
+    @Test
+    void aMarkerIsNoLagButOneRecordIs() {
+        records("marked", 1);
+        records("unmarked", 2);
+        Map<String, Object> config = new HashMap<>(cluster.clientConfig());
+        config.put("transactional.id", "marking");
+        try (var producer = new KafkaProducer<>(config, new StringSerializer(), new StringSerializer())) {
+            producer.initTransactions();
+            producer.beginTransaction();
+            Live.get(producer.send(new ProducerRecord<>("marked", "value")));
+            producer.commitTransaction();
+        }
+        commitWithoutMembers("job-idle", "marked", 2);
+        commitWithoutMembers("job-dead", "marked", 1);
+        commitWithoutMembers("job-plain", "unmarked", 1);
+        try (var monitor = HealthMonitor.builder(cluster.clientConfig())
+                .pollInterval(Duration.ofMillis(100))
+                .start()) {
+            Live.until(monitor::latest, latest -> latest.filter(one -> one.number() > 5)
+                    .isPresent());
+            assertThat(monitor.latest().orElseThrow().groups().orElse(Map.of()))
+                    .extractingByKeys("job-idle", "job-dead", "job-plain")
+                    .extracting(group -> group.status())
+                    .containsExactly(GroupStatus.OK, GroupStatus.STOPPED, GroupStatus.STOPPED);
+        }
+    }
+
+    private static void commitWithoutMembers(String group, String topic, long offset) {
+        Live.get(live.admin()
+                .alterConsumerGroupOffsets(group, Map.of(new TopicPartition(topic, 0), new OffsetAndMetadata(offset)))
+                .all());
     }
 
     @Test

@@ -183,7 +183,11 @@ class DeniedGroupIT {
             ResetPlan unchecked = denied.groupChanges().plan(request);
             assertThat(unchecked.problems()).isEmpty();
             assertThat(unchecked.changes()).extracting(OffsetChange::to).containsExactly(2L, 1L);
-            assertThat(unchecked.notes()).singleElement().asString().contains("could not check", "READ on the topic");
+            assertThat(unchecked.notes())
+                    .filteredOn(note -> !note.contains("never had members"))
+                    .singleElement()
+                    .asString()
+                    .contains("could not check", "READ on the topic");
         }
     }
 
@@ -199,7 +203,10 @@ class DeniedGroupIT {
 
         try (Admin auditor = Admin.create(KAFKA.cluster().principal("auditor"))) {
             assertThat(mayFindHiddenTopics(auditor)).isFalse();
-            assertThat(GroupChanges.using(auditor).plan(request).notes()).isEmpty();
+            assertThat(GroupChanges.using(auditor).plan(request).notes())
+                    .singleElement()
+                    .asString()
+                    .contains("never had members");
 
             auditor(ResourceType.TOPIC, "invoices", AclPermissionType.DENY);
             assertThat(GroupChanges.using(auditor).plan(request).describe())

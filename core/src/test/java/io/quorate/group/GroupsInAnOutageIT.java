@@ -251,7 +251,7 @@ class GroupsInAnOutageIT {
                         .build());
 
         assertThat(plan.changes()).extracting(OffsetChange::to).containsExactly(4L);
-        assertThat(plan.notes()).isEmpty();
+        assertThat(plan.notes()).singleElement().asString().contains("never had members");
     }
 
     @Test

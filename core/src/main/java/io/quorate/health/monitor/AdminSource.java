@@ -39,6 +39,7 @@ final class AdminSource implements ClusterSource {
     private final Duration callTimeout;
     private final Function<Admin, ConsumerGroups.Builder> groups;
     private final MonitorScope scope;
+    private final TrailingMarkers markers = new TrailingMarkers();
     private final @Nullable BrokerProbe probe;
     private @Nullable ClusterState withTopics;
     private final Supplier<Map<String, Object>> settings;
@@ -119,7 +120,8 @@ final class AdminSource implements ClusterSource {
     public Observed<Map<String, ConsumerGroup>> groups() {
         // What was just seen of topics need not be asked again for the groups.
         ConsumerGroups reader = groups.apply(admin.get()).build();
-        return withTopics == null ? reader.observe() : reader.observe(withTopics);
+        return (withTopics == null ? reader.observe() : reader.observe(withTopics))
+                .map(seen -> markers.discount(seen, new AdminCalls(admin.get(), callTimeout).leaders(List.of())));
     }
 
     @Override

@@ -140,11 +140,19 @@ final class DeletionReader {
         List<AffectedGroup> behind = affected.orElse(List.of()).stream()
                 .filter(group -> group.unread() > 0)
                 .toList();
+        List<String> active =
+                DeletionRules.active(topic, groups.orElse(Map.of()).values());
+        TopicReaders readers = new TopicReaders(groups, TopicReaders.topics(calls));
+        var losing = behind.stream().map(AffectedGroup::groupId).collect(Collectors.toSet());
+        List<String> others = readers.of(topic).stream()
+                .filter(id -> !active.contains(id) && !losing.contains(id))
+                .map(id -> "group " + id + " has committed offsets in it, and may be running or run later")
+                .toList();
         return new TopicDeletionPlan(
                 topic,
-                plan(cuts, Observed.of(behind, gaps)),
-                DeletionRules.active(topic, groups.orElse(Map.of()).values()),
-                new TopicReaders(groups, TopicReaders.topics(calls)).deletionWarnings(topic),
+                plan(cuts, Observed.of(behind, gaps)).withNotes(others),
+                active,
+                readers.deletionWarnings(topic),
                 times.stream().filter(time -> time >= 0).max(Long::compare).map(Instant::ofEpochMilli),
                 now);
     }

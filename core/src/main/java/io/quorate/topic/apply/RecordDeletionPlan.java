@@ -95,6 +95,10 @@ public final class RecordDeletionPlan implements Plan {
         this.notes = notes;
     }
 
+    List<String> notes() {
+        return notes;
+    }
+
     RecordDeletionPlan withNotes(List<String> caveats) {
         return new RecordDeletionPlan(this, movesGroups, caveats);
     }
@@ -181,6 +185,9 @@ public final class RecordDeletionPlan implements Plan {
                     + " movingGroups() moves them to the new start");
         } else if (affected.stream().anyMatch(AffectedGroup::needsMove)) {
             lines.add("note: the consumers of a group that is moved must be stopped first");
+        }
+        if (!requiredConsents().isEmpty()) {
+            lines.add("note: " + TopicReaders.UNSEEN);
         }
         notes.forEach(note -> lines.add("note: " + note));
         lines.addAll(Repeats.similar(

@@ -128,6 +128,7 @@ public final class TopicDeletionPlan implements Plan {
         idle.ifPresent(age -> lines.add("newest record dated " + Text.duration(Duration.ofSeconds(age.toSeconds()))
                 + " ago" + (isBeingWritten() ? ": a producer may still be running" : "")));
         lines.addAll(Repeats.same(activeGroups, group -> group, group -> "group " + group + " is active and reads it"));
+        lines.addAll(Repeats.similar(records.notes()));
         lines.addAll(streamsWarnings);
         Map<String, Long> unread = new TreeMap<>();
         groups().orElse(List.of()).forEach(group -> unread.merge(group.groupId(), group.unread(), Long::sum));
@@ -138,6 +139,9 @@ public final class TopicDeletionPlan implements Plan {
                 one -> "group " + one.getKey() + " loses " + Text.count(one.getValue(), "unread offset")));
         lines.addAll(Repeats.similar(
                 groups().gaps(), Gap::subject, gap -> "note: more may be lost; could not read " + gap.describe()));
+        if (isExecutable()) {
+            lines.add("note: " + TopicReaders.UNSEEN);
+        }
         lines.add("needs consent to DATA_LOSS for topic " + topic);
         return String.join("\n  ", lines) + "\n";
     }

@@ -17,6 +17,8 @@ import java.util.stream.Collectors;
 
 /** The visible groups and Kafka Streams applications that depend on topics. */
 final class TopicReaders {
+    static final String UNSEEN = "readers without a group cannot be seen";
+
     private final Observed<Map<String, ConsumerGroup>> groups;
     private final Observed<Set<String>> topics;
     private final StreamsApplications streams;
@@ -54,6 +56,7 @@ final class TopicReaders {
         List<String> ids = of(topic).stream().map(Text::printable).toList();
         String text = (ids.isEmpty() ? "; no visible group reads it" : "; it is read by " + Text.named("group", ids))
                 + (groups.isComplete() ? "" : " (not all groups could be read)")
+                + "; " + UNSEEN
                 + growthWarnings(topic).stream().map(warning -> "; " + warning).collect(Collectors.joining());
         return new GrowthWarning(text, streams.ofGrowth(topic, of(topic)));
     }
@@ -77,7 +80,7 @@ final class TopicReaders {
                 || group.assignedTopics().orElse(Set.of()).contains(topic);
     }
 
-    private List<String> of(String topic) {
+    List<String> of(String topic) {
         return groups.orElse(Map.of()).values().stream()
                 .filter(group -> reads(group, topic))
                 .map(ConsumerGroup::groupId)
