@@ -95,7 +95,7 @@ class ConsumerGroupsIT {
         try (var producer = new KafkaProducer<>(config, new StringSerializer(), new StringSerializer())) {
             producer.initTransactions();
             producer.beginTransaction();
-            Live.get(producer.send(new ProducerRecord<>("marked", "value")));
+            Live.get(producer.send(new ProducerRecord<>("marked", 0, System.currentTimeMillis() - 1, "key", "value")));
             producer.commitTransaction();
         }
         commitWithoutMembers("job-idle", "marked", 2);
