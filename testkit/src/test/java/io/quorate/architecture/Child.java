@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** A second JVM with the class path of the tests, which can be killed and frozen. */
+/** A second JVM that can be killed and frozen. */
 public final class Child implements AutoCloseable {
     private final Process process;
     private final Path output;
@@ -20,18 +20,22 @@ public final class Child implements AutoCloseable {
         this.output = output;
     }
 
+    /** Runs a class with the class path of the tests. */
     public static Child start(Path directory, Class<?> main, String... arguments) throws IOException {
-        Path output = Files.createTempFile(directory, main.getSimpleName(), ".txt");
+List<String> program = new ArrayList<>(List.of("-cp", System.getProperty("java.class.path"), main.getName()));
+program.addAll(List.of(arguments));
+return start(Files.createTempFile(directory, main.getSimpleName(), ".txt"), program);
+}
+
+/** Runs {@code java} with these arguments. */
+public static Child start(Path output, List<String> arguments) throws IOException {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:TieredStopAtLevel=1",
                 "-XX:+UseSerialGC",
                 "-Xmx256m",
-                "-Dorg.slf4j.simpleLogger.defaultLogLevel=error",
-                "-cp",
-                System.getProperty("java.class.path"),
-                main.getName()));
-        command.addAll(List.of(arguments));
+                "-Dorg.slf4j.simpleLogger.defaultLogLevel=error"));
+command.addAll(arguments);
         return new Child(
                 new ProcessBuilder(command)
                         .redirectErrorStream(true)
