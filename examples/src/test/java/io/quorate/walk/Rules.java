@@ -57,6 +57,7 @@ final class Rules {
             for (String group : List.of(
                     ClusterInUse.WORKING_GROUP,
                     ClusterInUse.IDLE_GROUP,
+                    ClusterInUse.ASSIGNING_GROUP,
                     ClusterInUse.ABANDONED_GROUP,
                     ClusterInUse.OVERTAKEN_GROUP)) {
                 Map<TopicPartition, Long> now = world.commits(group);

@@ -128,6 +128,7 @@ class FirstSamplesIT {
                 .contains(
                         ClusterInUse.WORKING_GROUP,
                         ClusterInUse.IDLE_GROUP,
+                        ClusterInUse.ASSIGNING_GROUP,
                         ClusterInUse.ABANDONED_GROUP,
                         ClusterInUse.STREAMS_APPLICATION)
                 .contains("3 lost")
