@@ -22,20 +22,20 @@ public final class Child implements AutoCloseable {
 
     /** Runs a class with the class path of the tests. */
     public static Child start(Path directory, Class<?> main, String... arguments) throws IOException {
-List<String> program = new ArrayList<>(List.of("-cp", System.getProperty("java.class.path"), main.getName()));
-program.addAll(List.of(arguments));
-return start(Files.createTempFile(directory, main.getSimpleName(), ".txt"), program);
-}
+        List<String> program = new ArrayList<>(List.of("-cp", System.getProperty("java.class.path"), main.getName()));
+        program.addAll(List.of(arguments));
+        return start(Files.createTempFile(directory, main.getSimpleName(), ".txt"), program);
+    }
 
-/** Runs {@code java} with these arguments. */
-public static Child start(Path output, List<String> arguments) throws IOException {
+    /** Runs {@code java} with these arguments. */
+    public static Child start(Path output, List<String> arguments) throws IOException {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:TieredStopAtLevel=1",
                 "-XX:+UseSerialGC",
                 "-Xmx256m",
                 "-Dorg.slf4j.simpleLogger.defaultLogLevel=error"));
-command.addAll(arguments);
+        command.addAll(arguments);
         return new Child(
                 new ProcessBuilder(command)
                         .redirectErrorStream(true)

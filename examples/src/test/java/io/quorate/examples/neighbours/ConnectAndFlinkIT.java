@@ -48,7 +48,8 @@ class ConnectAndFlinkIT {
     private static final Duration RUN = Duration.ofMinutes(5);
 
     @Test
-    void growingToThreeBrokersAndRestartingThemLosesNothingAndRaisesNoFalseAlarm(@TempDir Path directory) throws Exception {
+    void growingToThreeBrokersAndRestartingThemLosesNothingAndRaisesNoFalseAlarm(@TempDir Path directory)
+            throws Exception {
         try (TestCluster cluster = TestCluster.builder()
                         .nodes(1)
                         .quorum(Quorum.DYNAMIC)
@@ -58,7 +59,8 @@ class ConnectAndFlinkIT {
                         .start();
                 Pipeline pipeline = new Pipeline(cluster, directory)) {
             cluster.admin()
-                    .createTopics(List.of(new NewTopic(Pipeline.INPUT, 1, (short) 1), new NewTopic(Pipeline.OUTPUT, 1, (short) 1)))
+                    .createTopics(List.of(
+                            new NewTopic(Pipeline.INPUT, 1, (short) 1), new NewTopic(Pipeline.OUTPUT, 1, (short) 1)))
                     .all()
                     .get();
             pipeline.start();
@@ -70,13 +72,17 @@ class ConnectAndFlinkIT {
             Recovery.of(cluster).await(RUN);
             try (Quorate quorate = Quorate.connect(cluster.clientConfig())) {
                 Reassignments moves = Reassignments.of(quorate);
-                moves.start(moves.plan(DurabilityPolicy.builder().build())).await(RUN).requireSuccess();
+                moves.start(moves.plan(DurabilityPolicy.builder().build()))
+                        .await(RUN)
+                        .requireSuccess();
                 awaitThreeReplicasInSync(cluster.admin());
                 pipeline.assertFlowing();
                 assertNoAlarm(quorate.health());
 
                 Upgrades upgrades = Upgrades.of(quorate, new TestClusterLifecycle(cluster), new MemoryUpgradeJournal());
-                upgrades.start(upgrades.plan(UpgradeRequest.restart().build())).await(RUN).requireSuccess();
+                upgrades.start(upgrades.plan(UpgradeRequest.restart().build()))
+                        .await(RUN)
+                        .requireSuccess();
                 pipeline.assertFlowing();
             }
             pipeline.restartWorker();
@@ -106,30 +112,43 @@ class ConnectAndFlinkIT {
     private static List<Long> openTransactionStarts(Admin admin) throws Exception {
         TopicPartition output = new TopicPartition(Pipeline.OUTPUT, 0);
         return admin.describeProducers(List.of(output)).partitionResult(output).get().activeProducers().stream()
-                .flatMap(producer -> producer.currentTransactionStartOffset().stream().boxed())
+                .flatMap(producer ->
+                        producer.currentTransactionStartOffset().stream().boxed())
                 .toList();
     }
 
     private static void assertIdleGroupsRaiseNoAlarm(TestCluster cluster) throws Exception {
         awaitOnlyAMarkerBehind(cluster.admin(), Pipeline.FLINK_GROUP, Pipeline.INPUT);
         awaitOnlyAMarkerBehind(cluster.admin(), Pipeline.SINK_GROUP, Pipeline.OUTPUT);
-        try (HealthMonitor monitor = HealthMonitor.builder(cluster.clientConfig()).pollInterval(Duration.ofMillis(300)).start()) {
+        try (HealthMonitor monitor = HealthMonitor.builder(cluster.clientConfig())
+                .pollInterval(Duration.ofMillis(300))
+                .start()) {
             // A group's status needs a full window of polls.
-            Await.until(() -> assertThat(monitor.latest().filter(snapshot -> snapshot.number() > 15)).isPresent());
+            Await.until(() -> assertThat(monitor.latest().filter(snapshot -> snapshot.number() > 15))
+                    .isPresent());
             var snapshot = monitor.latest().orElseThrow();
             assertNoAlarm(snapshot.health());
             assertThat(snapshot.groups().orElse(Map.of()))
                     .containsKeys(Pipeline.FLINK_GROUP, Pipeline.SINK_GROUP)
-                    .allSatisfy((name, group) -> assertThat(group.status().isAlarming()).as(group.describe()).isFalse());
+                    .allSatisfy((name, group) -> assertThat(group.status().isAlarming())
+                            .as(group.describe())
+                            .isFalse());
         }
     }
 
     private static void awaitOnlyAMarkerBehind(Admin admin, String group, String topic) throws Exception {
         TopicPartition partition = new TopicPartition(topic, 0);
         Await.until(() -> {
-            long end = admin.listOffsets(Map.of(partition, OffsetSpec.latest())).partitionResult(partition).get().offset();
-            assertThat(admin.listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata().get())
-                    .hasEntrySatisfying(partition, commit -> assertThat(commit.offset()).as(group).isBetween(end - 1, end));
+            long end = admin.listOffsets(Map.of(partition, OffsetSpec.latest()))
+                    .partitionResult(partition)
+                    .get()
+                    .offset();
+            assertThat(admin.listConsumerGroupOffsets(group)
+                            .partitionsToOffsetAndMetadata()
+                            .get())
+                    .hasEntrySatisfying(
+                            partition,
+                            commit -> assertThat(commit.offset()).as(group).isBetween(end - 1, end));
         });
     }
 
@@ -137,13 +156,17 @@ class ConnectAndFlinkIT {
     private static void assertNoAlarm(ClusterHealth health) {
         assertThat(health.findings())
                 .as(health.describe())
-                .allMatch(finding -> finding.status() == HealthStatus.HEALTHY || finding.id().equals("log-dirs-filling"));
+                .allMatch(finding ->
+                        finding.status() == HealthStatus.HEALTHY || finding.id().equals("log-dirs-filling"));
     }
 
     private static void awaitThreeReplicasInSync(Admin admin) throws Exception {
-        var topics = admin.listTopics(new ListTopicsOptions().listInternal(true)).names().get();
+        var topics = admin.listTopics(new ListTopicsOptions().listInternal(true))
+                .names()
+                .get();
         assertThat(topics).contains("connect-configs", "__transaction_state");
-        Await.until(() -> assertThat(admin.describeTopics(topics).allTopicNames().get().values())
+        Await.until(() -> assertThat(
+                        admin.describeTopics(topics).allTopicNames().get().values())
                 .flatMap(topic -> topic.partitions())
                 .allMatch(partition -> partition.isr().size() == 3));
     }

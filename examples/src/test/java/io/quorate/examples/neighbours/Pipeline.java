@@ -56,7 +56,8 @@ final class Pipeline implements AutoCloseable {
         this.directory = directory;
         source = Files.createFile(directory.resolve("source.txt"));
         sink = Files.createFile(directory.resolve("sink.txt"));
-        writing = clock.scheduleWithFixedDelay(() -> Assertions.assertDoesNotThrow(this::writeLine), 0, 500, TimeUnit.MILLISECONDS);
+        writing = clock.scheduleWithFixedDelay(
+                () -> Assertions.assertDoesNotThrow(this::writeLine), 0, 500, TimeUnit.MILLISECONDS);
     }
 
     void start() throws Exception {
@@ -66,7 +67,13 @@ final class Pipeline implements AutoCloseable {
                 "org.apache.flink:flink-connector-base:2.2.1",
                 "org.apache.flink:flink-connector-kafka:5.0.0-2.2",
                 LOGGER);
-        launch(jars, "src/test/resources/neighbours/CopyJob.java", cluster.bootstrapServers(), FLINK_GROUP, INPUT, OUTPUT);
+        launch(
+                jars,
+                "src/test/resources/neighbours/CopyJob.java",
+                cluster.bootstrapServers(),
+                FLINK_GROUP,
+                INPUT,
+                OUTPUT);
         String worker = startWorker();
         configure(worker + "/connectors/source/config", """
                 {"connector.class": "FileStreamSource", "file": "%s", "topic": "%s"}""".formatted(source, INPUT));
@@ -104,12 +111,14 @@ final class Pipeline implements AutoCloseable {
 
     /** Returns the worker's URL. */
     private String startWorker() throws Exception {
-        List<Path> jars = Artifacts.resolve("org.apache.kafka:connect-runtime:4.3.1", "org.apache.kafka:connect-file:4.3.1", LOGGER);
+        List<Path> jars = Artifacts.resolve(
+                "org.apache.kafka:connect-runtime:4.3.1", "org.apache.kafka:connect-file:4.3.1", LOGGER);
         String url;
         try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             url = "http://127.0.0.1:" + free.getLocalPort();
         }
-        Path settings = Files.writeString(directory.resolve("worker.properties"), """
+        Path settings = Files.writeString(
+                directory.resolve("worker.properties"), """
                 bootstrap.servers=%s
                 listeners=%s
                 group.id=workers
@@ -136,7 +145,9 @@ final class Pipeline implements AutoCloseable {
     }
 
     private void configure(String url, String json) throws Exception {
-        awaitSuccess(HttpRequest.newBuilder(URI.create(url)).header("Content-Type", "application/json").PUT(HttpRequest.BodyPublishers.ofString(json)));
+        awaitSuccess(HttpRequest.newBuilder(URI.create(url))
+                .header("Content-Type", "application/json")
+                .PUT(HttpRequest.BodyPublishers.ofString(json)));
     }
 
     /** A worker refuses requests while it starts or rebalances. */
@@ -146,14 +157,17 @@ final class Pipeline implements AutoCloseable {
                     .as("%s", logs())
                     .succeedsWithin(Await.LIMIT)
                     .actual();
-            assertThat(response.statusCode()).as("%s%n%s", response.body(), logs()).isBetween(200, 201);
+            assertThat(response.statusCode())
+                    .as("%s%n%s", response.body(), logs())
+                    .isBetween(200, 201);
         });
     }
 
     private void launch(List<Path> jars, String main, String... arguments) throws IOException {
         String classPath = jars.stream().map(Path::toString).collect(Collectors.joining(File.pathSeparator));
         // A killed Flink leaves its temporary files behind.
-        List<String> program = new ArrayList<>(List.of("-Xmx512m", "-Djava.io.tmpdir=" + directory, "-cp", classPath, main));
+        List<String> program =
+                new ArrayList<>(List.of("-Xmx512m", "-Djava.io.tmpdir=" + directory, "-cp", classPath, main));
         program.addAll(List.of(arguments));
         programs.put(main, Child.start(Files.createTempFile(directory, "output", ".txt"), program));
     }
@@ -161,7 +175,9 @@ final class Pipeline implements AutoCloseable {
     private String logs() throws IOException {
         StringBuilder logs = new StringBuilder();
         for (var program : programs.entrySet()) {
-            logs.append(program.getKey()).append(":\n").append(program.getValue().output());
+            logs.append(program.getKey())
+                    .append(":\n")
+                    .append(program.getValue().output());
         }
         return logs.toString();
     }
