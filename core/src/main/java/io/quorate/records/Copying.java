@@ -28,7 +28,6 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.errors.RecordTooLargeException;
-import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 
 /** One copy. It stops at the first record that cannot be written, and remembers of the others only their number. */
@@ -250,7 +249,7 @@ final class Copying<K, V> {
         return raw.key() != null
                 && targets.needsPartitioner(record)
                 && Arrays.equals(raw.key(), record.key())
-                && Utils.toPositive(Utils.murmur2(raw.key())) % reading.partitionCount() != raw.partition();
+                && NewestValues.javaHash(raw.key()) % reading.partitionCount() != raw.partition();
     }
 
     private void note(int partition, long offset, Delivery delivery) {

@@ -51,7 +51,7 @@ final class NewestValues {
         Last last = keys.get(key);
         if (last == null && keys.size() >= maxKeys) {
             // If all records of a key are in the partition that follows from it, their offsets order them.
-            int home = copy.partition() == null ? Utils.toPositive(Utils.murmur2(copy.key())) : copy.partition();
+            int home = copy.partition() == null ? javaHash(copy.key()) : copy.partition();
             unchecked |= home % partitions != raw.partition();
             return true;
         }
@@ -100,5 +100,10 @@ final class NewestValues {
                                 10,
                                 ""))
                 + ". Send the right values, or repeat the copy with a filter that leaves out the old ones");
+    }
+
+    /** Java's default partitioner takes this modulo the partition count. */
+    static int javaHash(byte[] key) {
+        return Utils.toPositive(Utils.murmur2(key));
     }
 }
