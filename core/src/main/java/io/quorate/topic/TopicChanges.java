@@ -84,7 +84,7 @@ public record TopicChanges(String clusterId, List<TopicStep> steps, List<LeftOut
                         + PlannedSteps.warnings(steps)
                                 .getOrDefault(step.topic(), GrowthWarning.NONE)
                                 .text()
-                : step.describe() + (ConfigRules.leavesCompact(step) ? "; warning: " + ConfigRules.LEAVES_COMPACT : "");
+                : step.describe();
     }
 
     /**

@@ -132,7 +132,8 @@ public sealed interface TopicStep {
                     .append(key)
                     .append(inherits(key))
                     .append(','));
-            return text.substring(0, text.length() - 1);
+            return text.substring(0, text.length() - 1)
+                    + (ConfigRules.leavesCompact(this) ? "; warning: " + ConfigRules.LEAVES_COMPACT : "");
         }
 
         private String inherits(String key) {

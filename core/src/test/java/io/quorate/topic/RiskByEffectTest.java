@@ -164,6 +164,9 @@ class RiskByEffectTest {
 
                 assertThat(plan.leftOut()).isEmpty();
                 assertThat(plan.findings()).hasSize(leaves ? 1 : 0);
+                assertThat(plan.steps())
+                        .as("as results and the log show them")
+                        .allMatch(step -> step.describe().contains("Kafka Connect") == leaves);
                 assertThat(List.of(plan.describe(), plan.explain(report).describe()))
                         .allMatch(text -> text.contains("Kafka Connect") == leaves);
             }
