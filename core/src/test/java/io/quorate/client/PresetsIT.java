@@ -31,12 +31,14 @@ import org.apache.kafka.streams.StreamsBuilder;
 import org.apache.kafka.streams.StreamsConfig;
 import org.apache.kafka.streams.kstream.Consumed;
 import org.apache.kafka.streams.kstream.Produced;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Every preset works against real brokers, of this release and an old one. */
 @KafkaTest(nodes = 3, properties = "min.insync.replicas=2")
 @KafkaVersions({"4.3.1", "3.9.2"})
+@Tag("full")
 class PresetsIT {
     @Test
     void whatEachProducerWritesEachConsumerReads(TestCluster cluster, @KafkaTopic String topic) throws Exception {

@@ -35,6 +35,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What the zero-loss presets promise, and that other settings break it, so that the promise means something. */
@@ -87,6 +88,7 @@ class ZeroLossIT {
     }
 
     @Test
+    @Tag("full")
     void withAcksOfTheLeaderAloneAnAcknowledgedRecordIsLost(
             TestCluster cluster, Faults faults, @KafkaTopic String topic) throws Exception {
         ClientConfig config = ProducerPreset.zeroLoss(cluster.bootstrapServers(), "writer")
@@ -143,6 +145,7 @@ class ZeroLossIT {
     }
 
     @Test
+    @Tag("full")
     void whoCommitsByTheClockSkipsWhatItHadNotProcessedAndWhoCommitsAfterProcessingDoesNot(
             TestCluster cluster, @KafkaTopic String topic) throws Exception {
         String servers = cluster.bootstrapServers();

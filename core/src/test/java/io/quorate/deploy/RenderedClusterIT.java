@@ -26,6 +26,7 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.config.types.Password;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -58,6 +59,7 @@ class RenderedClusterIT {
 
     /** Docker maps each published port to the same port of the container, so here the brokers listen on it themselves. */
     @Test
+    @Tag("full")
     void aClientOnTheHostReachesEveryBrokerAtThePortsThatComposePublishes() throws Exception {
         ClusterTopologyBuilder builder = ClusterTopology.builder(ClusterTopology.randomClusterId())
                 .release(CURRENT)
@@ -111,6 +113,7 @@ class RenderedClusterIT {
 
     @ParameterizedTest
     @MethodSource("layouts")
+    @Tag("full")
     void nodesFromRenderedFilesFormTheDeclaredCluster(Layout layout, String release) throws Exception {
         Map<String, Object> client = new HashMap<>();
         ClusterTopology topology = topology(layout, release, client);

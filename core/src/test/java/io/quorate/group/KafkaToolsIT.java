@@ -52,6 +52,7 @@ import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
@@ -59,6 +60,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Kafka's tools for topics, groups and offsets, and Quorate, on the same cluster. */
 @KafkaTest(nodes = 1, properties = "broker.session.timeout.ms=6000")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("full")
 class KafkaToolsIT {
     private static final String GROUPS = "consumer.group.ConsumerGroupCommand";
 

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -128,6 +129,7 @@ class OffsetsCsvTest {
     }
 
     @Test
+    @Tag("sweep")
     void theLimitsAreThoseOfEveryCsvFile(@TempDir Path directory) throws IOException {
         Path file = directory.resolve("a.csv");
         String longest = " ".repeat(1_048_576 - 10) + "orders,0,7\r\n";

@@ -27,10 +27,12 @@ import org.apache.kafka.common.errors.TimeoutException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Three brokers of which one or two die, while their controller lives: what is seen then is not frozen. */
+@Tag("full")
 class DeadBrokersIT {
     @RegisterExtension
     static final TestClusterExtension KAFKA = TestClusterExtension.of(TestCluster.builder()

@@ -24,11 +24,13 @@ import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A broker with Kafka's own {@code LocalTieredStorage}, whose directory is taken away and given back. */
 @CanIgnoreReturnValue
+@Tag("full")
 class TieredStorageIT {
     private static final String RELEASE = System.getProperty("quorate.tiered.release", "4.4.0");
     private static final int MIB = 1 << 20;

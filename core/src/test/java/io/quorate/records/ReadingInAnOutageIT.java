@@ -40,6 +40,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What cannot be read affects only itself. A test that stops a broker starts it again. */
+@Tag("full")
 class ReadingInAnOutageIT {
     @RegisterExtension
     static final TestClusterExtension KAFKA = TestClusterExtension.of(TestCluster.builder()
@@ -195,7 +196,6 @@ class ReadingInAnOutageIT {
     }
 
     @Test
-    @Tag("full")
     void firstAndLastNeedMemoryForTheirResultOnly(@TempDir Path directory) throws Exception {
         kafka.create("large", Map.of(), IntStream.generate(() -> 1).limit(32).toArray());
         String value = "x".repeat(200_000);
@@ -258,7 +258,6 @@ class ReadingInAnOutageIT {
     }
 
     @Test
-    @Tag("full")
     void aFollowedPartitionThatComesBackIsReadAgain() throws IOException {
         kafka.create("events", Map.of(), 1, 2, 2);
         kafka.fill("events", 1, 10, 11);
@@ -296,7 +295,6 @@ class ReadingInAnOutageIT {
     }
 
     @Test
-    @Tag("full")
     void aLeaderThatCannotTellItsLogEndIsRead() {
         NewTopic topic = new NewTopic("endless", Map.of(0, List.of(1, 2))).configs(Map.of("min.insync.replicas", "2"));
         Live.get(admin.createTopics(List.of(topic)).all());

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 
 /** The columns about failed brokers, outdated plans and interrupted runs. */
+@Tag("full")
 class FaultConditionsIT {
     private static final Matrix MATRIX = new Matrix();
 
@@ -27,14 +28,12 @@ class FaultConditionsIT {
     }
 
     @TestFactory
-    @Tag("full")
     Stream<DynamicTest> operationsKeepTheFourRules() {
         return Stream.of(PlanColumns.all(), Matrix.others(FaultColumns.all()))
                 .flatMap(columns -> MATRIX.tests(Environment.Kind.PLAINTEXT, columns).stream());
     }
 
     @TestFactory
-    @Tag("full")
     Stream<DynamicTest> anOfflinePartitionAtMostDoublesTheRequests() {
         return Stream.of(MATRIX.test(
                         "offline / requests",

@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,6 +35,7 @@ class HealthIT {
     Path profile;
 
     @Test
+    @Tag("full")
     void showsABrokerThatIsKilledAndComesBack() throws Exception {
         // Somebody who looks needs time; nobody waits where there is no browser.
         String pause = chromium().isPresent() ? "PT12S" : "PT1S";

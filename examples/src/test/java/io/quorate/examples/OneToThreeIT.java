@@ -45,6 +45,7 @@ class OneToThreeIT {
     }
 
     @Test
+    @Tag("full")
     void leavesNoBrokerBehindAfterCtrlC() throws Exception {
         Process process = Examples.start("one-to-three");
         try {

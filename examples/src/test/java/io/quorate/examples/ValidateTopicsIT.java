@@ -27,6 +27,7 @@ class ValidateTopicsIT {
     private Path directory;
 
     @Test
+    @Tag("full")
     void showsTheWholePathOnEmbeddedBrokers() throws Exception {
         Examples.Ended ended = Examples.run("validate-topics");
 

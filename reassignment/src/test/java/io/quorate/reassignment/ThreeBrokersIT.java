@@ -15,6 +15,7 @@ import io.quorate.testkit.junit.TestClusterExtension;
 import org.junit.jupiter.api.ClassOrderer;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestClassOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -50,6 +51,7 @@ class ThreeBrokersIT {
 
     @Nested
     @Order(2)
+    @Tag("full")
     class KafkasTool extends KafkaReassignPartitionsCases {
         @Override
         protected TestCluster cluster() {
@@ -78,6 +80,7 @@ class ThreeBrokersIT {
     /** Last, because the controller learns of an uncordon only with the broker's next heartbeat. */
     @Nested
     @Order(8)
+    @Tag("full")
     class LaggingBroker extends LaggingBrokerCases {
         @Override
         protected TestCluster cluster() {
@@ -96,6 +99,7 @@ class ThreeBrokersIT {
 
     @Nested
     @Order(7)
+    @Tag("full")
     class Traffic extends TrafficSamplerCases {
         @Override
         protected TestCluster cluster() {

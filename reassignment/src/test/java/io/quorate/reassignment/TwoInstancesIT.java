@@ -57,6 +57,7 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
@@ -188,6 +189,7 @@ class TwoInstancesIT {
 
     @Test
     @Order(4)
+    @Tag("full")
     void aStandbyResumesTheRunOfAKilledProcess(@TempDir Path directory) throws Exception {
         one.claims().enable();
         create("killed", 40, 1);
@@ -249,6 +251,7 @@ class TwoInstancesIT {
 
     @Test
     @Order(6)
+    @Tag("full")
     void aRunWhoseClaimIsBrokenStopsAndIsResumedByAnother() throws Exception {
         one.claims().enable();
         create("broken", 60, 1);
@@ -335,6 +338,7 @@ class TwoInstancesIT {
 
     @Test
     @Order(9)
+    @Tag("full")
     void anOutageThatTakesTheClaimsOfflineCanBeRepaired() throws Exception {
         one.claims().enable();
         create("repaired", 0, 1, 4);

@@ -14,9 +14,11 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The cluster of one broker that results from following all advice works: for transactions, groups and {@code acks=all}. */
+@Tag("full")
 class AdviceIT {
     /** What depends on where the cluster runs. */
     private static final Set<String> OF_MACHINE = Set.of(

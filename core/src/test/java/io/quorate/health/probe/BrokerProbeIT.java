@@ -15,10 +15,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Two brokers of which one hangs, comes back, and dies. */
+@Tag("full")
 class BrokerProbeIT {
     @RegisterExtension
     static final TestClusterExtension KAFKA = TestClusterExtension.of(TestCluster.builder()

@@ -63,6 +63,7 @@ import org.junit.jupiter.api.io.TempDir;
  * <p>One is killed, and another is frozen for longer than its claim.
  */
 @Timeout(600)
+@Tag("full")
 class HealerIT {
     private static final Duration LONG = Duration.ofMinutes(3);
 
@@ -105,7 +106,6 @@ class HealerIT {
     }
 
     @Test
-    @Tag("full")
     void aDeadBrokerIsReplacedOnceWhileOneHealerIsKilledAndAnotherIsFrozen() throws Exception {
         try (TestCluster cluster = cluster();
                 Quorate quorate = Quorate.connect(cluster.clientConfig());
@@ -185,7 +185,6 @@ class HealerIT {
     }
 
     @Test
-    @Tag("full")
     void aRackOutageIsLeftAlone() throws Exception {
         try (TestCluster cluster = cluster(id -> id == 4 ? "b" : "a");
                 Child healer = healer(cluster)) {

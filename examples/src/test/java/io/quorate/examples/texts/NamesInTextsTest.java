@@ -8,12 +8,14 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Whoever follows a remedy, or any other text of the product, finds the calls and settings that it names. All string literals of
  * all modules are searched, so a new text needs nothing here.
  */
+@Tag("sweep")
 class NamesInTextsTest {
     private static final Pattern THREE_WORDS = Pattern.compile("\\b[a-z]+,? [a-z]+ [a-z]+\\b");
     private static final Pattern MARKUP_OR_LINES = Pattern.compile("[\\n<{]");

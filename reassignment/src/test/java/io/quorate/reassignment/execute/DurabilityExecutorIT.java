@@ -39,6 +39,7 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.BrokerIdNotRegisteredException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @CanIgnoreReturnValue
@@ -94,6 +95,7 @@ class DurabilityExecutorIT {
     }
 
     @Test
+    @Tag("full")
     void addsMereControllersReplacesOneThatGotANewDiskAndForgetsNodesThatAreGone() throws Exception {
         try (TestCluster cluster =
                 Brokers.withOneController(KafkaDistribution.CURRENT, 4).start()) {

@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Every call of a run goes wrong once, in every way; whatever becomes of the run, the next one finishes the job. */
@@ -146,6 +147,7 @@ class DurabilityRunTest {
     }
 
     @Test
+    @Tag("sweep")
     void survivesEveryFaultAtEveryCall() {
         Map<String, CallFault> faults = new LinkedHashMap<>();
         faults.put("time-out", CallFault.before(CallFault.timeout()));
@@ -180,17 +182,20 @@ class DurabilityRunTest {
     }
 
     @Test
+    @Tag("sweep")
     void isFinishedByTheNextRunWhereverItWasKilled() {
         everyCall(control -> CallFault.before(CallFault.kill()), true);
         everyCall(control -> CallFault.after(CallFault.kill()), true);
     }
 
     @Test
+    @Tag("sweep")
     void isFinishedByTheNextRunWhereverItWasLetGo() {
         everyCall(control -> CallFault.before(() -> control.stop(RunControl.Stop.DETACH)), false);
     }
 
     @Test
+    @Tag("sweep")
     void leavesNothingInFlightWhereverItIsCancelled() {
         int calls = callsOfARun();
         for (int call = 1; call <= calls; call++) {

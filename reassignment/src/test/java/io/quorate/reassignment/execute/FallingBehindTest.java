@@ -20,11 +20,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A follower of a partition with three replicas moves while producers write 40 MB/s. */
+@Tag("sweep")
 class FallingBehindTest {
     private static final TopicPartition CLICKS = new TopicPartition("clicks", 0);
     private static final long INFLOW = 40_000_000;

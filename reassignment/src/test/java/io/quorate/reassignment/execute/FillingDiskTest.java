@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -84,6 +85,7 @@ class FillingDiskTest {
     }
 
     @Test
+    @Tag("sweep")
     void manySmallCopiesLeaveRoomForProducers() {
         ReassignmentPlan plan = toBroker3(100);
         cluster.logDirs.total = 20_000 * MB;

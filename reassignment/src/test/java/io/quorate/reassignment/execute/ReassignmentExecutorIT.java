@@ -128,6 +128,7 @@ class ReassignmentExecutorIT extends LiveReassignments {
     }
 
     @Test
+    @Tag("full")
     void goesOnForOthersWhenABrokerDiesThatWasToReceive() throws Exception {
         LivePlan target = create("wounded 1,2>1,4 2,3>2,1 1,2>4,2 3,1>3,2", Map.of());
         Numbers.fill(cluster().clientConfig(), "wounded", 4, 16);
@@ -179,6 +180,7 @@ class ReassignmentExecutorIT extends LiveReassignments {
     }
 
     @Test
+    @Tag("full")
     void endsAReassignmentThatCanNeverEndAndDoesItOverAgain() throws Exception {
         assumeTrue(Brokers.areAtLeast("4.3"));
         LivePlan target = create("wedged 1,2,3>1,2,4", Map.of());

@@ -25,6 +25,7 @@ import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -54,6 +55,7 @@ class ReassignmentRunTest {
 
     @ParameterizedTest
     @EnumSource(Rules.class)
+    @Tag("sweep")
     void isFinishedByTheSamePlanWhereverItWasKilled(Rules rules) {
         int calls = callsOfARun(rules);
         Map<String, CallFault> faults = new LinkedHashMap<>();
@@ -83,6 +85,7 @@ class ReassignmentRunTest {
     }
 
     @Test
+    @Tag("sweep")
     void isResumedFromTheJournalAloneWhereverItWasKilled() {
         int resumed = 0;
         for (int call = 1; call <= callsOfARun(Rules.FROM_4_3); call++) {
@@ -225,6 +228,7 @@ class ReassignmentRunTest {
     }
 
     @Test
+    @Tag("sweep")
     void survivesEveryFaultThatPassesAtEveryCall() {
         Map<String, CallFault> faults = new LinkedHashMap<>();
         faults.put("time-out", CallFault.before(CallFault.timeout()));

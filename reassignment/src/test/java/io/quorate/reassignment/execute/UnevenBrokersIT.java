@@ -35,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Three brokers with two log dirs each, of which the third has no rack. Plans are made from what they say. */
 @CanIgnoreReturnValue
+@Tag("full")
 class UnevenBrokersIT extends LiveReassignments {
     private static final String CORDONED = "cordoned.log.dirs";
 
@@ -113,7 +114,6 @@ class UnevenBrokersIT extends LiveReassignments {
     }
 
     @Test
-    @Tag("full")
     void aRunThatIsKilledAtAnyWriteOfItsJournalIsFinishedByTheNext(@TempDir Path directory) throws Exception {
         KillingJournal journal = new KillingJournal(FileJournal.in(directory));
         ReassignmentExecutor executor = builder()

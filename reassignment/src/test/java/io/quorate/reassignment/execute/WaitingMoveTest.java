@@ -10,6 +10,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -25,6 +26,7 @@ class WaitingMoveTest {
 
     @ParameterizedTest
     @CsvSource({"10, 1000000, 10", "2000, 1000000, 2", "2000, 210000, 10"})
+    @Tag("sweep")
     void largeBrokersAreReadLessOftenUnlessSpaceIsShort(int partitions, long freeMegabytes, int expected) {
         cluster.topic("theirs", 1, Collections.nCopies(partitions, List.of(1, 3)))
                 .usable(freeMegabytes);

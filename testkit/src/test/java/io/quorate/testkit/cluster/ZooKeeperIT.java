@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
+@Tag("full")
 class ZooKeeperIT {
     @RegisterExtension
     static final TestClusterExtension KAFKA =
@@ -38,7 +39,6 @@ class ZooKeeperIT {
     }
 
     @Test
-    @Tag("full")
     void aBrokerThatIsKilledAndStartedAtOnceComesBackIntoTheIsr() throws Exception {
         create(cluster, "old", 3);
         cluster.kill(1);
@@ -47,7 +47,6 @@ class ZooKeeperIT {
     }
 
     @Test
-    @Tag("full")
     void oneBrokerRunsANewerReleaseAmongOlderOnesAndJoinsTheIsr() throws Exception {
         create(cluster, "rolled", 3);
         cluster.stop(2);

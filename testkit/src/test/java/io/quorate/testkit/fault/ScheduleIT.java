@@ -14,8 +14,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("full")
 class ScheduleIT {
     @Test
     void aScheduleIsRunToItsEndAndNothingIsLeftBehindEvenOfFaultsThatAreOpen() throws Exception {

@@ -10,6 +10,7 @@ import io.quorate.testkit.fault.Target;
 import io.quorate.testkit.security.SecurityKind;
 import org.junit.jupiter.api.MethodOrderer.OrderAnnotation;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.Timeout;
 @KafkaTest(security = SecurityKind.TLS, links = true)
 @TestMethodOrder(OrderAnnotation.class)
 @Timeout(120)
+@Tag("full")
 class FaultInjectionIT {
     @Test
     @Order(1)

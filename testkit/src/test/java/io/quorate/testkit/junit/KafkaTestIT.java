@@ -21,6 +21,7 @@ import org.apache.kafka.clients.producer.Producer;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
@@ -94,6 +95,7 @@ class KafkaTestIT {
     }
 
     @Test
+    @Tag("full")
     void aTestRunsOnceOnEachReleaseAndTestsOfAClassShareTheClusters() {
         LaunchedTests run = LaunchedTests.run(Map.of(), OnVersions.class);
 
@@ -105,6 +107,7 @@ class KafkaTestIT {
     }
 
     @Test
+    @Tag("full")
     void aClassRunsAsAWholeOnEachRelease() {
         LaunchedTests run = LaunchedTests.run(Map.of(), ClassOnVersions.class);
 

@@ -9,12 +9,14 @@ import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.testkit.junit.KafkaTest;
 import io.quorate.testkit.junit.KafkaTopic;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @KafkaTest(nodes = 1)
 @Timeout(90)
 @Alone
+@Tag("full")
 class ThroughputProbeIT {
     @Test
     void measuresACeilingAndComparesItWithAnEarlierOne(TestCluster cluster, @KafkaTopic String topic) {

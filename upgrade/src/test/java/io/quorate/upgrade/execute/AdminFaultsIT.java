@@ -42,9 +42,11 @@ import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What the simulations cannot show: the calls below the gateway, on one real node with an authorizer. */
+@Tag("full")
 class AdminFaultsIT {
     private static final Duration ENOUGH = Duration.ofMinutes(3);
     private static final RestartPolicy ONE_NODE =

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class NodeLeftDownTest {
@@ -40,6 +41,7 @@ class NodeLeftDownTest {
     }
 
     @Test
+    @Tag("sweep")
     void everyNodeRunsWhereverTheJournalsDiskFills() {
         int failures = 0;
         for (int records = 2; records < 40; records++) {

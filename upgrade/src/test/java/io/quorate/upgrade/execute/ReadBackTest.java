@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -120,6 +121,7 @@ class ReadBackTest {
 
     @ParameterizedTest
     @ValueSource(strings = {KEY, "ssl.key.password"})
+    @Tag("sweep")
     void aRollbackRestartsAPodThatWasEvictedIntoTheNewTemplate(String key) {
         Simulation pods = simulation.with(SwapOrder.INSTALL_STOP_START);
         pods.lifecycle().sharesSettings = true;

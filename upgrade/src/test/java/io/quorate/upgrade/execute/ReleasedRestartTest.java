@@ -60,6 +60,7 @@ class ReleasedRestartTest {
     }
 
     @Test
+    @Tag("sweep")
     void aKilledRunIsResumedWithTheSameSecret() throws IOException {
         UpgradeJournal released = open("upgrade-journal-killed");
         UpgradeRecord begun = released.read(SimulatedCluster.ID).get(0);

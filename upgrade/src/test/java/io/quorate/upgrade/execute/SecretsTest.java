@@ -32,6 +32,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
@@ -167,6 +168,7 @@ class SecretsTest {
 
     /** The first record is the one that both releases write for this plan. */
     @Test
+    @Tag("sweep")
     void leaveAReleasedJournalWhoseRunStillResumes() throws IOException {
         simulation
                 .with(new FullDisk(
@@ -204,6 +206,7 @@ class SecretsTest {
 
     /** An earlier release hid the password, and wrote the value of the plugin's key. */
     @Test
+    @Tag("sweep")
     void aRunAndATicketThatShowAValueWhichIsHiddenNowStillApply() {
         String plugin = "acme.reporter.license";
         UpgradePlan both = UpgradePlanner.targeting(Simulation.careless(UpgradeRequest.restart())

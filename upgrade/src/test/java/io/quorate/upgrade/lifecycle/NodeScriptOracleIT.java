@@ -16,6 +16,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** On random files, an edit by {@code quorate-node} is the same as that edit of {@link Properties}. */
 @EnabledOnOs(OS.LINUX)
+@Tag("full")
 class NodeScriptOracleIT {
     private static final List<String> KEYS = List.of("a", "a.b", "aXb", "a b", "a:", "#a", "é", "1", "01", "a\\");
     private static final List<String> SYNTAX = List.of(

@@ -15,6 +15,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** How {@code quorate-node} treats {@code server.properties}. {@link NodeScriptOracleIT} compares it with Java on random files. */
 @EnabledOnOs(OS.LINUX)
+@Tag("sweep")
 class NodeScriptSettingsTest {
     private static final Fence FENCE = new Fence("run", 1);
     private static final ConfigChange SECRET = ConfigChange.setting("ssl.key.password", "hunter2");

@@ -35,12 +35,14 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A restart that another JVM planned, on a cluster that uses claims. */
 @Timeout(300)
+@Tag("full")
 class ApprovedRestartIT {
     private static final Duration LONG = Duration.ofMinutes(2);
 
