@@ -23,13 +23,8 @@ class FaultConditionsIT {
     }
 
     @TestFactory
-    List<DynamicTest> operationsKeepTheFourRulesBesideADeadBroker() {
-        return MATRIX.tests(Environment.Kind.PLAINTEXT, Matrix.essential(FaultColumns.all()));
-    }
-
-    @TestFactory
     Stream<DynamicTest> operationsKeepTheFourRules() {
-        return Stream.of(PlanColumns.all(), Matrix.others(FaultColumns.all()))
+        return Stream.of(PlanColumns.all(), FaultColumns.all())
                 .flatMap(columns -> MATRIX.tests(Environment.Kind.PLAINTEXT, columns).stream());
     }
 

@@ -31,7 +31,7 @@ final class Matrix implements AutoCloseable {
             .flatMap(List::stream)
             .toList();
 
-    private static final List<String> ESSENTIAL = List.of("least-privilege", "denied", "dead");
+    private static final List<String> ESSENTIAL = List.of("least-privilege", "denied");
 
     private Environment environment;
 
