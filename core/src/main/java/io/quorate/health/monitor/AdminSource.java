@@ -77,6 +77,11 @@ final class AdminSource implements ClusterSource {
     }
 
     @Override
+    public boolean responds() {
+        return admin.responds();
+    }
+
+    @Override
     public void ping() {
         poll(client -> ClusterObserver.builder(client).sections(Set.of()));
     }

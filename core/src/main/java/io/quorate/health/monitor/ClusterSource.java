@@ -22,6 +22,9 @@ interface ClusterSource extends AutoCloseable {
     /** The cheapest question there is. */
     void ping();
 
+    /** Whether a bootstrap server responds. It needs no client, so Kafka logs nothing. */
+    boolean responds();
+
     ClusterState observe(Set<Section> sections, Predicate<String> topics);
 
     /** The application's own topics; empty if the whole cluster is monitored. */

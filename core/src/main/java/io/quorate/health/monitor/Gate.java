@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * A circuit breaker around the cluster: after a few looks that nobody answered, it is asked seldom, and then first with one
- * cheap question.
+ * cheap question. A pause ends as soon as a bootstrap server responds.
  */
 final class Gate {
     /** So many looks in a row without an answer. */
@@ -29,7 +29,7 @@ final class Gate {
     enum Permission {
         EVERYTHING,
         ONE_CHEAP_QUESTION,
-        NOTHING
+        ONLY_IF_IT_RESPONDS
     }
 
     private final CircuitBreaker breaker;
@@ -59,15 +59,14 @@ final class Gate {
     }
 
     Permission ask() {
-
         if (!breaker.tryAcquirePermission()) {
-            return Permission.NOTHING;
+            return Permission.ONLY_IF_IT_RESPONDS;
         }
         return breaker.getState() == State.HALF_OPEN ? Permission.ONE_CHEAP_QUESTION : Permission.EVERYTHING;
     }
 
     void answered() {
-        breaker.onSuccess(0, TimeUnit.NANOSECONDS);
+        breaker.reset();
     }
 
     void silent(Throwable why) {

@@ -6,7 +6,7 @@ package io.quorate.health.monitor;
  *
  * @param looks how often it looked at the cluster, also where nobody answered
  * @param unanswered how many of them nobody answered
- * @param skipped how often it did not ask, because the cluster had not answered several times in a row
+ * @param skipped how often it only tested the bootstrap servers, because the cluster had not answered several times in a row
  * @param newClients how often it made a new client after the first
  * @param listenerFailures how many exceptions listeners have thrown
  */

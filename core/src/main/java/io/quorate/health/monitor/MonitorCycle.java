@@ -78,16 +78,15 @@ final class MonitorCycle {
         Instant at = time.now();
         long begun = time.nanos();
         Gate.Permission permission = gate.ask();
-        if (permission == Gate.Permission.NOTHING) {
-            skipped++;
-            return silence(at, Duration.ZERO);
-        }
         ClusterState state;
         try {
-            if (permission == Gate.Permission.ONE_CHEAP_QUESTION) {
+            if (permission == Gate.Permission.ONLY_IF_IT_RESPONDS && !source.responds()) {
+                skipped++;
+                return silence(at, since(begun));
+            }
+            if (permission != Gate.Permission.EVERYTHING) {
                 source.ping();
                 gate.answered();
-                gate.ask();
             }
             state = read();
             gate.answered();
@@ -194,7 +193,7 @@ final class MonitorCycle {
         unanswered++;
         gate.silent(e);
         lastSilence = source.explain(gap);
-        if (permission == Gate.Permission.ONE_CHEAP_QUESTION) {
+        if (permission != Gate.Permission.EVERYTHING) {
             // The old client may hold on to addresses that are gone.
             source.renew();
             newClients++;

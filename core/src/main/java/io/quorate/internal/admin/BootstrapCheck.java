@@ -13,7 +13,9 @@ import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -26,8 +28,13 @@ import java.util.concurrent.ExecutorCompletionService;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.stream.Collectors;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.TrustManager;
 import org.apache.kafka.common.KafkaException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Tells whether a client may be pointed at its bootstrap addresses. A client takes the first four bytes of any response for a size, and
@@ -71,8 +78,12 @@ final class BootstrapCheck {
     private BootstrapCheck() {}
 
     /** Tests all addresses at once. An interrupt ends the wait, and stays set. */
-    @SuppressWarnings("FutureReturnValueIgnored") // the completion service hands them out
     static BootstrapCheck of(Map<String, Object> resolved, Duration limit) {
+        return of(resolved, limit, address -> new byte[0]);
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // the completion service hands them out
+    private static BootstrapCheck of(Map<String, Object> resolved, Duration limit, Function<Endpoint, byte[]> hello) {
         BootstrapCheck check = new BootstrapCheck();
         ExecutorService threads = Executors.newCachedThreadPool(task -> {
             Thread thread = new Thread(task, "quorate-bootstrap-check");
@@ -83,7 +94,8 @@ final class BootstrapCheck {
             CompletionService<Map.Entry<Endpoint, Answer>> done = new ExecutorCompletionService<>(threads);
             for (Endpoint address : Addresses.of(resolved)) {
                 check.answers.put(address, Answer.SILENT);
-                done.submit(() -> Map.entry(address, ask(address, usesTls(resolved), limit)));
+                done.submit(
+                        () -> Map.entry(address, ask(address, usesTls(resolved) ? hello.apply(address) : null, limit)));
             }
             Deadline all = Deadline.after(limit);
             Deadline others = Deadline.after(all.cap(BRIEF));
@@ -142,7 +154,7 @@ final class BootstrapCheck {
                 + ".";
     }
 
-    private static Answer ask(Endpoint address, boolean tls, Duration limit) {
+    private static Answer ask(Endpoint address, byte @Nullable [] tlsHello, Duration limit) {
         try {
             InetAddress[] hosts = InetAddress.getAllByName(address.host());
             // A silent IP address leaves time for the next.
@@ -152,7 +164,7 @@ final class BootstrapCheck {
                 // Kafka's clients use only the addresses of the first one's family.
                 if (best != Answer.USABLE && host.getClass() == hosts[0].getClass()) {
                     best = Collections.min(
-                            List.of(best, ask(new InetSocketAddress(host, address.port()), tls, millis)));
+                            List.of(best, ask(new InetSocketAddress(host, address.port()), tlsHello, millis)));
                 }
             }
             return best;
@@ -161,14 +173,14 @@ final class BootstrapCheck {
         }
     }
 
-    private static Answer ask(InetSocketAddress address, boolean tls, int millis) {
+    private static Answer ask(InetSocketAddress address, byte @Nullable [] tlsHello, int millis) {
         boolean connected = false;
         // As in Kafka's clients, a channel uses no proxy. It also closes when its thread is interrupted.
         try (SocketChannel channel = SocketChannel.open()) {
             channel.socket().connect(address, millis);
             connected = true;
-            if (!tls) {
-                channel.socket().setSoTimeout(millis);
+            channel.socket().setSoTimeout(millis);
+            if (tlsHello == null) {
                 channel.socket().getOutputStream().write(REQUEST);
                 DataInputStream in = new DataInputStream(channel.socket().getInputStream());
                 int size = in.readInt();
@@ -176,12 +188,35 @@ final class BootstrapCheck {
                     return Answer.OTHER_PROTOCOL;
                 }
                 in.skipNBytes(size); // unread bytes would reset the connection, which brokers log
+            } else if (tlsHello.length > 0) {
+                channel.socket().getOutputStream().write(tlsHello);
+                return channel.socket().getInputStream().read() < 0 ? Answer.DISCONNECTED : Answer.USABLE;
             }
             return Answer.USABLE;
         } catch (SocketTimeoutException | NoRouteToHostException e) {
             return Answer.SILENT;
         } catch (IOException e) {
             return connected ? Answer.DISCONNECTED : Answer.REFUSED;
+        }
+    }
+
+    /** Like {@link #of}, but an open TLS port is not enough: a frozen broker has one, and so has a proxy without brokers. */
+    static BootstrapCheck withTlsHello(Map<String, Object> resolved, Duration limit) {
+        return of(resolved, limit, BootstrapCheck::clientHello);
+    }
+
+    private static byte[] clientHello(Endpoint address) {
+        try {
+            // Not the default context, whose first use would fix the JVM's trust store.
+            SSLContext context = SSLContext.getInstance("TLS");
+            context.init(null, new TrustManager[0], null);
+            SSLEngine engine = context.createSSLEngine(address.host(), address.port());
+            engine.setUseClientMode(true);
+            ByteBuffer hello = ByteBuffer.allocate(engine.getSession().getPacketBufferSize());
+            engine.wrap(ByteBuffer.allocate(0), hello);
+            return Arrays.copyOf(hello.array(), hello.position());
+        } catch (GeneralSecurityException | IOException e) {
+            return new byte[0]; // an open port has to do, and the client finds out
         }
     }
 }

@@ -61,6 +61,12 @@ public final class PollingAdmin {
         }
     }
 
+    /** Whether a bootstrap server answers a first request or TLS handshake within the call timeout. */
+    public boolean responds() {
+        return BootstrapCheck.withTlsHello(KafkaClients.resolved(KafkaClients.shareable(configs.get())), callTimeout)
+                .isUsable();
+    }
+
     /** In doubt it is not, and the client finds out. */
     private boolean isRefusedEverywhere() {
         return BootstrapCheck.of(KafkaClients.resolved(KafkaClients.shareable(configs.get())), BootstrapCheck.BRIEF)

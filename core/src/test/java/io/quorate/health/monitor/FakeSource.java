@@ -59,6 +59,11 @@ final class FakeSource implements ClusterSource {
     }
 
     @Override
+    public boolean responds() {
+        return !silent;
+    }
+
+    @Override
     public void ping() {
         calls.add("ping");
         answer();

@@ -21,14 +21,14 @@ class GateTest {
             assertThat(gate.ask()).isEqualTo(Permission.EVERYTHING);
             gate.silent(new IllegalStateException());
         }
-        assertThat(gate.ask()).isEqualTo(Permission.NOTHING);
+        assertThat(gate.ask()).isEqualTo(Permission.ONLY_IF_IT_RESPONDS);
 
         time.advance(INTERVAL.multipliedBy(12).dividedBy(10));
         assertThat(gate.ask()).isEqualTo(Permission.ONE_CHEAP_QUESTION);
         gate.silent(new IllegalStateException());
 
         time.advance(INTERVAL.multipliedBy(12).dividedBy(10));
-        assertThat(gate.ask()).as("the second pause is twice as long").isEqualTo(Permission.NOTHING);
+        assertThat(gate.ask()).as("the second pause is twice as long").isEqualTo(Permission.ONLY_IF_IT_RESPONDS);
         time.advance(INTERVAL.multipliedBy(12).dividedBy(10));
         assertThat(gate.ask()).isEqualTo(Permission.ONE_CHEAP_QUESTION);
     }

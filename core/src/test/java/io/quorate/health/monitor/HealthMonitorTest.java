@@ -102,7 +102,7 @@ class HealthMonitorTest {
                 .isEqualTo(source.calls.stream().filter("renew"::equals).count());
 
         source.silent = false;
-        look(8);
+        look(1);
 
         assertThat(snapshot().state()).isPresent();
         assertThat(monitor.readiness().ok()).isTrue();
@@ -111,6 +111,23 @@ class HealthMonitorTest {
         assertThat(told.get(2)).startsWith("the cluster is responding again after ");
         assertThat(told.get(3)).startsWith("cluster status changed from CRITICAL to ");
         assertThat(told).hasSize(4);
+    }
+
+    @Test
+    void theFirstPollAfterAnOutageOfAnyLengthIsReady() {
+        for (int polls = 1; polls <= 40; polls++) {
+            source.silent = true;
+            look(polls);
+            assertThat(monitor.readiness().ok()).isFalse();
+
+            source.silent = false;
+            look(1);
+            assertThat(monitor.readiness().ok()).as("after %d polls", polls).isTrue();
+
+            source.calls.clear();
+            look(1);
+            assertThat(source.calls).doesNotContain("ping", "renew");
+        }
     }
 
     @Test
