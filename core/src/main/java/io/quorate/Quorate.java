@@ -127,7 +127,8 @@ public final class Quorate implements AutoCloseable {
      *
      * @param settings Kafka client settings, with {@code bootstrap.servers}
      * @return the connection, which the caller closes
-     * @throws IllegalArgumentException if there is no address, or Kafka's client refuses a setting
+     * @throws IllegalArgumentException if there is no address, none of its host names resolves (this does not wait for one), or
+     *     Kafka's client refuses a setting
      */
     public static Quorate connect(Map<String, ?> settings) {
         return connector().connect(settings);

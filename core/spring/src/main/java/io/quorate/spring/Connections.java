@@ -7,6 +7,7 @@ import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.ClientSettings;
 import io.quorate.internal.admin.KafkaClients;
 import io.quorate.internal.connection.Diagnoses;
+import io.quorate.internal.poll.Poller;
 import io.quorate.observe.ClusterObservationException;
 import io.quorate.observe.ConnectionDiagnosis;
 import io.quorate.time.Time;
@@ -35,7 +36,7 @@ final class Connections implements AutoCloseable {
     private final Duration timeout;
     private final BeanFactory beans;
     private final Map<Map<String, String>, Admin> clients = new HashMap<>();
-    private Duration spent = Duration.ZERO;
+    private volatile Duration spent = Duration.ZERO;
 
     Connections(Duration timeout, BeanFactory beans) {
         if (timeout.isNegative() || timeout.isZero()) {
@@ -60,9 +61,11 @@ final class Connections implements AutoCloseable {
     }
 
     /** Runs a check on one cluster, and tells a cluster that cannot be asked from topics that differ. */
-    StartUpResult check(ClientSource source, BiFunction<TopicReconciler, Duration, StartUpResult> check) {
+    StartUpResult check(
+            ClientSource source, Duration hostWait, BiFunction<TopicReconciler, Duration, StartUpResult> check) {
         StartUpResult result;
         try {
+            awaitHost(source.settings(), hostWait);
             result = call(source.settings(), check);
         } catch (ClusterObservationException e) {
             String cause = DiagnosedGap.without(e.gap()).cause(); // the refusal has the whole diagnosis
@@ -84,6 +87,15 @@ final class Connections implements AutoCloseable {
             throw new UnreachableException(timedOut(result.describe()), null);
         }
         return result;
+    }
+
+    /** A container's name resolves only once it runs. The JVM caches a failed lookup, for 10 s by default. */
+    private void awaitHost(Map<String, Object> configs, Duration limit) {
+        long start = Time.system().nanos();
+        var unused = Poller.every(SHORTEST, Time.system()) // after a timeout, creating the client reports the host
+                .timeout(limit.minus(spent))
+                .until("a bootstrap host", ClientSettings.of(configs)::hasOnlyUnknownHosts, unknown -> !unknown);
+        spend(Time.system().nanos() - start);
     }
 
     /** Diagnoses the connection. The timeout is usually used up by now, so a silent address gets little more. */

@@ -190,7 +190,8 @@ final class TopicCheck {
 
     private StartUpResult ensure(Connections connections, TopicPolicies policies, Mode mode) {
         boolean brief = !admin.autoCreates() && hasOnlyBeans();
-        return connections.check(connection, (topics, timeout) -> topics.ensure(
+        Duration hostWait = brief ? Duration.ZERO : settings.timeout();
+        return connections.check(connection, hostWait, (topics, timeout) -> topics.ensure(
                         policies,
                         mode,
                         brief ? Collections.min(List.of(timeout, WITHOUT_AUTO_CREATE)) : timeout,

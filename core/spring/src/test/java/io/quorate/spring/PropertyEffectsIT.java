@@ -7,10 +7,13 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.micrometer.core.instrument.MeterRegistry;
+import io.quorate.architecture.Await;
+import io.quorate.architecture.Child;
 import io.quorate.health.monitor.HealthMonitor;
 import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.testkit.junit.TestClusterExtension;
 import java.lang.management.ManagementFactory;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +28,7 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.actuate.health.HealthEndpoint;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
@@ -45,6 +49,15 @@ class PropertyEffectsIT {
     private static final String CREATE = "quorate.startup.mode: create-missing";
 
     private final Admin admin = KAFKA.cluster().admin();
+
+    @Test
+    void theCheckWaitsForAHostNameUntilItsTimeout(@TempDir Path directory) throws Exception {
+        try (Child child = Child.start(
+                directory, LateHost.class, directory.toString(), KAFKA.cluster().bootstrapServers())) {
+            child.awaitSuccess();
+        }
+        Await.until(() -> assertThat(admin.listTopics().names().get()).contains("late-host"));
+    }
 
     @Test
     @EffectOf({"enabled", "startup.enabled", "topics.*.owner"})

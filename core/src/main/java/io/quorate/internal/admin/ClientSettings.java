@@ -3,6 +3,7 @@ package io.quorate.internal.admin;
 
 import io.quorate.cluster.Endpoint;
 import io.quorate.internal.EventHubs;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
@@ -99,6 +100,14 @@ public final class ClientSettings {
     /** The bootstrap addresses, of brokers or else of controllers. */
     List<Optional<Endpoint>> addresses() {
         return Addresses.parse(resolved.getOrDefault(BOOTSTRAP, resolved.getOrDefault("bootstrap.controllers", "")));
+    }
+
+    /** Whether the addresses are valid but none resolves, in which case Kafka creates no client. */
+    public boolean hasOnlyUnknownHosts() {
+        return !addresses().isEmpty()
+                && addresses().stream()
+                        .allMatch(one -> one.isPresent()
+                                && new InetSocketAddress(one.get().host(), 0).isUnresolved());
     }
 
     /** Every client and broker reads gzip, and the JDK has it. Only the Standard tier of Event Hubs has no compression. */
