@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The declared ACLs, quotas and users of a cluster.
@@ -100,6 +101,20 @@ public final class AccessPolicy {
      */
     public AccessReport validate(AccessState state, Observed<ClusterFeatures> features) {
         return AccessComparison.compare(this, state, HostRanges.of(features));
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof AccessPolicy that && values().equals(that.values());
+    }
+
+    @Override
+    public int hashCode() {
+        return values().hashCode();
+    }
+
+    private List<?> values() {
+        return List.of(grants, quotas, users, owned);
     }
 
     /** Builds an {@link AccessPolicy}. Not thread-safe. */

@@ -4,11 +4,13 @@ package io.quorate.config;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import org.apache.kafka.common.config.ConfigResource;
+import org.jspecify.annotations.Nullable;
 
 /** What to set on one resource and what to remove from it. Immutable: each method returns a new change. Its text shows no value. */
 public final class ConfigUpdate {
@@ -118,5 +120,19 @@ public final class ConfigUpdate {
     @Override
     public String toString() {
         return "change of " + edits.keySet() + " on " + Resources.subject(resource);
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof ConfigUpdate that && values().equals(that.values());
+    }
+
+    @Override
+    public int hashCode() {
+        return values().hashCode();
+    }
+
+    private List<?> values() {
+        return List.of(resource, edits, unchecked, keepsOverrides);
     }
 }

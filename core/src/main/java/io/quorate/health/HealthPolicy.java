@@ -8,11 +8,13 @@ import io.quorate.topology.TopologyNode;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Defines when a cluster is healthy. Every setting has a default. Set at least {@link Builder#expectedBrokers}: without it, a
@@ -94,6 +96,22 @@ public final class HealthPolicy {
 
     boolean visibleTopicsOnly() {
         return visibleTopicsOnly;
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof HealthPolicy that && values().equals(that.values());
+    }
+
+    @Override
+    public int hashCode() {
+        return values().hashCode();
+    }
+
+    private List<?> values() {
+        return List.of(
+                List.of(expectedBrokers, toleratedBrokers, toleratedVoters, quorumTolerance, staleRegistrationAfter),
+                List.of(usableWarning, usableCritical, leaderImbalance, ignored, visibleTopicsOnly));
     }
 
     /** Builds a {@link HealthPolicy}. Not thread-safe. */

@@ -5,18 +5,17 @@ import static java.util.Objects.requireNonNull;
 
 import io.quorate.internal.RecordTime;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.function.IntFunction;
 import java.util.function.Predicate;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.serialization.Deserializer;
-import org.apache.kafka.common.serialization.StringDeserializer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Which records of a topic to read, and how. Without further settings: all committed records of all partitions.
@@ -46,7 +45,7 @@ public final class RecordQuery<K, V> {
      * @return the query
      */
     public static RecordQuery<byte[], byte[]> bytes(String topic) {
-        return new RecordQuery<>(new Selection(topic), new Decoding<>(raw -> raw, any -> true, null));
+        return new RecordQuery<>(new Selection(topic), Decoding.BYTES);
     }
 
     /**
@@ -56,7 +55,7 @@ public final class RecordQuery<K, V> {
      * @return the query
      */
     public static RecordQuery<String, String> text(String topic) {
-        return of(topic, new StringDeserializer(), new StringDeserializer());
+        return new RecordQuery<>(new Selection(topic), Decoding.TEXT);
     }
 
     /**
@@ -105,7 +104,7 @@ public final class RecordQuery<K, V> {
     public RecordQuery<K, V> fromOffset(long offset) {
         atLeast(0, "offset", offset);
         return with(next -> {
-            next.fromOffset = partition -> Optional.of(offset);
+            next.fromOffset = new Selection.Offsets(Map.of(), offset);
             next.group = null;
             next.startPartitions = Set.of();
         });
@@ -153,7 +152,7 @@ public final class RecordQuery<K, V> {
      */
     public RecordQuery<K, V> untilOffset(long offset) {
         atLeast(0, "offset", offset);
-        return with(next -> next.untilOffset = partition -> Optional.of(offset));
+        return with(next -> next.untilOffset = new Selection.Offsets(Map.of(), offset));
     }
 
     /**
@@ -196,8 +195,7 @@ public final class RecordQuery<K, V> {
      * @return the new query
      */
     public RecordQuery<K, V> filter(Predicate<? super ConsumerRecord<K, V>> test) {
-        return new RecordQuery<>(
-                selection, new Decoding<>(decoding.decode(), decoding.filter().and(test), decoding.onUnreadable()));
+        return new RecordQuery<>(selection, decoding.and(requireNonNull(test, "test")));
     }
 
     /**
@@ -262,15 +260,30 @@ public final class RecordQuery<K, V> {
         return new RecordQuery<>(next, decoding);
     }
 
-    private static IntFunction<Optional<Long>> lookUp(Map<Integer, Long> offsets) {
+    private static Selection.Offsets lookUp(Map<Integer, Long> offsets) {
         Map<Integer, Long> copy = Map.copyOf(offsets);
         copy.values().forEach(offset -> atLeast(0, "offset", offset));
-        return partition -> Optional.ofNullable(copy.get(partition));
+        return new Selection.Offsets(copy, null);
     }
 
     static void atLeast(long least, String name, long value) {
         if (value < least) {
             throw new IllegalArgumentException(name + " must be at least " + least + ", but is " + value);
         }
+    }
+
+    /** Deserializers, filters and handlers are compared with their own {@code equals}, which usually means the same instance. */
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof RecordQuery<?, ?> that && values().equals(that.values());
+    }
+
+    @Override
+    public int hashCode() {
+        return values().hashCode();
+    }
+
+    private List<?> values() {
+        return List.of(selection.values(), decoding);
     }
 }

@@ -4,14 +4,15 @@ package io.quorate.records;
 import static java.util.Objects.requireNonNull;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.IsolationLevel;
@@ -28,7 +29,7 @@ final class Selection {
     boolean fromBeginning;
 
     @Nullable
-    IntFunction<Optional<Long>> fromOffset;
+    Offsets fromOffset;
 
     /** The partitions that {@link #fromOffset} was given for by number. */
     Set<Integer> startPartitions = Set.of();
@@ -38,7 +39,7 @@ final class Selection {
     String group;
 
     @Nullable
-    IntFunction<Optional<Long>> untilOffset;
+    Offsets untilOffset;
 
     @Nullable
     Long fromTime;
@@ -105,8 +106,8 @@ final class Selection {
             problems.add("the start time is after the end time");
         }
         for (int number : numbers) {
-            Optional<Long> from = fromOffset == null ? Optional.of(0L) : fromOffset.apply(number);
-            Optional<Long> until = untilOffset == null ? Optional.of(Long.MAX_VALUE) : untilOffset.apply(number);
+            Optional<Long> from = fromOffset == null ? Optional.of(0L) : fromOffset.of(number);
+            Optional<Long> until = untilOffset == null ? Optional.of(Long.MAX_VALUE) : untilOffset.of(number);
             if (number >= count) {
                 problems.add("partition " + number + " does not exist (the partition count is " + count + ")");
             } else if (from.isEmpty() || until.isEmpty()) {
@@ -142,12 +143,22 @@ final class Selection {
     }
 
     Optional<Long> firstOffset(int partition) {
-        return fromOffset == null ? Optional.empty() : fromOffset.apply(partition);
+        return fromOffset == null ? Optional.empty() : fromOffset.of(partition);
     }
 
     long endOffset(int partition) {
-        return untilOffset == null
-                ? Long.MAX_VALUE
-                : untilOffset.apply(partition).orElse(Long.MAX_VALUE);
+        return untilOffset == null ? Long.MAX_VALUE : untilOffset.of(partition).orElse(Long.MAX_VALUE);
+    }
+
+    List<?> values() {
+        return List.of(
+                Arrays.asList(fromBeginning, fromOffset, startPartitions, group, untilOffset, fromTime, untilTime),
+                Arrays.asList(topic, partitions, limit, scanLimit, isolation, allowPartial));
+    }
+
+    record Offsets(Map<Integer, Long> byPartition, @Nullable Long forAll) {
+        Optional<Long> of(int partition) {
+            return Optional.ofNullable(forAll != null ? forAll : byPartition.get(partition));
+        }
     }
 }

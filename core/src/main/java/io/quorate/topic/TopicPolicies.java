@@ -334,6 +334,20 @@ public final class TopicPolicies {
                                 || !scope.patternsFor(topic).isEmpty());
     }
 
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof TopicPolicies that && values().equals(that.values());
+    }
+
+    @Override
+    public int hashCode() {
+        return values().hashCode();
+    }
+
+    private List<?> values() {
+        return List.of(policies, scopes, owned, undeclared, clusterId(), onlyIfUnsafe, ownTopicsOnly);
+    }
+
     /** Builds {@link TopicPolicies}. Not thread-safe. */
     @CanIgnoreReturnValue
     public static final class Builder {
@@ -415,6 +429,7 @@ public final class TopicPolicies {
             return build(List.of(new PolicyScope(patterns, rules, owned, Ownership.none())));
         }
 
+        @SuppressWarnings("ReferenceEquality") // another scope may have an equal pattern
         TopicPolicies build(List<PolicyScope> scopes) {
             List<String> problems = new ArrayList<>();
             Map<String, String> names = new HashMap<>();
@@ -432,7 +447,7 @@ public final class TopicPolicies {
                 scopes.stream()
                         .filter(scope -> policy.topic()
                                 .map(scope::hasRulesFor)
-                                .orElse(scope.patterns().contains(policy)))
+                                .orElse(scope.patterns().stream().anyMatch(own -> own == policy)))
                         .forEach(scope -> problems.addAll(RuleCheck.declared(scope.rules(), policy)));
             }
             if (!problems.isEmpty()) {

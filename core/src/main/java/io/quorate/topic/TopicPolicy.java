@@ -3,8 +3,10 @@ package io.quorate.topic;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
@@ -170,6 +172,20 @@ public final class TopicPolicy {
     @Override
     public String toString() {
         return "TopicPolicy " + names + (owner.isEmpty() ? "" : " of " + owner);
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof TopicPolicy that && values().equals(that.values());
+    }
+
+    @Override
+    public int hashCode() {
+        return values().hashCode();
+    }
+
+    private List<?> values() {
+        return Arrays.asList(subject(), partitions, replicationFactor, configs, traits, id, owner, coPartitionedWith);
     }
 
     /** Builds a {@link TopicPolicy}. Not thread-safe. */

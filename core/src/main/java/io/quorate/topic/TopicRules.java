@@ -2,6 +2,7 @@
 package io.quorate.topic;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.regex.Pattern;
@@ -114,6 +115,21 @@ public final class TopicRules {
     /** Tells whether the configs of every topic must be read to check the rules. */
     boolean needConfigs() {
         return minInSyncReplicas > 0 || !uncleanAllowed;
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof TopicRules that && values().equals(that.values());
+    }
+
+    @Override
+    public int hashCode() {
+        return values().hashCode();
+    }
+
+    private List<?> values() {
+        Optional<String> names = namePattern().map(Pattern::pattern);
+        return List.of(minReplicationFactor, minInSyncReplicas, uncleanAllowed, names, partitions(), racksSpanned);
     }
 
     /** Builds {@link TopicRules}. Not thread-safe. */

@@ -4,6 +4,7 @@ package io.quorate.topology;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Endpoint;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -419,5 +420,21 @@ public final class ClusterTopology {
     /** {@return a self-contained HTML page with a diagram of the topology} */
     public String html() {
         return new TopologyPage(this).write();
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof ClusterTopology that && values().equals(that.values());
+    }
+
+    @Override
+    public int hashCode() {
+        return values().hashCode();
+    }
+
+    private List<?> values() {
+        return List.of(
+                List.of(name, clusterId, release, quorum, zooKeeper, nodes, listeners, durability, security),
+                Arrays.asList(properties, observed, durabilityDerived, isRead, rackChoices, fixedPods));
     }
 }

@@ -12,6 +12,7 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
 import org.apache.kafka.common.Uuid;
+import org.jspecify.annotations.Nullable;
 
 /** One node: its id, roles, rack, addresses and disks. Immutable. */
 public final class TopologyNode {
@@ -190,6 +191,20 @@ public final class TopologyNode {
     public String toString() {
         return "node " + nodeId + " " + roles
                 + rack.map(name -> " in rack " + name).orElse("");
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof TopologyNode that && values().equals(that.values());
+    }
+
+    @Override
+    public int hashCode() {
+        return values().hashCode();
+    }
+
+    private List<?> values() {
+        return List.of(nodeId, roles, rack, hosts, ports, bindAddress, logDirs, storage, directoryId, origin);
     }
 
     /** Collects what a node is. */

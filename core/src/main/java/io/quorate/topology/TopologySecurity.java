@@ -5,6 +5,7 @@ import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * How listeners are secured. Secrets are never in it: they are files in a directory of each node, one secret in each, which
@@ -98,6 +99,20 @@ public final class TopologySecurity {
      */
     public List<String> superUsers() {
         return superUsers;
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof TopologySecurity that && values().equals(that.values());
+    }
+
+    @Override
+    public int hashCode() {
+        return values().hashCode();
+    }
+
+    private List<?> values() {
+        return List.of(secretsDirectory, clientCertificates, saslMechanism, user, superUsers);
     }
 
     /** Collects what is secured. */

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** What a restore is allowed to do. Immutable. */
 public final class RestoreOptions {
@@ -105,6 +106,21 @@ public final class RestoreOptions {
 
     boolean skips(RestoreItem item) {
         return skipped.contains(item.subject());
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof RestoreOptions that && values().equals(that.values());
+    }
+
+    @Override
+    public int hashCode() {
+        return values().hashCode();
+    }
+
+    private List<?> values() {
+        return List.of(
+                sections, offsets, placement, addsPartitions, minIsrRisks, consents, skipped, acceptsAll, selection);
     }
 
     /** Builds {@link RestoreOptions}. Not thread-safe. */

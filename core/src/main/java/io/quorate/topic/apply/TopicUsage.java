@@ -4,11 +4,13 @@ package io.quorate.topic.apply;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The topics that an application uses, as its framework knows them.
@@ -54,6 +56,20 @@ public final class TopicUsage {
     /** Replication factors by application id. */
     Map<String, Integer> streams() {
         return streams;
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof TopicUsage that && values().equals(that.values());
+    }
+
+    @Override
+    public int hashCode() {
+        return values().hashCode();
+    }
+
+    private List<?> values() {
+        return List.of(consumed, expanded, mainTopics, streams);
     }
 
     /** Builds a {@link TopicUsage}. Not thread-safe. */

@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The replicas, {@code min.insync.replicas} and controllers that a cluster should have.
@@ -122,6 +123,23 @@ public final class DurabilityPolicy {
     public String describe() {
         return "replication factor " + (exact ? "exactly " : "") + replicationFactor + ", min.insync.replicas="
                 + minInSyncReplicas + ", " + Text.count(controllers, "controller");
+    }
+
+    /** Filters are compared with their own {@code equals}, so a lambda must be the same instance. */
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof DurabilityPolicy that && values().equals(that.values());
+    }
+
+    @Override
+    public int hashCode() {
+        return values().hashCode();
+    }
+
+    private List<?> values() {
+        return List.of(
+                List.of(replicationFactor, minInSyncReplicas, exact, filtered ? List.of(topics) : List.of()),
+                List.of(controllers, controllerEndpoints, retired, dataLossAllowedOn));
     }
 
     /** Builds a {@link DurabilityPolicy}. Not thread-safe. */

@@ -5,6 +5,7 @@ import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.TopicVisibility;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -13,6 +14,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A goal, which topics may move for it, and under which limits.
@@ -20,6 +22,7 @@ import java.util.function.Predicate;
  * <p>Immutable, and as thread-safe as the predicates it was given.
  */
 public final class ReassignmentRequest {
+    private static final PartitionFilter NO_PARTITION = (topic, partition) -> false;
 
     private final ReassignmentGoal goal;
     private final MovementPolicy movement;
@@ -40,9 +43,7 @@ public final class ReassignmentRequest {
         this.movement = builder.movement;
         this.weight = builder.weight;
         this.racks = builder.racks;
-        this.scope = goal instanceof ReassignmentGoal.MoveTopics move
-                ? builder.scope.and(move.topics()::contains)
-                : builder.scope;
+        this.scope = builder.scope;
         this.pinned = builder.pinned;
         this.filtered = builder.filtered;
         this.excluded = Collections.unmodifiableSet(new TreeSet<>(builder.excluded));
@@ -137,7 +138,9 @@ public final class ReassignmentRequest {
      * @return {@code true} if it may be changed
      */
     public boolean inScope(String topic) {
-        return scope.test(topic);
+        return scope.test(topic)
+                && (!(goal instanceof ReassignmentGoal.MoveTopics move)
+                        || move.topics().contains(topic));
     }
 
     boolean hasTopicFilter() {
@@ -191,7 +194,7 @@ public final class ReassignmentRequest {
                 .filter(gap -> !namesTopics
                         && (hidden.isEmpty()
                                 || goal.relieves()
-                                || hidden.stream().anyMatch(scope)));
+                                || hidden.stream().anyMatch(this::inScope)));
     }
 
     /** {@return what a plan may not exceed} */
@@ -204,6 +207,23 @@ public final class ReassignmentRequest {
         return goal + ", " + movement + ", " + weight + ", racks " + racks;
     }
 
+    /** Filters are compared with their own {@code equals}, so a lambda must be the same instance. */
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof ReassignmentRequest that && values().equals(that.values());
+    }
+
+    @Override
+    public int hashCode() {
+        return values().hashCode();
+    }
+
+    private List<?> values() {
+        return List.of(
+                List.of(goal, filtered ? List.of(scope) : List.of(), pinned, excluded, dataLossAllowedOn),
+                List.of(movement, weight, racks, capacities, limits, strategy, traffic));
+    }
+
     /** Builds a {@link ReassignmentRequest}. Not thread-safe. */
     @CanIgnoreReturnValue
     public static final class Builder {
@@ -213,7 +233,7 @@ public final class ReassignmentRequest {
         private RackRule racks = RackRule.BEST_EFFORT;
         private Predicate<String> scope = topic -> true;
         private boolean filtered;
-        private PartitionFilter pinned = (topic, partition) -> false;
+        private PartitionFilter pinned = NO_PARTITION;
         private Set<Integer> excluded = Set.of();
         private Set<Integer> dataLossAllowedOn = Set.of();
         private Map<Integer, Double> capacities = Map.of();

@@ -6,12 +6,14 @@ import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.version.KafkaVersion;
 import java.util.Collections;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /** Describes a rolling upgrade to a release, or a rolling restart. Immutable. */
 public final class UpgradeRequest {
@@ -165,6 +167,22 @@ public final class UpgradeRequest {
         FIRST_OF_EACH_ROLE,
         /** There are no canaries. */
         NONE
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof UpgradeRequest that && values().equals(that.values());
+    }
+
+    @Override
+    public int hashCode() {
+        return values().hashCode();
+    }
+
+    private List<?> values() {
+        return List.of(
+                List.of(target, source, change, roleChanges, nodeChanges, optionalFeatures),
+                List.of(policy, parallelism, chosenNodes, canaryRule, controllers, overrides));
     }
 
     /** Builds an {@link UpgradeRequest}. Not thread-safe. */

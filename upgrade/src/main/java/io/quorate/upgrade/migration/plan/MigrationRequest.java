@@ -5,11 +5,13 @@ import io.quorate.cluster.Endpoint;
 import io.quorate.upgrade.plan.PreflightCheck;
 import io.quorate.upgrade.plan.RestartPolicy;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** Which controllers take over from ZooKeeper, and what nodes need in their settings for it. Immutable. */
 public final class MigrationRequest {
@@ -119,6 +121,20 @@ public final class MigrationRequest {
     @Override
     public String toString() {
         return "MigrationRequest to " + voters();
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof MigrationRequest that && values().equals(that.values());
+    }
+
+    @Override
+    public int hashCode() {
+        return values().hashCode();
+    }
+
+    private List<?> values() {
+        return List.of(controllers, listener, protocol, controllerSettings, brokerSettings, policy, overrides);
     }
 
     /** Builds a {@link MigrationRequest}. Not thread-safe. */
