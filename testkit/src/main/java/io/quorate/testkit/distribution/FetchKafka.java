@@ -9,8 +9,10 @@ import java.util.List;
  *
  * <pre>{@code
  * mvn test-compile exec:java -Dexec.classpathScope=test \
- *     -Dexec.mainClass=io.quorate.testkit.distribution.FetchKafka -Dexec.args="4.3.1 3.9.2"
+ *     -Dexec.mainClass=io.quorate.testkit.distribution.FetchKafka
  * }</pre>
+ *
+ * <p>That fetches the default release. For others, repeat it with {@code -Dexec.args="4.3.1 3.9.2"}.
  */
 public final class FetchKafka {
     private FetchKafka() {}
