@@ -79,9 +79,11 @@ class EqualDeclarationsTest {
                 ConfigUpdate.of(Configs.topic("orders")).set("retention.ms", "100" + number),
                 ResetRequest.builder(name, new ResetTarget.Latest()).build(),
                 RestoreOptions.builder()
-                        .sections(Set.of(RestoreSection.values()[number]))
+                        .sections(Set.of(number == 1 ? RestoreSection.TOPICS : RestoreSection.CONFIGS))
                         .build(),
-                HealthPolicy.builder().ignoring(HealthSection.values()[number]).build(),
+                HealthPolicy.builder()
+                        .ignoring(number == 1 ? HealthSection.LOG_DIRS : HealthSection.QUORUM)
+                        .build(),
                 RecordQuery.bytes(name),
                 RecordQuery.text(name),
                 RecordQuery.text(name).filter(recordFilter),
